@@ -5,12 +5,13 @@ import java.security.Security;
 import java.util.Optional;
 
 /**
- * AES-GCM and SHA-256 of Conscrypt for all of a process. Java's own need the processor's
+ * AES-GCM, SHA-256 and ECDSA of Conscrypt for all of a process. Java's own need the processor's
  * instructions for them, which its quick compiler, with which many nodes run, does not use: a
- * record of 4 KiB takes ten times as long, and AES looks tables up by secret octets. Java's TLS
- * takes its ciphers from whichever provider comes first, so this one is registered, unlike {@link
- * FastProvider}, and has nothing else. Secrets: keys of TLS connections pass through; where there
- * is no libcrypto, also what seals shares and messages. Thread: safe for concurrent use.
+ * record of 4 KiB takes ten times as long, and AES looks tables up by secret octets. Java's ECDSA
+ * is half of a handshake, during which a node hears nobody. Java's TLS takes its ciphers from
+ * whichever provider comes first, so this one is registered, unlike {@link FastProvider}, and has
+ * nothing else. Secrets: keys of TLS connections pass through; where there is no libcrypto, also
+ * what seals shares and messages. Thread: safe for concurrent use.
  */
 public final class FastPrimitives {
   private static final String NAME = "CountersignPrimitives";
@@ -34,9 +35,10 @@ public final class FastPrimitives {
     private static final long serialVersionUID = 1L;
 
     Primitives(Provider conscrypt) {
-      super(NAME, conscrypt.getVersionStr(), "AES-GCM and SHA-256 of Conscrypt");
+      super(NAME, conscrypt.getVersionStr(), "AES-GCM, SHA-256 and ECDSA of Conscrypt");
       take(conscrypt, "Cipher", "AES/GCM/NoPadding");
       take(conscrypt, "MessageDigest", "SHA-256");
+      take(conscrypt, "Signature", "SHA256withECDSA");
     }
 
     private void take(Provider conscrypt, String type, String algorithm) {

@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.thresholdrsa.Digests;
 import java.math.BigInteger;
 import java.util.Arrays;
 import org.bouncycastle.asn1.x9.X9ECParameters;
@@ -50,7 +51,7 @@ final class HeapIdentitySigner implements IdentitySigner {
     }
     ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
     signer.init(true, new ECPrivateKeyParameters(new BigInteger(1, scalar), DOMAIN));
-    BigInteger[] rs = signer.generateSignature(Sha256.of(message));
+    BigInteger[] rs = signer.generateSignature(Digests.sha256(message));
     byte[] signature = Arrays.copyOf(Octets.fixed(rs[0], 32), P256.SIGNATURE_OCTETS);
     System.arraycopy(Octets.fixed(rs[1], 32), 0, signature, 32, P256.SCALAR_OCTETS);
     return signature;

@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.thresholdrsa.Digests;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -23,7 +24,7 @@ public final class IdentityPublicKey {
 
   private IdentityPublicKey(byte[] spki) {
     this.spki = spki;
-    this.spkiSha256 = Sha256.of(spki);
+    this.spkiSha256 = Digests.sha256(spki);
     this.verifyingKey = VerifyingKey.of(spki, point());
   }
 

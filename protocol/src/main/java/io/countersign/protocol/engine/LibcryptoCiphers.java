@@ -39,7 +39,7 @@ final class LibcryptoCiphers {
       long key,
       long keyLength);
 
-  static native long EVP_aes_256_gcm();
+  static native long EVP_CIPHER_fetch(long library, String algorithm, long properties);
 
   static native long EVP_CIPHER_CTX_new();
 

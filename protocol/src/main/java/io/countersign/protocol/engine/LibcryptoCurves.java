@@ -19,6 +19,18 @@ final class LibcryptoCurves {
   static native long HMAC(
       long digest, long key, int keyLength, byte[] octets, long length, long to, int[] written);
 
+  static native long EVP_MD_fetch(long library, String algorithm, long properties);
+
+  static native long HMAC_CTX_new();
+
+  static native void HMAC_CTX_free(long context);
+
+  static native int HMAC_Init_ex(long context, long key, int keyLength, long digest, long engine);
+
+  static native int HMAC_Update(long context, long octets, long length);
+
+  static native int HMAC_Final(long context, long to, long written);
+
   static native int BN_nnmod(long remainder, long number, long modulus, long context);
 
   static native int BN_cmp(long a, long b);

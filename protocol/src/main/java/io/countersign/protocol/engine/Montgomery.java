@@ -86,6 +86,21 @@ final class Montgomery {
     }
   }
 
+  /** {@code a b mod n} for public operands from 0 to n - 1. */
+  BigInteger publicProduct(BigInteger a, BigInteger b) {
+    try (Bignum product = Bignum.of(a);
+        Bignum factor = Bignum.of(b);
+        BignumContext context = BignumContext.ordinary()) {
+      enter(product, product, context);
+      multiply(
+          product, product, factor,
+          context); // One factor in Montgomery's form: the product is not.
+      return new BigInteger(1, product.publicOctets(octets));
+    } finally {
+      Reference.reachabilityFence(this);
+    }
+  }
+
   /** {@code a^x b^y mod n} in one pass for public operands, as {@link #publicPower}. */
   BigInteger publicProduct(BigInteger a, BigInteger x, BigInteger b, BigInteger y) {
     if (x.signum() == 0 || y.signum() == 0) {

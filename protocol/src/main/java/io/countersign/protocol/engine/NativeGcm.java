@@ -8,6 +8,10 @@ import java.util.Optional;
  * message's ({@code ...Octets}) is on the heap. Cleared when closed. Thread: one.
  */
 final class NativeGcm implements AutoCloseable {
+  /** Looked up once: libcrypto takes longer for that than to seal a message. */
+  private static final long AES_256_GCM =
+      Libcrypto.checked(LibcryptoCiphers.EVP_CIPHER_fetch(0, "AES-256-GCM", 0), "EVP_CIPHER_fetch");
+
   private final long context;
   private final long key;
   private final byte[] nonce;
@@ -45,8 +49,7 @@ final class NativeGcm implements AutoCloseable {
 
   private void beginSealing(byte[] associatedData) {
     Libcrypto.check(
-        LibcryptoCiphers.EVP_EncryptInit_ex(
-            context, LibcryptoCiphers.EVP_aes_256_gcm(), 0, key, nonce),
+        LibcryptoCiphers.EVP_EncryptInit_ex(context, AES_256_GCM, 0, key, nonce),
         "EVP_EncryptInit_ex");
     Libcrypto.check(
         LibcryptoCiphers.EVP_EncryptUpdate(
@@ -89,8 +92,7 @@ final class NativeGcm implements AutoCloseable {
 
   private void beginOpening(byte[] associatedData, byte[] tag) {
     Libcrypto.check(
-        LibcryptoCiphers.EVP_DecryptInit_ex(
-            context, LibcryptoCiphers.EVP_aes_256_gcm(), 0, key, nonce),
+        LibcryptoCiphers.EVP_DecryptInit_ex(context, AES_256_GCM, 0, key, nonce),
         "EVP_DecryptInit_ex");
     Libcrypto.check(
         LibcryptoCiphers.EVP_DecryptUpdate(

@@ -1,8 +1,9 @@
 package io.countersign.protocol.engine;
 
 /**
- * The nonce of a deterministic signature: RFC 6979, 3.2 with HMAC-SHA256, wholly in secure memory.
- * Thread: one.
+ * The nonce of a deterministic signature: RFC 6979, 3.2 with HMAC-SHA256. Its state is in secure
+ * memory, that of the MAC in libcrypto's own; both are cleared when it is closed, once. Thread:
+ * one.
  */
 final class NonceGenerator6979 implements AutoCloseable {
   private static final int HASH = 32;
@@ -15,8 +16,13 @@ final class NonceGenerator6979 implements AutoCloseable {
   private static final int DIGEST = SCALAR + P256.SCALAR_OCTETS;
   private static final int ALL = DIGEST + HASH;
 
+  /** Looked up once: libcrypto takes longer for that than for a MAC. */
+  private static final long SHA_256 =
+      Libcrypto.checked(LibcryptoCurves.EVP_MD_fetch(0, "SHA256", 0), "EVP_MD_fetch");
+
   private final SecureBuffer key = new SecureBuffer(HASH);
   private final SecureBuffer state = new SecureBuffer(ALL);
+  private final long hmac = Libcrypto.checked(LibcryptoCurves.HMAC_CTX_new(), "HMAC_CTX_new");
 
   /**
    * @param scalar the private scalar, 32 octets
@@ -49,20 +55,15 @@ final class NonceGenerator6979 implements AutoCloseable {
 
   /** HMAC under K of the first octets of the state, to K or to V. */
   private void mac(int octets, SecureBuffer to) {
-    Libcrypto.checked(
-        LibcryptoCurves.HMAC(
-            LibcryptoCurves.EVP_sha256(),
-            key.address(),
-            HASH,
-            state.address(),
-            octets,
-            to.address(),
-            new int[1]),
-        "HMAC");
+    Libcrypto.check(
+        LibcryptoCurves.HMAC_Init_ex(hmac, key.address(), HASH, SHA_256, 0), "HMAC_Init_ex");
+    Libcrypto.check(LibcryptoCurves.HMAC_Update(hmac, state.address(), octets), "HMAC_Update");
+    Libcrypto.check(LibcryptoCurves.HMAC_Final(hmac, to.address(), 0), "HMAC_Final");
   }
 
   @Override
   public void close() {
+    LibcryptoCurves.HMAC_CTX_free(hmac); // Which clears it.
     key.close();
     state.close();
   }

@@ -115,6 +115,12 @@ final class OpensslEngine implements SecretArithmetic {
     }
 
     @Override
+    public BigInteger multiply(BigInteger a, BigInteger b, BigInteger modulus) {
+      Operands.checkModulus(modulus);
+      return keptOrNew(modulus).publicProduct(a.mod(modulus), b.mod(modulus));
+    }
+
+    @Override
     public BigInteger product(
         BigInteger a, BigInteger x, BigInteger b, BigInteger y, BigInteger modulus) {
       Operands.checkModulus(modulus);

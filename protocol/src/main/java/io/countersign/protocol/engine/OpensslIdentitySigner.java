@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.thresholdrsa.Digests;
 import java.util.Arrays;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -44,7 +45,7 @@ final class OpensslIdentitySigner implements IdentitySigner {
 
   @Override
   public byte[] sign(byte[] message) {
-    byte[] hash = Sha256.of(message);
+    byte[] hash = Digests.sha256(message);
     use.readLock().lock();
     try {
       if (closed) {

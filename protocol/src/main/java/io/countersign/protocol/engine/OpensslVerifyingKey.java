@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.thresholdrsa.Digests;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.util.Arrays;
@@ -22,7 +23,7 @@ final class OpensslVerifyingKey implements VerifyingKey {
 
   @Override
   public boolean verify(byte[] message, byte[] signature) {
-    byte[] digest = Sha256.of(message);
+    byte[] digest = Digests.sha256(message);
     byte[] second = Arrays.copyOfRange(signature, P256.SCALAR_OCTETS, P256.SIGNATURE_OCTETS);
     long parsed = Libcrypto.checked(LibcryptoCurves.ECDSA_SIG_new(), "ECDSA_SIG_new");
     try {

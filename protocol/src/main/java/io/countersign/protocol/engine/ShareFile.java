@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.thresholdrsa.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -141,7 +142,7 @@ final class ShareFile {
   }
 
   private static byte[] digest(byte[] octets, int length) {
-    return Arrays.copyOf(Sha256.of(Arrays.copyOf(octets, length)), DIGEST_OCTETS);
+    return Arrays.copyOf(Digests.sha256(Arrays.copyOf(octets, length)), DIGEST_OCTETS);
   }
 
   ShareFileException.Damaged damaged(String how) {

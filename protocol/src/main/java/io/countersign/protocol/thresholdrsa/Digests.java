@@ -4,8 +4,17 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** Hash functions of the platform, which every Java runtime has. */
-final class Digests {
+public final class Digests {
+  /** To look one up and make it costs more than to hash a message. */
+  private static final ThreadLocal<MessageDigest> SHA_256 =
+      ThreadLocal.withInitial(Digests::sha256);
+
   private Digests() {}
+
+  /** SHA-256 of public octets: 32 octets. */
+  public static byte[] sha256(byte[] octets) {
+    return SHA_256.get().digest(octets);
+  }
 
   static MessageDigest sha256() {
     return of("SHA-256");

@@ -49,8 +49,10 @@ public final class Enc {
    * @throws IllegalArgumentException if it has other characters
    */
   public Enc text(String field) {
-    if (!StandardCharsets.US_ASCII.newEncoder().canEncode(field)) {
-      throw new IllegalArgumentException("need ASCII, got " + field);
+    for (int i = 0; i < field.length(); i++) {
+      if (field.charAt(i) > 0x7f) {
+        throw new IllegalArgumentException("need ASCII, got " + field);
+      }
     }
     return octets(field.getBytes(StandardCharsets.US_ASCII));
   }
@@ -81,6 +83,6 @@ public final class Enc {
 
   /** SHA-256 of the encoding. */
   public Octets sha256() {
-    return Octets.of(Digests.sha256().digest(out.toByteArray()));
+    return Octets.of(Digests.sha256(out.toByteArray()));
   }
 }

@@ -15,6 +15,11 @@ public interface ModularPower {
    */
   BigInteger pow(BigInteger base, BigInteger exponent, BigInteger modulus);
 
+  /** {@code a b mod modulus}, modulus odd. */
+  default BigInteger multiply(BigInteger a, BigInteger b, BigInteger modulus) {
+    return a.multiply(b).mod(modulus);
+  }
+
   /** {@code a^x b^y mod modulus}, exponents of any sign, in one pass where that is quicker. */
   default BigInteger product(
       BigInteger a, BigInteger x, BigInteger b, BigInteger y, BigInteger modulus) {

@@ -49,7 +49,7 @@ public final class Octets {
 
   /** SHA-256 of these octets. */
   public Octets sha256() {
-    return new Octets(Digests.sha256().digest(bytes));
+    return new Octets(Digests.sha256(bytes));
   }
 
   @Override

@@ -32,6 +32,6 @@ record RsaRoot(BigInteger a, BigInteger b) {
 
   /** {@code W^a x^b mod N}: the signature or its negative, if W is right. */
   BigInteger candidate(ValueGroup group, BigInteger w, BigInteger x) {
-    return group.rawPow(w, a).multiply(group.rawPow(x, b)).mod(group.modulus());
+    return group.rawProduct(w, a, x, b);
   }
 }

@@ -68,7 +68,7 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
 
   /** The product. */
   public final BigInteger multiply(BigInteger a, BigInteger b) {
-    return reduce(a.multiply(b));
+    return reduce(power.multiply(a, b, modulus));
   }
 
   /** The square. */
@@ -113,6 +113,11 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
     return under.equals(BigInteger.ONE)
         ? over
         : multiply(over, pow(under, BigInteger.ONE.negate()));
+  }
+
+  /** {@code a^x b^y mod N} in one pass, as {@link #rawPow}. */
+  final BigInteger rawProduct(BigInteger a, BigInteger x, BigInteger b, BigInteger y) {
+    return power.product(a, x, b, y, modulus);
   }
 
   /**

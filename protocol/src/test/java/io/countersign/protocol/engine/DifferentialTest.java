@@ -166,6 +166,9 @@ class DifferentialTest {
             String what = "N=%s a=%s x=%s b=%s y=%s".formatted(modulus, a, x, b, y);
             assertSame(what, engine -> engine.publicPower().product(a, x, b, y, modulus) + "");
             assertSame(what, engine -> engine.publicPower().product(b, y, a, x, modulus) + "");
+            if (modulus.testBit(0)) {
+              assertSame(what, engine -> engine.publicPower().multiply(a, x, modulus) + "");
+            }
           }
         }
       }

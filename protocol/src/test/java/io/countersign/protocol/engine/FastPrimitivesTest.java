@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.Provider;
+import java.security.Signature;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import javax.crypto.AEADBadTagException;
@@ -78,6 +82,30 @@ class FastPrimitivesTest {
       byte[] expected = MessageDigest.getInstance("SHA-256", "SUN").digest(text);
       assertThat(quick.digest()).isEqualTo(expected);
       assertThat(copy.digest()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void handshakesAreSignedAndVerifiedAsJavaDoes() throws Exception {
+    KeyPairGenerator keys = KeyPairGenerator.getInstance("EC", "SunEC");
+    keys.initialize(256);
+    KeyPair pair = keys.generateKeyPair();
+    List<Signature> both =
+        List.of(
+            Signature.getInstance("SHA256withECDSA", "SunEC"),
+            Signature.getInstance("SHA256withECDSA", fast.orElseThrow()));
+    byte[] text = octets(100);
+    for (Signature signer : both) {
+      signer.initSign(pair.getPrivate());
+      signer.update(text);
+      byte[] made = signer.sign();
+      for (Signature verifier : both) {
+        verifier.initVerify(pair.getPublic());
+        verifier.update(text);
+        assertThat(verifier.verify(made)).isTrue();
+        verifier.update(octets(100));
+        assertThat(verifier.verify(made)).isFalse();
+      }
     }
   }
 
