@@ -1,9 +1,6 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
-import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -153,9 +150,8 @@ record Stored(
   private Map<String, Map<String, SignedApproval>> gathered(RequestEvent.ApprovalsGathered event) {
     Map<String, SignedApproval> ofDevice = new TreeMap<>();
     for (String text : event.approvals()) {
-      Jws jws = Jws.parse(text, Approval.TYPE, SignedApproval.MAX_CHARS);
-      Approval approval = Json.read("approval", jws.payload().toByteArray(), Approval.class);
-      ofDevice.put(approval.agent(), new SignedApproval(jws, approval));
+      SignedApproval signed = SignedApproval.again(text);
+      ofDevice.put(signed.approval().agent(), signed);
     }
     return With.entry(approvals, event.device(), Map.copyOf(ofDevice));
   }

@@ -37,17 +37,17 @@ public record AgentCall(
 
   public AgentCall {
     check(v == VERSION, "version " + v + ", this program knows " + VERSION);
-    check(ring.matches("[0-9a-f]{64}"), "ring must be 32 octets in lower-case hex");
+    check(Hex.spells(ring, 32), "ring must be 32 octets in lower-case hex");
     Name.require("coordinator", coordinator);
     Name.require("agent", agent);
-    check(challenge.matches("[0-9a-f]{32}"), "challenge must be 16 octets in lower-case hex");
-    check(nonce.matches("[0-9a-f]{32}"), "nonce must be 16 octets in lower-case hex");
+    check(Hex.spells(challenge, 16), "challenge must be 16 octets in lower-case hex");
+    check(Hex.spells(nonce, 16), "nonce must be 16 octets in lower-case hex");
     check(method.equals("GET") || method.equals("POST"), "method must be GET or POST");
     check(
         target.startsWith("/") && target.length() <= MAX_TARGET,
         "target must be a path of at most " + MAX_TARGET + " characters");
     check(
-        evidence.isEmpty() || evidence.matches("[0-9a-f]{64}"),
+        evidence.isEmpty() || Hex.spells(evidence, 32),
         "evidence must be 32 octets in lower-case hex, or nothing");
   }
 

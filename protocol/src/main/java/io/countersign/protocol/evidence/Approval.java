@@ -31,11 +31,10 @@ public record Approval(
 
   public Approval {
     check(v == VERSION, "version " + v + ", this program knows " + VERSION);
-    check(request.matches("[0-9a-f]{64}"), "request id must be 32 octets in lower-case hex");
+    check(Hex.spells(request, 32), "request id must be 32 octets in lower-case hex");
     Name.require("device", device);
-    check(
-        deviceSerial.matches("[0-9a-f]{32}"), "device serial must be 16 octets in lower-case hex");
-    check(digest.matches("([0-9a-f]{2}){1,64}"), "digest must be lower-case hex");
+    check(Hex.spells(deviceSerial, 16), "device serial must be 16 octets in lower-case hex");
+    check(Hex.spells(digest, 1, 64), "digest must be lower-case hex");
     Name.require("key", key);
     Name.require("purpose", purpose);
     Name.require("agent", agent);

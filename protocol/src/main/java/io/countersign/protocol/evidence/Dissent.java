@@ -33,9 +33,9 @@ public record Dissent(
 
   public Dissent {
     check(v == VERSION, "version " + v + ", this program knows " + VERSION);
-    check(request.matches("[0-9a-f]{64}"), "request id must be 32 octets in lower-case hex");
+    check(Hex.spells(request, 32), "request id must be 32 octets in lower-case hex");
     Name.require("device", device);
-    check(digest.matches("([0-9a-f]{2}){1,64}"), "digest must be lower-case hex");
+    check(Hex.spells(digest, 1, 64), "digest must be lower-case hex");
     Name.require("agent", agent);
     check(act.equals(REFUSE) || act.equals(WITHDRAW), "act must be refuse or withdraw");
     check(

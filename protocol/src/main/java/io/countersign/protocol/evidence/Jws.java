@@ -27,6 +27,11 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
 
   private static final Set<String> ALGORITHMS = Set.of("ES256", "RS256");
 
+  /** One signer has one header for each type; none that we write has more characters. */
+  private static final int USUAL_HEADER = 256;
+
+  private static final Memo<String, Header> HEADERS = new Memo<>(509, Jws::header);
+
   /** Exactly these header parameters: no {@code crit}, no key that came along. */
   private record Header(String alg, String kid, String typ) {}
 
@@ -96,7 +101,7 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     if (parts.length != 3) {
       throw new EvidenceException("jws", "not a compact JWS");
     }
-    Header header = Json.read("jws", decode(parts[0]), Header.class);
+    Header header = parts[0].length() <= USUAL_HEADER ? HEADERS.of(parts[0]) : header(parts[0]);
     if (!ALGORITHMS.contains(header.alg())) {
       throw new EvidenceException(
           "jws", "algorithm '" + Name.printable(header.alg()) + "', want ES256 or RS256");
@@ -111,6 +116,10 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     }
     decode(parts[2]);
     return new Jws(text, header.alg(), header.typ(), header.kid(), Octets.of(decode(parts[1])));
+  }
+
+  private static Header header(String part) {
+    return Json.read("jws", decode(part), Header.class);
   }
 
   /**

@@ -4,7 +4,8 @@ import java.util.regex.Pattern;
 
 /** Names of rings, nodes, agents and keys: {@code [a-z0-9-]{1,32}} (DESIGN.md "Decided now" 3). */
 public final class Name {
-  private static final Pattern FORM = Pattern.compile("[a-z0-9-]{1,32}");
+  private static final int LONGEST = 32;
+  private static final Pattern UNPRINTABLE = Pattern.compile("[^\\p{Print}]");
 
   private static final int ZERO_WIDTH_NON_JOINER = 0x200c;
   private static final int ZERO_WIDTH_JOINER = 0x200d;
@@ -12,7 +13,16 @@ public final class Name {
   private Name() {}
 
   public static boolean isValid(String name) {
-    return FORM.matcher(name).matches();
+    if (name.isEmpty() || name.length() > LONGEST) {
+      return false;
+    }
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
+      if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-') {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
@@ -47,6 +57,6 @@ public final class Name {
   /** The text without anything that could forge a log line or a terminal, cut at 64 characters. */
   public static String printable(String text) {
     String cut = text.length() > 64 ? text.substring(0, 64) + "..." : text;
-    return cut.replaceAll("[^\\p{Print}]", "?");
+    return UNPRINTABLE.matcher(cut).replaceAll("?");
   }
 }

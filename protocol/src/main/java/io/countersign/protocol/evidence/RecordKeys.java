@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Provider;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -25,6 +26,10 @@ import java.util.Optional;
 public final class RecordKeys {
   private static final int MIN_CARD_BITS = 2048;
   private static final int MIN_EXPONENT_BITS = 16;
+
+  /** To hand a key to the provider costs more than to verify with it. */
+  private static final Memo<RSAPublicKey, PublicKey> TRANSLATED =
+      new Memo<>(1021, RecordKeys::translated);
 
   private RecordKeys() {}
 
@@ -99,6 +104,17 @@ public final class RecordKeys {
     }
   }
 
+  private static PublicKey translated(RSAPublicKey key) {
+    Optional<Provider> fast = FastProvider.forVerification();
+    try {
+      return fast.isEmpty()
+          ? key
+          : (PublicKey) KeyFactory.getInstance("RSA", fast.get()).translateKey(key);
+    } catch (GeneralSecurityException e) {
+      return key; // Whoever verifies with it meets the same.
+    }
+  }
+
   /** RSASSA-PKCS1-v1_5 with SHA-256. */
   public static boolean verifyRs256(RSAPublicKey key, byte[] octets, byte[] signature) {
     Optional<Provider> fast = FastProvider.forVerification();
@@ -107,7 +123,7 @@ public final class RecordKeys {
           fast.isPresent()
               ? Signature.getInstance("SHA256withRSA", fast.get())
               : Signature.getInstance("SHA256withRSA");
-      verifier.initVerify(key);
+      verifier.initVerify(TRANSLATED.of(key));
       verifier.update(octets);
       return verifier.verify(signature);
     } catch (GeneralSecurityException e) {

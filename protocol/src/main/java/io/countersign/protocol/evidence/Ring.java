@@ -130,10 +130,12 @@ public final class Ring {
 
     /** The index of a device in this key, 1 to n. */
     public Optional<Integer> indexOf(String device) {
-      return record.devices().stream()
-          .filter(d -> d.name().equals(device))
-          .map(KeyRecord.Device::index)
-          .findFirst();
+      for (KeyRecord.Device one : record.devices()) {
+        if (one.name().equals(device)) {
+          return Optional.of(one.index());
+        }
+      }
+      return Optional.empty();
     }
 
     /**

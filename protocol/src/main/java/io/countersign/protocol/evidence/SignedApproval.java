@@ -10,6 +10,9 @@ import java.time.Instant;
 public record SignedApproval(Jws jws, Approval approval) {
   public static final int MAX_CHARS = 4 * 1024;
 
+  /** Of the approvals at work; nothing in it is verified. */
+  private static final Memo<String, SignedApproval> READ = new Memo<>(509, SignedApproval::read);
+
   /** Signs with a card's RSA user key. */
   public static SignedApproval sign(Approval approval, String agentSerial, Jws.Signer card) {
     return new SignedApproval(
@@ -22,17 +25,27 @@ public record SignedApproval(Jws jws, Approval approval) {
    * @throws EvidenceException {@code jws}, {@code approval} if it cannot be read
    */
   public static String agentOf(String text) {
-    return again(text).agent();
+    return again(text).approval().agent();
   }
 
   /** When an approval that was verified before expires, in seconds since 1970. */
   public static long expiryOf(String text) {
-    return again(text).expires();
+    return again(text).approval().expires();
   }
 
-  private static Approval again(String text) {
+  /**
+   * An approval that was verified before; this only reads it.
+   *
+   * @throws EvidenceException {@code jws}, {@code approval} if it cannot be read
+   */
+  public static SignedApproval again(String text) {
+    return READ.of(text);
+  }
+
+  private static SignedApproval read(String text) {
     Jws jws = Jws.parse(text, Approval.TYPE, MAX_CHARS);
-    return Json.read("approval", jws.payload().toByteArray(), Approval.class);
+    return new SignedApproval(
+        jws, Json.read("approval", jws.payload().toByteArray(), Approval.class));
   }
 
   /**
@@ -46,8 +59,9 @@ public record SignedApproval(Jws jws, Approval approval) {
    */
   public static SignedApproval verified(
       String text, SignedRequest request, Ring ring, Ring.Party device, Instant now) {
-    Jws jws = Jws.parse(text, Approval.TYPE, MAX_CHARS);
-    Approval approval = Json.read("approval", jws.payload().toByteArray(), Approval.class);
+    SignedApproval read = READ.of(text);
+    Jws jws = read.jws();
+    Approval approval = read.approval();
     if (!approval.device().equals(device.name())
         || !approval.deviceSerial().equals(device.serial())) {
       throw new EvidenceException(

@@ -20,6 +20,20 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   /** Clocks of parties may differ by this much. */
   public static final long CLOCK_SKEW_SECONDS = 120;
 
+  /** Of the requests at work; nothing in it is verified. */
+  private static final Memo<String, SignedRequest> READ = new Memo<>(127, SignedRequest::read);
+
+  /** Whether a key signed a request never changes; whether that key counts is asked each time. */
+  private static final Memo<Claim, SignedRequest> VERIFIED = new Memo<>(127, Claim::verify);
+
+  /** That a requester signed this text. */
+  private record Claim(SignedRequest read, Ring.Party requester) {
+    SignedRequest verify() {
+      read.jws().verify("ES256", requester.serial(), requester::verify, "request:signature");
+      return read;
+    }
+  }
+
   /** Signs a request as the given requester. */
   public static SignedRequest sign(SigningRequest request, String serial, Jws.Signer identity) {
     Jws jws = Jws.sign("ES256", SigningRequest.TYPE, serial, Json.write(request), identity);
@@ -34,8 +48,8 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
    *     request:signature} if the signature is not his
    */
   public static SignedRequest verified(String text, Ring ring) {
-    Jws jws = Jws.parse(text, SigningRequest.TYPE, MAX_CHARS);
-    SigningRequest request = request(jws);
+    SignedRequest read = READ.of(text);
+    SigningRequest request = read.request();
     Ring.Party requester =
         ring.party(request.requester())
             .filter(p -> p.role() == Role.REQUESTER)
@@ -44,8 +58,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
                     new EvidenceException(
                         "request:requester",
                         "'" + request.requester() + "' is not a registered requester"));
-    jws.verify("ES256", requester.serial(), requester::verify, "request:signature");
-    return new SignedRequest(jws, request, jws.payloadSha256());
+    return VERIFIED.of(new Claim(read, requester));
   }
 
   /**
@@ -60,11 +73,14 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
 
   /** What a request asks for that was verified before. */
   public static SigningRequest again(String text) {
-    return request(Jws.parse(text, SigningRequest.TYPE, MAX_CHARS));
+    return READ.of(text).request();
   }
 
-  private static SigningRequest request(Jws jws) {
-    return Json.read("request", jws.payload().toByteArray(), SigningRequest.class);
+  private static SignedRequest read(String text) {
+    Jws jws = Jws.parse(text, SigningRequest.TYPE, MAX_CHARS);
+    SigningRequest request =
+        Json.read("request", jws.payload().toByteArray(), SigningRequest.class);
+    return new SignedRequest(jws, request, jws.payloadSha256());
   }
 
   private static Octets digest(SignatureAlgorithm algorithm, byte[] content) {

@@ -60,7 +60,7 @@ public record SigningRequest(
         mode.equals("parallel") || mode.equals("serial") || mode.equals(MODE_ANY),
         "mode must be parallel, serial or any, got '" + Name.printable(mode) + "'");
     check(
-        digest.matches("[0-9a-f]*") && digest.length() == 2 * algorithm.digestLength(),
+        Hex.spells(digest, algorithm.digestLength()),
         "digest must be " + algorithm.digestLength() + " octets in lower-case hex");
     check(size > 0, "size must be at least 1 octet, got " + size);
     check(
@@ -80,7 +80,7 @@ public record SigningRequest(
         "validity must be positive, at most "
             + MAX_VALIDITY_SECONDS
             + " s, and end before the year 10000");
-    check(nonce.matches("[0-9a-f]{32}"), "nonce must be 16 octets in lower-case hex");
+    check(Hex.spells(nonce, 16), "nonce must be 16 octets in lower-case hex");
   }
 
   public SignatureAlgorithm algorithm() {

@@ -189,10 +189,24 @@ final class LogLines {
     out.append(']');
   }
 
+  /** How many characters at the beginning need no escape: mostly all, which are copied at once. */
+  private static int plainLength(String text) {
+    char[] all = text.toCharArray();
+    for (int i = 0; i < all.length; i++) {
+      char c = all[i];
+      if (c < 0x20 || c > 0x7e || c == '"' || c == '\\') {
+        return i;
+      }
+    }
+    return all.length;
+  }
+
   /** Printable ASCII stands for itself; a log can be shown on a terminal without harm. */
   private static void quoted(StringBuilder out, String text) {
     out.append('"');
-    for (int i = 0; i < text.length(); i++) {
+    int plain = plainLength(text);
+    out.append(text.substring(0, plain));
+    for (int i = plain; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '"' || c == '\\') {
         out.append('\\').append(c);

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The payloads' code: CBOR, with the allow-list of types. */
 public final class Wire {
@@ -49,6 +50,7 @@ public final class Wire {
           .build();
 
   private static final Map<String, Class<? extends WireMessage>> TYPES = new LinkedHashMap<>();
+  private static final Map<Class<?>, String> WORDS = new ConcurrentHashMap<>();
 
   static {
     register(DeviceProtocol.class);
@@ -78,7 +80,7 @@ public final class Wire {
   }
 
   public static String typeOf(WireMessage message) {
-    return word(message.getClass());
+    return WORDS.computeIfAbsent(message.getClass(), Wire::word);
   }
 
   public static byte[] encode(Object value) {
