@@ -35,6 +35,9 @@ sealed interface CoreMessage {
   /** The shares of another record of the ring were taken over, or not. */
   record OpenedAgain(@Nullable Throwable failure) implements CoreMessage {}
 
+  /** What had arrived together was judged: its records can be written together. */
+  record Gathered() implements CoreMessage {}
+
   /** The batch that was written last is durable. */
   record Synced() implements CoreMessage {}
 

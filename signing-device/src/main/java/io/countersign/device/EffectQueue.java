@@ -29,6 +29,11 @@ final class EffectQueue {
     waiting.addAll(effects);
   }
 
+  /** After {@link #release}: whether entries wait, and none are being synced. */
+  boolean wantsWriting() {
+    return syncing == 0 && !waiting.isEmpty();
+  }
+
   /** The entries to write now; empty while a batch is being synced or when there is none. */
   List<LogEntry> nextBatch() {
     List<LogEntry> batch = new ArrayList<>();

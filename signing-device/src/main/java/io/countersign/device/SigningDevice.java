@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.device.CoreMessage.Asked;
+import io.countersign.device.CoreMessage.Gathered;
 import io.countersign.device.CoreMessage.Happened;
 import io.countersign.device.CoreMessage.OpenedAgain;
 import io.countersign.device.CoreMessage.Prepared;
@@ -42,6 +43,7 @@ import java.util.concurrent.Executor;
  *
  * <pre>
  *   Happened, Asked     step, effects into the queue
+ *   Gathered            what waits in the queue is written, as one batch
  *   Synced              the effects behind that batch are carried out
  *   Unwritable          nothing is done any more: see HaltedDevice
  *   Ticked              step
@@ -70,6 +72,9 @@ public final class SigningDevice {
   private final EffectQueue effects = new EffectQueue();
   private CoreState state = CoreState.EMPTY;
   private LogHead head;
+
+  /** Whether {@link Gathered} is on its way. */
+  private boolean gathering;
 
   private SigningDevice(
       ActorContext<CoreMessage> context, DeviceSetup setup, ActorRef<DeviceFront.FromCore> front) {
@@ -126,6 +131,7 @@ public final class SigningDevice {
     return Behaviors.receive(CoreMessage.class)
         .onMessage(Happened.class, this::onHappened)
         .onMessage(Asked.class, this::onAsked)
+        .onMessage(Gathered.class, message -> onGathered())
         .onMessage(Synced.class, message -> onSynced())
         .onMessage(RecordTold.class, this::onRecordTold)
         .onMessage(RecordKept.class, this::onRecordKept)
@@ -207,6 +213,17 @@ public final class SigningDevice {
 
   private Behavior<CoreMessage> pump() {
     effects.release().forEach(this::carryOut);
+    if (!gathering && effects.wantsWriting()) {
+      gathering = true;
+      // By way of the dispatcher, so that the front hands on what it has before.
+      ActorRef<CoreMessage> self = context.getSelf();
+      context.getExecutionContext().execute(() -> self.tell(new Gathered()));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<CoreMessage> onGathered() {
+    gathering = false;
     List<LogEntry> batch = effects.nextBatch();
     if (!batch.isEmpty()) {
       setup.log().know(state.ledger());

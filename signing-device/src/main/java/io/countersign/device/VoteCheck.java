@@ -31,6 +31,9 @@ final class VoteCheck {
           "need one vote of each signer " + attempt.plan().signers() + ", got " + voters);
     }
     for (Vote vote : votes) {
+      if (vote.device() == attempt.index() && vote.signature().equals(attempt.vote())) {
+        continue; // Its own, as it gave it.
+      }
       Ring.Party voter = sessions.party(key, vote.device());
       byte[] signed = SignedOctets.vote(attempt.header(), vote.device()).toByteArray();
       if (!voter.verify(signed, vote.signature().toByteArray())) {
