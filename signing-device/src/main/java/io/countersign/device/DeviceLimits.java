@@ -27,6 +27,7 @@ import java.time.Duration;
  * @param tick how often what is over is forgotten
  * @param witnessEvery how often at most a head of one other node's log is recorded
  * @param lockOut when a sender is locked out
+ * @param preparesProofs whether it computes halves of proofs while it is idle
  */
 public record DeviceLimits(
     int messagesInWork,
@@ -43,7 +44,8 @@ public record DeviceLimits(
     int noticesPerDay,
     Duration tick,
     Duration witnessEvery,
-    LockOutPolicy lockOut) {
+    LockOutPolicy lockOut,
+    boolean preparesProofs) {
   /** What a node uses unless it is told otherwise. */
   public static final DeviceLimits DEFAULT =
       new DeviceLimits(
@@ -61,7 +63,8 @@ public record DeviceLimits(
           5_000,
           Duration.ofSeconds(10),
           Duration.ofMinutes(10),
-          LockOutPolicy.DEFAULT);
+          LockOutPolicy.DEFAULT,
+          /* preparesProofs= */ true);
 
   /**
    * Checks the bounds.
@@ -87,6 +90,15 @@ public record DeviceLimits(
 
   /** The same with another rule for lock-outs. */
   public DeviceLimits with(LockOutPolicy policy) {
+    return with(policy, preparesProofs);
+  }
+
+  /** The same for a device that makes each proof whole when it is asked for. */
+  public DeviceLimits unprepared() {
+    return with(lockOut, /* prepares= */ false);
+  }
+
+  private DeviceLimits with(LockOutPolicy policy, boolean prepares) {
     return new DeviceLimits(
         messagesInWork,
         octetsInWork,
@@ -102,7 +114,8 @@ public record DeviceLimits(
         noticesPerDay,
         tick,
         witnessEvery,
-        policy);
+        policy,
+        prepares);
   }
 
   private static void positive(String what, long value) {

@@ -81,7 +81,7 @@ final class JobRunner {
 
   /** A job comes first. */
   private void prepareWhileIdle() {
-    if (computing == 0 && !preparing && !prepared) {
+    if (computing == 0 && !preparing && !prepared && setup.limits().preparesProofs()) {
       preparing = true;
       context.pipeToSelf(
           CompletableFuture.supplyAsync(work::prepare, compute),

@@ -243,6 +243,7 @@ final class Bench {
         d.noticesPerDay(),
         d.tick(),
         d.witnessEvery(),
-        LockOutPolicy.DEFAULT);
+        LockOutPolicy.DEFAULT,
+        /* preparesProofs= */ true);
   }
 }

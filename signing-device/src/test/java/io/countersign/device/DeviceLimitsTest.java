@@ -26,7 +26,8 @@ class DeviceLimitsTest {
                 5_000,
                 Duration.ofSeconds(10),
                 Duration.ofMinutes(10),
-                LockOutPolicy.DEFAULT));
+                LockOutPolicy.DEFAULT,
+                /* preparesProofs= */ true));
   }
 
   @Test

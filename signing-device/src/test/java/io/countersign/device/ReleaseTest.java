@@ -347,6 +347,7 @@ class ReleaseTest {
         d.noticesPerDay(),
         d.tick(),
         d.witnessEvery(),
-        LockOutPolicy.DEFAULT);
+        LockOutPolicy.DEFAULT,
+        /* preparesProofs= */ true);
   }
 }

@@ -709,6 +709,7 @@ class SigningDeviceTest {
         d.noticesPerDay(),
         d.tick(),
         d.witnessEvery(),
-        LockOutPolicy.DEFAULT);
+        LockOutPolicy.DEFAULT,
+        /* preparesProofs= */ true);
   }
 }

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A signing device under its guard. */
 final class DeviceNode extends Node {
+  private static final int PREPARING_ONE_IN = 10;
+
   private @Nullable Consumer<byte[]> beats;
   private final Witness witness;
   private boolean destroyed;
@@ -94,7 +96,7 @@ final class DeviceNode extends Node {
             outbox,
             clock(),
             secureRandom(),
-            DeviceLimits.DEFAULT,
+            limits(),
             Gate.ALWAYS,
             next -> {});
     return GuardedDevice.create(guard, device);
@@ -112,6 +114,12 @@ final class DeviceNode extends Node {
           return false;
         }
       };
+
+  /** Few prepare proofs: most of these are never asked for, and took a seventh of a run's time. */
+  private DeviceLimits limits() {
+    boolean prepares = world().random("proofs of " + name()).nextInt(PREPARING_ONE_IN) == 0;
+    return prepares ? DeviceLimits.DEFAULT : DeviceLimits.DEFAULT.unprepared();
+  }
 
   private BeatOpener opener() {
     KnownRing known = world().known();
