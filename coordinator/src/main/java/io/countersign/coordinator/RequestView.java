@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import java.util.Base64;
 import java.util.List;
 
 /**
@@ -24,6 +25,7 @@ import java.util.List;
  * @param accepted seconds since 1970
  * @param notAfter seconds since 1970
  * @param ended seconds since 1970, 0 while it is open
+ * @param signature base64; empty before it is signed, in lists and events, and for agents
  */
 public record RequestView(
     String id,
@@ -45,7 +47,8 @@ public record RequestView(
     String reason,
     long accepted,
     long notAfter,
-    long ended) {
+    long ended,
+    String signature) {
 
   /** State of a request whose people have not yet agreed at enough devices. */
   public static final String COLLECTING = "collecting";
@@ -110,6 +113,32 @@ public record RequestView(
 
   /** A device that gave a wrong value. */
   public record CulpritView(String device, String check) {}
+
+  /** The same with its signature, which gets in no other way (I4). */
+  public RequestView with(ReleasedSignature released) {
+    return new RequestView(
+        id,
+        name,
+        key,
+        algorithm,
+        mode,
+        digest,
+        size,
+        requester,
+        state,
+        people,
+        devices,
+        missing,
+        canSucceed,
+        attempts,
+        signers,
+        culprits,
+        reason,
+        accepted,
+        notAfter,
+        ended,
+        Base64.getEncoder().encodeToString(released.octets().toByteArray()));
+  }
 
   /**
    * Whether the state will not change any more. Not named as a property: {@code ended} is a time.

@@ -44,7 +44,8 @@ final class RequestViews {
         reason(stored),
         stored.accepted(),
         request.notAfter(),
-        ended(stored));
+        ended(stored),
+        "");
   }
 
   private static String missing(Situation situation) {

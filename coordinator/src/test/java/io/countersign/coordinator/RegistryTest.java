@@ -259,7 +259,8 @@ class RegistryTest {
         v.reason(),
         when,
         v.notAfter(),
-        v.ended());
+        v.ended(),
+        "");
   }
 
   private static Octets id(int number) {

@@ -70,7 +70,7 @@ final class RequestRoutes {
     }
     Routes.requireGet(request);
     return switch (what) {
-      case "" -> found(id, requester, waitFor).thenApply(found -> Routes.ok(found.view()));
+      case "" -> found(id, requester, waitFor).thenApply(found -> Routes.ok(whole(found)));
       case "signature" -> found(id, requester, Duration.ZERO).thenApply(RequestRoutes::signature);
       case "evidence" -> found(id, requester, Duration.ZERO).thenCompose(evidence::show);
       case "events" -> found(id, requester, Duration.ZERO).thenApply(now -> events(id, requester));
@@ -123,14 +123,14 @@ final class RequestRoutes {
             reply ->
                 reply instanceof CoordinatorCommand.Accepted && !waitFor.isZero()
                     ? found(signed.id(), signed.request().requester(), waitFor)
-                        .thenApply(found -> submitted(found.view(), found.view().over()))
+                        .thenApply(found -> submitted(whole(found), found.view().over()))
                     : CompletableFuture.completedFuture(submitted(reply)));
   }
 
   private static HttpResponse submitted(CoordinatorCommand.Reply reply) {
     return reply instanceof CoordinatorCommand.Accepted accepted
         ? submitted(accepted.view(), /* known= */ false)
-        : submitted(found(reply).view(), /* known= */ true);
+        : submitted(whole(found(reply)), /* known= */ true);
   }
 
   /**
@@ -171,7 +171,12 @@ final class RequestRoutes {
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->
                 new CoordinatorCommand.Cancel(id, requester, replyTo))
-        .thenApply(reply -> Routes.ok(found(reply).view()));
+        .thenApply(reply -> Routes.ok(whole(found(reply))));
+  }
+
+  /** With its signature, if there is one, which saves its requester a second question. */
+  private static RequestView whole(CoordinatorCommand.Found found) {
+    return found.signature().map(found.view()::with).orElse(found.view());
   }
 
   private static HttpResponse signature(CoordinatorCommand.Found found) {

@@ -119,6 +119,10 @@ class HttpApiTest {
 
     assertThat(view.get("state").asText()).isEqualTo("signed");
     assertThat(verifies(octets(operator, location + "/signature").body())).isTrue();
+    assertThat(verifies(view.get("signature").binaryValue())).isTrue();
+    assertThat(json(accepted).get("signature").asText()).isEmpty();
+    assertThat(json(post(operator, body(request, DOCUMENT))).get("signature"))
+        .isEqualTo(view.get("signature"));
   }
 
   @Test

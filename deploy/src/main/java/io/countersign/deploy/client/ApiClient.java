@@ -154,6 +154,15 @@ public final class ApiClient {
     return Octets.of(get("/v1/requests/" + id + "/signature", ApiLine.ANSWER));
   }
 
+  /** The same of what {@link #submit} or {@link #show} gave, which needs no further question. */
+  public static Octets signature(RequestView signed) {
+    try {
+      return Octets.of(Base64.getDecoder().decode(signed.signature()));
+    } catch (IllegalArgumentException notBase64) {
+      return Octets.EMPTY; // Which verifies under no key.
+    }
+  }
+
   /** How a request that is signed came to be signed: an evidence file, not yet checked. */
   public byte[] evidence(String id) throws InterruptedException {
     return get("/v1/requests/" + id + "/evidence", ApiLine.ANSWER);

@@ -71,16 +71,15 @@ public final class Signing {
       view = show(view, poll, deadline);
     }
     seen.accept(view);
-    return ended(wish, view, reached);
+    return ended(wish, view);
   }
 
-  private SigningOutcome ended(Requests.Wish wish, RequestView view, Instant reached)
-      throws IOException, InterruptedException {
+  private SigningOutcome ended(Requests.Wish wish, RequestView view) throws IOException {
     if (!view.state().equals(RequestView.SIGNED)) {
       requests.ended(wish);
       return new SigningOutcome.Refused(view);
     }
-    Octets signature = reach(() -> api.signature(view.id()), reached);
+    Octets signature = ApiClient.signature(view);
     boolean good =
         SignatureVerifier.verify(
             wish.key().modulus(),
