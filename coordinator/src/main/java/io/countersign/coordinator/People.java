@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** The part of a request that deals with agents: asks them, and counts what they say (M6, M16). */
 final class People {
@@ -26,8 +25,12 @@ final class People {
   /** A copy of a document that nobody answered by then is no longer in this process. */
   private static final Duration COPY_TIME = Duration.ofSeconds(1);
 
-  /** An envelope weighs at least so much, however short the document, in octets. */
-  private static final long LEAST_COPY = 16 * 1024;
+  /**
+   * An envelope weighs at least so much, however short the document, in octets: few enough are on
+   * their way then that cards answer within {@link #ASK_MORE}, and a ring under load does not ask
+   * everybody.
+   */
+  private static final long LEAST_COPY = 48 * 1024;
 
   private People() {}
 
@@ -38,8 +41,12 @@ final class People {
    * or a device is slow, everybody is. Who decides himself is not asked: he looks into his inbox.
    */
   static void ask(Turn turn) {
-    if (!turn.now().isBefore(turn.progress().copiesUntil())) {
+    if (!turn.progress().copies().isEmpty()
+        && !turn.now().isBefore(turn.progress().copiesUntil())) {
       turn.progress(turn.progress().withCopies(Set.of(), Instant.EPOCH));
+    }
+    if (needsNobody(turn)) {
+      return;
     }
     List<Ring.Agent> due = due(turn);
     if (!due.isEmpty() && !isSlow(turn)) {
@@ -67,39 +74,55 @@ final class People {
     due.forEach(agent -> ask(turn, agent));
   }
 
+  /**
+   * Whether this was a yes from which nothing follows yet: more are needed, and are on their way.
+   */
+  static boolean awaitsMore(Turn turn, RequestInput input) {
+    return input instanceof RequestInput.FromAgents from
+        && from.message() instanceof AgentProtocol.Approved
+        && turn.isIdle()
+        && !turn.progress().copies().isEmpty()
+        && Situation.of(turn).quorums() < turn.matter().threshold();
+  }
+
+  /** Whether an attempt runs, whose signers have their quorums, and nobody is slow. */
+  private static boolean needsNobody(Turn turn) {
+    return !turn.isIdle() && !isSlow(turn);
+  }
+
   /** Whether somebody who was asked has not agreed in good time, or a device does not answer. */
   private static boolean isSlow(Turn turn) {
     if (Hedging.wantsOthers(turn)) {
       return true;
     }
     Situation situation = Situation.of(turn);
-    return turn.progress().asks().entrySet().stream()
-        .filter(
-            asked ->
-                asked.getValue().declined().isPresent()
-                    || !turn.now().isBefore(asked.getValue().last().plus(ASK_MORE)))
-        .anyMatch(
-            asked ->
-                turn.ring()
-                    .agent(asked.getKey())
-                    .filter(a -> !situation.approvals(a.device()).containsKey(a.name()))
-                    .isPresent());
+    Instant longAgo = turn.now().minus(ASK_MORE);
+    for (Map.Entry<String, Progress.Ask> asked : turn.progress().asks().entrySet()) {
+      Progress.Ask ask = asked.getValue();
+      boolean over = ask.tries() > 1 || ask.declined().isPresent() || !ask.last().isAfter(longAgo);
+      if (over && turn.ring().agent(asked.getKey()).filter(situation::lacks).isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static List<Ring.Agent> due(Turn turn) {
+    List<Ring.Agent> due = missed(turn);
+    due.removeIf(agent -> !isDue(turn, agent));
+    return due;
+  }
+
+  /** Agents whose nodes can be asked, at devices that lack their quorum. */
+  private static List<Ring.Agent> missed(Turn turn) {
     Situation situation = Situation.of(turn);
-    List<Ring.Agent> due = new ArrayList<>();
+    List<Ring.Agent> missed = new ArrayList<>();
     for (KeyRecord.Device device : turn.matter().key().record().devices()) {
-      if (situation.isExcluded(device.index()) || situation.isQuorate(device.name())) {
-        continue;
-      }
-      for (Ring.Agent agent : situation.answeredFor(device.name())) {
-        if (isDue(turn, agent)) {
-          due.add(agent);
-        }
+      if (!situation.isExcluded(device.index()) && !situation.isQuorate(device.name())) {
+        missed.addAll(situation.answeredFor(device.name()));
       }
     }
-    return due;
+    return missed;
   }
 
   /** Octets of all copies of the request's document that its agents may be sent at once. */
@@ -134,8 +157,19 @@ final class People {
     return ask.tries() <= 1 ? ask.last() : ask.last().plus(limits.askAgainMin());
   }
 
-  /** When the agent is asked again if he does not answer and nothing changes. */
-  static Instant nextAsk(Turn turn, Ring.Agent agent, Progress.Ask ask) {
+  /** When those who were asked are asked again, if they do not answer and nothing changes. */
+  static List<Instant> nextAsks(Turn turn) {
+    List<Instant> times = new ArrayList<>();
+    for (Ring.Agent agent : missed(turn)) {
+      Progress.Ask ask = turn.progress().asks().get(agent.name());
+      if (ask != null) {
+        times.add(needsNobody(turn) ? ask.last().plus(ASK_MORE) : nextAsk(turn, agent, ask));
+      }
+    }
+    return times;
+  }
+
+  private static Instant nextAsk(Turn turn, Ring.Agent agent, Progress.Ask ask) {
     List<Instant> times = new ArrayList<>(List.of(ask.next()));
     Instant askMore = ask.last().plus(ASK_MORE);
     if (turn.now().isBefore(askMore)) {
@@ -271,7 +305,10 @@ final class People {
    * people who will not be asked twice because we crashed.
    */
   static void flush(Turn turn) {
-    boolean complete = turn.progress().approvals().keySet().stream().anyMatch(isComplete(turn));
+    boolean complete = false;
+    for (String device : turn.progress().approvals().keySet()) {
+      complete |= Situation.of(turn).isQuorate(device);
+    }
     if (!complete) {
       turn.progress(turn.progress().withFlushAt(Optional.empty()));
       return;
@@ -300,9 +337,5 @@ final class People {
       }
     }
     turn.progress(turn.progress().withFlushAt(Optional.empty()));
-  }
-
-  private static Predicate<String> isComplete(Turn turn) {
-    return Situation.of(turn)::isQuorate;
   }
 }

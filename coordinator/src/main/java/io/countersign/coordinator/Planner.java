@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
@@ -16,6 +17,12 @@ import java.util.function.Predicate;
  */
 final class Planner {
   private static final int FAR = 8;
+
+  private static final Comparator<Candidate> CLOSEST =
+      Comparator.comparing((Candidate c) -> !c.possible())
+          .thenComparingInt(Candidate::peopleMissing)
+          .thenComparing(c -> !c.hopeful())
+          .thenComparingInt(Candidate::index);
 
   private final List<Candidate> candidates;
   private final int threshold;
@@ -53,7 +60,7 @@ final class Planner {
    */
   Optional<Choice> choose(PerfectHashFamily family, int turn, Set<String> near) {
     List<Integer> order =
-        best(Candidate::quorate, turn, near).stream().map(Candidate::index).toList();
+        best(Candidate::quorate, turn, near, Set.of()).stream().map(Candidate::index).toList();
     if (order.size() < threshold) {
       return Optional.empty();
     }
@@ -67,11 +74,12 @@ final class Planner {
    *
    * @param turn as for {@link #choose}
    * @param near as for {@link #choose}
-   * @param asked agents who were asked already: they are taken first
+   * @param asked agents who were asked already: they and their devices are taken first, whatever
+   *     the loads have become since
    * @return empty if fewer than t devices will do
    */
   Optional<Set<String>> fewest(int turn, Set<String> near, Set<String> asked) {
-    List<Candidate> signers = best(Candidate::hopeful, turn, near);
+    List<Candidate> signers = best(Candidate::hopeful, turn, near, asked);
     if (signers.size() < threshold) {
       return Optional.empty();
     }
@@ -86,17 +94,16 @@ final class Planner {
   }
 
   /** At most t usable devices of a kind, the best first. */
-  private List<Candidate> best(Predicate<Candidate> kind, int turn, Set<String> near) {
+  private List<Candidate> best(
+      Predicate<Candidate> kind, int turn, Set<String> near, Set<String> asked) {
     int n = candidates.size();
-    return candidates.stream()
-        .filter(c -> c.usable() && kind.test(c))
-        .sorted(
-            Comparator.comparingInt(Candidate::strikes)
-                .thenComparing(Candidate::late)
-                .thenComparingInt(c -> c.load() + (near.contains(c.name()) ? 0 : FAR))
-                .thenComparingInt(c -> Math.floorMod(c.index() + turn, n)))
-        .limit(threshold)
-        .toList();
+    return first(
+        c -> c.usable() && kind.test(c),
+        Comparator.comparingInt(Candidate::strikes)
+            .thenComparing(Candidate::late)
+            .thenComparing(c -> !c.quorate() && Collections.disjoint(c.open(), asked))
+            .thenComparingInt(c -> c.load() + (near.contains(c.name()) ? 0 : FAR))
+            .thenComparingInt(c -> Math.floorMod(c.index() + turn, n)));
   }
 
   /** Whether enough people agreed, whether or not their devices are there. */
@@ -121,15 +128,15 @@ final class Planner {
 
   /** The t devices that are closest to their quorum. */
   private List<Candidate> closest() {
-    return candidates.stream()
-        .filter(c -> !c.excluded())
-        .sorted(
-            Comparator.comparing((Candidate c) -> !c.possible())
-                .thenComparingInt(Candidate::peopleMissing)
-                .thenComparing(c -> !c.hopeful())
-                .thenComparingInt(Candidate::index))
-        .limit(threshold)
-        .toList();
+    return first(c -> !c.excluded(), CLOSEST);
+  }
+
+  /** At most t devices of a kind, in an order. */
+  private List<Candidate> first(Predicate<Candidate> kind, Comparator<Candidate> order) {
+    List<Candidate> found = new ArrayList<>(candidates);
+    found.removeIf(kind.negate());
+    found.sort(order);
+    return found.subList(0, Math.min(threshold, found.size()));
   }
 
   /** Agents who are there and whose yes is missing at these devices. */
@@ -142,11 +149,14 @@ final class Planner {
 
   /** The approvals at the t devices that are closest to their quorum. */
   RequestView.People people(List<String> approved, List<RequestView.DeclinedView> declined) {
-    List<Candidate> closest = closest();
-    int need = closest.stream().mapToInt(Candidate::need).sum();
-    int missing = closest.stream().mapToInt(Candidate::peopleMissing).sum();
-    String needs =
-        String.join(", ", closest.stream().map(Planner::needs).flatMap(Optional::stream).toList());
+    int need = 0;
+    int missing = 0;
+    StringJoiner needs = new StringJoiner(", ");
+    for (Candidate close : closest()) {
+      need += close.need();
+      missing += close.peopleMissing();
+      needs(close).ifPresent(needs::add);
+    }
     String text =
         "people "
             + (need - missing)
@@ -215,11 +225,21 @@ final class Planner {
   }
 
   private int count(Predicate<Candidate> which) {
-    return (int) candidates.stream().filter(which).count();
+    int count = 0;
+    for (Candidate candidate : candidates) {
+      count += which.test(candidate) ? 1 : 0;
+    }
+    return count;
   }
 
   private List<String> names(Predicate<Candidate> which) {
-    return candidates.stream().filter(which).map(Candidate::name).toList();
+    List<String> names = new ArrayList<>();
+    for (Candidate candidate : candidates) {
+      if (which.test(candidate)) {
+        names.add(candidate.name());
+      }
+    }
+    return names;
   }
 
   private static void addReason(List<String> reasons, String word, List<String> names) {

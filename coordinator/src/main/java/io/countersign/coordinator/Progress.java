@@ -83,7 +83,7 @@ record Progress(
   }
 
   Progress withFlushAt(Optional<Instant> value) {
-    return with(draft -> draft.flushAt = value);
+    return value.equals(flushAt) ? this : with(draft -> draft.flushAt = value);
   }
 
   Progress withAsk(String agent, Ask ask) {

@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.Ring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -141,7 +142,7 @@ final class RequestCore {
       take(turn, input);
     }
     if (turn.isOpen()) {
-      settle(turn);
+      settle(turn, input);
     }
     Progress left = turn.isOpen() ? turn.progress() : Progress.NONE;
     return new Step(
@@ -174,8 +175,8 @@ final class RequestCore {
     }
   }
 
-  /** What follows from the state and the world, whatever the input was. */
-  private static void settle(Turn turn) {
+  /** What follows from the state and the world. */
+  private static void settle(Turn turn, RequestInput input) {
     if (turn.sure().getEpochSecond() > turn.matter().request().notAfter()) {
       turn.emit(new RequestEvent.Expired(turn.seconds()));
       return;
@@ -183,6 +184,10 @@ final class RequestCore {
     Optional<String> over = turn.matter().whyOver(turn.ring());
     if (over.isPresent()) {
       turn.emit(new RequestEvent.Failed(over.get(), turn.seconds()));
+      return;
+    }
+    if (People.awaitsMore(turn, input)) {
+      People.flush(turn);
       return;
     }
     Attempts.watch(turn);
@@ -203,16 +208,9 @@ final class RequestCore {
     times.add(turn.now().plus(Duration.between(turn.sure(), validityOver)));
     progress.flushAt().ifPresent(times::add);
     Situation situation = Situation.of(turn);
-    turn.matter().key().record().devices().stream()
-        .filter(d -> !situation.isExcluded(d.index()) && !situation.isQuorate(d.name()))
-        .flatMap(d -> situation.answeredFor(d.name()).stream())
-        .forEach(
-            agent -> {
-              Progress.Ask ask = progress.asks().get(agent.name());
-              if (ask != null && !turn.wantsToAsk()) {
-                times.add(People.nextAsk(turn, agent, ask));
-              }
-            });
+    if (!turn.wantsToAsk()) {
+      times.addAll(People.nextAsks(turn));
+    }
     if (!progress.copies().isEmpty()) {
       times.add(progress.copiesUntil());
     }
@@ -225,6 +223,6 @@ final class RequestCore {
     }
     progress.phase().waiting().values().forEach(pending -> times.add(pending.next()));
     Hedging.next(turn).ifPresent(times::add);
-    return times.stream().min(Instant::compareTo).orElseThrow();
+    return Collections.min(times);
   }
 }

@@ -196,7 +196,7 @@ final class RequestEntity
         new RequestInput.Submitted(message.request(), message.content()),
         after -> {
           submitting.remove(message.replyTo());
-          message.replyTo().tell(shown.accepted(after, steps.progress(), steps.situation(after)));
+          message.replyTo().tell(shown.accepted());
         });
   }
 
@@ -264,7 +264,7 @@ final class RequestEntity
     long number = ++recordings;
     unrecorded = new Unrecorded(number, step, then);
     context.pipeToSelf(
-        parts.log().submit(entries),
+        parts.log().submit(entries, context.getExecutionContext()),
         (records, failure) ->
             failure == null ? new Recorded(number, records) : new LogLost(failure));
     return Effect().none();

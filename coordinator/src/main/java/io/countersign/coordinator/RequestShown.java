@@ -30,14 +30,16 @@ final class RequestShown {
 
   /**
    * Tells the guardian if anything changed. While an attempt runs only its beginning and end do,
-   * and both are stored, so the answers of devices in between need no view.
+   * and both are stored, so the answers of devices in between need no view. Nor do those of agents
+   * while more are due, which is for a second at most.
    */
   void tell(Stored stored, Progress progress, Situation situation) {
     if (stored.isEmpty()) {
       parts.guardian().tell(new CoordinatorNews.Nothing(id));
       return;
     }
-    if (shown.isPresent() && stored.running() && isShown(stored)) {
+    boolean answersAreDue = stored.running() || !progress.copies().isEmpty();
+    if (shown.isPresent() && answersAreDue && isShown(stored)) {
       return;
     }
     shownOf = stored;
@@ -60,8 +62,9 @@ final class RequestShown {
     return stored == shownOf;
   }
 
-  CoordinatorCommand.Accepted accepted(Stored stored, Progress progress, Situation situation) {
-    return new CoordinatorCommand.Accepted(views.of(stored, progress, situation));
+  /** Right after {@link #tell} of the step that accepted it. */
+  CoordinatorCommand.Accepted accepted() {
+    return new CoordinatorCommand.Accepted(shown.orElseThrow());
   }
 
   CoordinatorCommand.Found found(Stored stored, Progress progress, Situation situation) {
@@ -76,10 +79,9 @@ final class RequestShown {
                   () -> parts.evidence().of(stored)));
     }
     Matter about = stored.about();
+    RequestView view =
+        shown.filter(RequestView::over).orElseGet(() -> views.of(stored, progress, situation));
     return new CoordinatorCommand.Found(
-        views.of(stored, progress, situation),
-        released,
-        about.signed(),
-        stored.isOpen() ? about.content() : Optional.empty());
+        view, released, about.signed(), stored.isOpen() ? about.content() : Optional.empty());
   }
 }

@@ -5,7 +5,6 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Takes the steps of one request: shows {@link RequestCore} the world, keeps from one step to the
@@ -22,6 +21,9 @@ final class RequestSteps {
   private Progress progress = Progress.NONE;
   private Optional<Instant> due = Optional.empty();
 
+  /** What the timer is set for, until it may have run out. */
+  private Optional<Instant> armed = Optional.empty();
+
   RequestSteps(
       RequestEntity.Parts parts,
       ActorRef<RequestEntity.Message> request,
@@ -35,6 +37,7 @@ final class RequestSteps {
   void forget() {
     leaveSlots();
     progress = Progress.NONE;
+    armed = Optional.empty();
   }
 
   void leaveSlots() {
@@ -49,6 +52,9 @@ final class RequestSteps {
     progress = step.progress();
     parts.board().saw(step.seen());
     due = step.wake();
+    if (input instanceof RequestInput.Tick) {
+      armed = Optional.empty();
+    }
     if (step.wantsSlot()) {
       parts.slots().want(request, claim(step.stored().about()));
     } else if (progress.phase() instanceof Phase.Idle) {
@@ -96,7 +102,12 @@ final class RequestSteps {
    * @param other when it has something else to do, by the {@link SteadyTime}
    */
   void armTimer(Optional<Instant> other) {
-    Optional<Instant> next = Stream.concat(other.stream(), due.stream()).min(Instant::compareTo);
+    Optional<Instant> next =
+        due.isEmpty() || (other.isPresent() && other.get().isBefore(due.get())) ? other : due;
+    if (next.isPresent() && next.equals(armed)) {
+      return;
+    }
+    armed = next;
     if (next.isEmpty()) {
       timers.cancel(RequestCommand.Wake.class);
       return;

@@ -75,10 +75,18 @@ final class Situation {
 
   /** Approvals of agents of a device that count now, by agent. */
   Map<String, SignedApproval> approvals(String device) {
-    return approvals.computeIfAbsent(device, this::counting);
+    Map<String, SignedApproval> known = approvals.get(device);
+    if (known == null) {
+      known = counting(device);
+      approvals.put(device, known);
+    }
+    return known;
   }
 
   private Map<String, SignedApproval> counting(String device) {
+    if (!stored.approvals().containsKey(device) && !progress.approvals().containsKey(device)) {
+      return Map.of();
+    }
     Map<String, SignedApproval> valid = new TreeMap<>();
     for (Map<String, Map<String, SignedApproval>> source :
         List.of(stored.approvals(), progress.approvals())) {
@@ -94,12 +102,26 @@ final class Situation {
     return Collections.unmodifiableMap(valid);
   }
 
+  /** Whether there is no approval of his that counts. */
+  boolean lacks(Ring.Agent agent) {
+    return !approvals(agent.device()).containsKey(agent.name());
+  }
+
   int need(String device) {
     return stored.about().key().record().quorums().getOrDefault(device, Integer.MAX_VALUE);
   }
 
   boolean isQuorate(String device) {
     return approvals(device).size() >= need(device);
+  }
+
+  /** How many devices have their quorum. */
+  int quorums() {
+    int quorums = 0;
+    for (KeyRecord.Device device : stored.about().key().record().devices()) {
+      quorums += isQuorate(device.name()) ? 1 : 0;
+    }
+    return quorums;
   }
 
   boolean isExcluded(int device) {
@@ -111,10 +133,16 @@ final class Situation {
    */
   List<Ring.Agent> askable(String device) {
     Map<String, SignedApproval> approved = approvals(device);
-    return ring.agentsOf(device, stored.about().key().name()).stream()
-        .filter(a -> isValid(a) && !approved.containsKey(a.name()))
-        .filter(a -> !stored.declined().containsKey(a.name()))
-        .toList();
+    String key = stored.about().key().name();
+    List<Ring.Agent> askable = new ArrayList<>();
+    for (Ring.Agent agent : ring.agentsOf(device)) {
+      boolean answered =
+          approved.containsKey(agent.name()) || stored.declined().containsKey(agent.name());
+      if (!answered && agent.keys().contains(key) && isValid(agent)) {
+        askable.add(agent);
+      }
+    }
+    return askable;
   }
 
   /**
@@ -123,10 +151,13 @@ final class Situation {
    * thousands of requests would else call into the void again and again.
    */
   List<Ring.Agent> answeredFor(String device) {
-    return askable(device).stream()
-        .filter(a -> !decidesHimself(a) && !stored.withdrawn().containsKey(a.name()))
-        .filter(a -> !moment.health().nodeLost(a.node()))
-        .toList();
+    List<Ring.Agent> asked = askable(device);
+    asked.removeIf(
+        a ->
+            decidesHimself(a)
+                || stored.withdrawn().containsKey(a.name())
+                || moment.health().nodeLost(a.node()));
+    return asked;
   }
 
   private boolean decidesHimself(Ring.Agent agent) {
@@ -205,6 +236,9 @@ final class Situation {
 
   /** When a resting device may be used again, at the earliest. */
   Optional<Instant> restEnds() {
+    if (progress.strikes().isEmpty()) {
+      return Optional.empty();
+    }
     return progress.strikes().entrySet().stream()
         .filter(e -> isResting(e.getKey()))
         .map(e -> e.getValue().until())

@@ -4,16 +4,17 @@ import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Supplier;
 
 /** Clients who wait for one request to end, each until a moment of his own. Thread: one. */
 final class Waiters {
   private final int most;
   private final InstantSource steady;
-  private final List<Waiter> waiting = new ArrayList<>();
+  private final Queue<Waiter> waiting = new PriorityQueue<>(1, Comparator.comparing(Waiter::until));
 
   private record Waiter(Instant until, ActorRef<CoordinatorCommand.Reply> replyTo) {}
 
@@ -43,13 +44,13 @@ final class Waiters {
    */
   void answer(boolean all, Supplier<? extends CoordinatorCommand.Reply> answer) {
     Instant now = steady.instant();
-    List<Waiter> due = waiting.stream().filter(w -> all || !now.isBefore(w.until())).toList();
-    waiting.removeAll(due);
-    due.forEach(w -> w.replyTo().tell(answer.get()));
+    while (!waiting.isEmpty() && (all || !now.isBefore(waiting.element().until()))) {
+      waiting.remove().replyTo().tell(answer.get());
+    }
   }
 
   /** When the first of them is due. */
   Optional<Instant> next() {
-    return waiting.stream().map(Waiter::until).min(Instant::compareTo);
+    return Optional.ofNullable(waiting.peek()).map(Waiter::until);
   }
 }

@@ -49,6 +49,35 @@ class PlannerTest {
   }
 
   @Test
+  void staysWithThoseWhoWereAskedWhenLoadsChange() {
+    Set<String> asked = unapproved(1).fewest(0, Set.of(), Set.of()).orElseThrow();
+
+    assertThat(unapproved(-1).fewest(0, Set.of(), Set.of()).orElseThrow()).isNotEqualTo(asked);
+    assertThat(unapproved(-1).fewest(0, Set.of(), asked)).contains(asked);
+  }
+
+  /**
+   * Devices that lack the yes of their one agent, each with so much more load than the one before.
+   */
+  private static Planner unapproved(int more) {
+    return planner(
+        c ->
+            new Candidate(
+                c.index(),
+                c.name(),
+                true,
+                false,
+                false,
+                false,
+                5 + more * c.index(),
+                0,
+                0,
+                1,
+                List.of(c.name() + "-1"),
+                List.of()));
+  }
+
+  @Test
   void takesADeviceThatFailedBeforeItTakesNone() {
     Planner planner =
         planner(

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.http;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Scheduler;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import io.countersign.coordinator.CoordinatorCommand;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.function.Function;
  *
  * @param patience how long it may take to answer, waiting not counted
  */
-record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, Scheduler scheduler) {
+record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorSystem<?> system) {
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message) {
     return ask(message, Duration.ZERO);
   }
@@ -28,14 +28,15 @@ record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, Schedu
    *     timeout} without a reply in time or from a coordinator that has ended
    */
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message, Duration waitFor) {
-    return AskPattern.ask(coordinator, message::apply, patience.plus(waitFor), scheduler)
-        .handle(
+    return AskPattern.ask(coordinator, message::apply, patience.plus(waitFor), system.scheduler())
+        .handleAsync(
             (reply, failure) -> {
               if (failure != null) {
                 throw unanswered(failure);
               }
               return able(reply);
-            });
+            },
+            system.executionContext());
   }
 
   private static RuntimeException unanswered(Throwable failure) {

@@ -16,6 +16,7 @@ import akka.http.scaladsl.model.EntityStreamSizeException;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,8 @@ final class Routes {
 
   /** A refused body is read up to here, so that the client gets to read the answer. */
   private static final long DRAINED_MAX = 16L * 1024 * 1024;
+
+  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
   private final ActorSystem<?> system;
   private final ActorRef<CoordinatorCommand> coordinator;
@@ -59,7 +63,7 @@ final class Routes {
     this.coordinator = coordinator;
     this.setup = setup;
     this.ring = setup.ring();
-    this.asker = new Asker(coordinator, setup.limits().answer(), system.scheduler());
+    this.asker = new Asker(coordinator, setup.limits().answer(), system);
     this.bodies = new Bodies(system, setup);
     this.answers = new Answers(system);
     Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -164,7 +168,7 @@ final class Routes {
   }
 
   static String requireId(String id) {
-    if (!id.matches("[0-9a-f]{64}")) {
+    if (!Hex.spells(id, 32)) {
       throw Problem.notFound("a request's id has 64 lower-case hex digits");
     }
     return id;
@@ -189,7 +193,7 @@ final class Routes {
   private Duration waitOf(HttpRequest request) {
     String text = request.getUri().query().get("wait").orElse("0");
     long max = setup.limits().waitMax().toSeconds();
-    if (!text.matches("[0-9]{1,4}") || Long.parseLong(text) > max) {
+    if (!SECONDS.matcher(text).matches() || Long.parseLong(text) > max) {
       throw Problem.badRequest(
           "wait must be 0 to " + max + " seconds, got '" + Name.printable(text) + "'");
     }

@@ -63,6 +63,14 @@ public final class GroupCommitter implements Closeable {
    *     count, with {@link IllegalStateException} when too many wait or the log was closed
    */
   public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries) {
+    return submit(entries, Runnable::run);
+  }
+
+  /**
+   * As {@link #submit(List)}, for one of many that share an executor: the writer is woken by way of
+   * it, so that those who wait there already get into the same batch.
+   */
+  public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries, Executor behind) {
     Submission submission = new Submission(List.copyOf(entries), new CompletableFuture<>());
     lock.lock();
     try {
@@ -72,13 +80,24 @@ public final class GroupCommitter implements Closeable {
                 closed ? "the log is closed" : most + " submissions wait for the log already"));
       } else {
         queue.add(submission);
+      }
+    } finally {
+      lock.unlock();
+    }
+    behind.execute(this::wake);
+    return submission.done;
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
+      if (!queue.isEmpty()) {
         changed.signal();
       }
     } finally {
       lock.unlock();
     }
     writer.ifPresent(other -> other.execute(this::commitWaiting));
-    return submission.done;
   }
 
   /** Waits for what was submitted, then closes the log. */
