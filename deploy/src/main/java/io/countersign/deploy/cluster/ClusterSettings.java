@@ -74,6 +74,10 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           provider = cluster
           allow-java-serialization = off
           warn-about-java-serializer-usage = on
+          serializers.countersign-parcel = "io.countersign.deploy.cluster.ParcelSerializer"
+          serialization-bindings."io.countersign.deploy.cluster.Parcel" = countersign-parcel
+          # An actor works through a parcel before the next has its turn.
+          default-dispatcher.throughput = 64
           default-dispatcher.fork-join-executor { parallelism-min = 1, parallelism-factor = 0.5, parallelism-max = 4 }
           internal-dispatcher = "akka.actor.default-dispatcher"
         }

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.ClusterEvent;
@@ -15,7 +16,9 @@ import akka.cluster.typed.Cluster;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +27,7 @@ import java.util.Set;
  * Delivers sealed messages to parties by name: to where the receptionist lists them; and as long as
  * it does not know a node that has just joined, which takes it some seconds, to the address that
  * the ring's record gives. A party that is not there gets nothing, now or later, and the sender's
- * deadline notices.
+ * deadline notices. Messages travel in {@link Parcel}s, when {@link Batching} says.
  *
  * <p>Thread: an actor; {@link #outbox} may be used by any.
  */
@@ -33,13 +36,23 @@ public final class Post {
   public static final String PARTY = "party";
 
   private final ActorContext<Message> context;
+  private final TimerScheduler<Message> timers;
+  private final String name;
   private final Cluster cluster;
   private final Map<String, Address> addresses;
   private final ActorRef<Receptionist.Listing> listings;
   private final Map<String, Line> lines = new HashMap<>();
+  private final Map<String, Batching> batches = new HashMap<>();
+
+  /** Parties for whom a {@link Flush} is in the mailbox. */
+  private final Set<String> flushing = new HashSet<>();
 
   /** What the post is told. */
-  public sealed interface Message permits Deliver, Listed {}
+  public sealed interface Message {}
+
+  private record Arrived(String from, int messages) implements Message {}
+
+  private record Flush(String to) implements Message {}
 
   private record Deliver(String to, SealedEnvelope message) implements Message {}
 
@@ -51,11 +64,16 @@ public final class Post {
    * @param usual where it is by the record; whoever lives there would get it, also later
    * @param listed its present lives, and no other
    */
-  private record Line(
-      Optional<ActorRef<SealedEnvelope>> usual, Set<ActorRef<SealedEnvelope>> listed) {}
+  private record Line(Optional<ActorRef<Parcel>> usual, Set<ActorRef<Parcel>> listed) {}
 
-  private Post(ActorContext<Message> context, Map<String, Address> addresses) {
+  private Post(
+      ActorContext<Message> context,
+      TimerScheduler<Message> timers,
+      String name,
+      Map<String, Address> addresses) {
     this.context = context;
+    this.timers = timers;
+    this.name = name;
     this.cluster = Cluster.get(context.getSystem());
     this.addresses = addresses;
     this.listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
@@ -64,10 +82,14 @@ public final class Post {
   /**
    * The post office of a node.
    *
+   * @param name of its party
    * @param addresses of the cluster's nodes, by the name of their party
    */
-  public static Behavior<Message> create(Map<String, Address> addresses) {
-    return Behaviors.setup(context -> new Post(context, Map.copyOf(addresses)).open());
+  public static Behavior<Message> create(String name, Map<String, Address> addresses) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new Post(context, timers, name, Map.copyOf(addresses)).open()));
   }
 
   /** The port by which parties send. */
@@ -75,28 +97,87 @@ public final class Post {
     return (to, message) -> post.tell(new Deliver(to, message));
   }
 
+  /** A party as the post offices of other nodes reach it; to be spawned as {@link #PARTY}. */
+  public static Behavior<Parcel> addressee(ActorRef<Message> post, Behavior<SealedEnvelope> party) {
+    return Behaviors.intercept(
+        () ->
+            new Unpacking(
+                parcel -> post.tell(new Arrived(parcel.from(), parcel.envelopes().size()))),
+        party);
+  }
+
   /** Under which a party is found. */
-  public static ServiceKey<SealedEnvelope> key(String party) {
-    return ServiceKey.create(SealedEnvelope.class, "party-" + party);
+  public static ServiceKey<Parcel> key(String party) {
+    return ServiceKey.create(Parcel.class, "party-" + party);
   }
 
   private Behavior<Message> open() {
     return Behaviors.receive(Message.class)
         .onMessage(Deliver.class, this::onDeliver)
+        .onMessage(Arrived.class, this::onArrived)
+        .onMessage(Flush.class, this::onFlush)
         .onMessage(Listed.class, this::onListed)
         .build();
   }
 
-  private Behavior<Message> onDeliver(Deliver message) {
-    Line line = lines.computeIfAbsent(message.to(), this::subscribe);
-    Optional<ActorRef<SealedEnvelope>> joining =
-        line.usual().filter(party -> isJoining(party.path().address(), line));
-    if (joining.isPresent()) {
-      joining.get().tell(message.message());
-    } else {
-      line.listed().forEach(party -> party.tell(message.message()));
+  private Behavior<Message> onDeliver(Deliver deliver) {
+    Batching batch = batchOf(deliver.to());
+    if (!batch.hasRoomFor(deliver.message())) {
+      send(deliver.to());
+    }
+    batch.keep(deliver.message(), System.nanoTime());
+    return plan(deliver.to());
+  }
+
+  /** Anybody can name any sender; only those count to whom something was sent. */
+  private Behavior<Message> onArrived(Arrived arrived) {
+    if (!batches.containsKey(arrived.from())) {
+      return Behaviors.same();
+    }
+    batchOf(arrived.from()).arrived(arrived.messages(), System.nanoTime());
+    return plan(arrived.from());
+  }
+
+  private Batching batchOf(String party) {
+    return batches.computeIfAbsent(
+        party, unused -> new Batching(cluster.selfMember().hasRole(Role.COORDINATOR.label())));
+  }
+
+  /** What is due leaves together with whatever is in the mailbox already. */
+  private Behavior<Message> plan(String to) {
+    Optional<Duration> patience = batchOf(to).patience(System.nanoTime());
+    if (patience.isEmpty() || flushing.contains(to)) {
+      return Behaviors.same();
+    }
+    if (patience.get().isZero()) {
+      flushing.add(to);
+      context.getSelf().tell(new Flush(to));
+    } else if (!timers.isTimerActive(to)) {
+      timers.startSingleTimer(to, new Flush(to), patience.get());
     }
     return Behaviors.same();
+  }
+
+  private Behavior<Message> onFlush(Flush flush) {
+    flushing.remove(flush.to());
+    timers.cancel(flush.to());
+    send(flush.to());
+    return Behaviors.same();
+  }
+
+  private void send(String to) {
+    Parcel parcel = new Parcel(name, batchOf(to).take(System.nanoTime()));
+    if (parcel.envelopes().isEmpty()) {
+      return;
+    }
+    Line line = lines.computeIfAbsent(to, this::subscribe);
+    Optional<ActorRef<Parcel>> joining =
+        line.usual().filter(party -> isJoining(party.path().address(), line));
+    if (joining.isPresent()) {
+      joining.get().tell(parcel);
+    } else {
+      line.listed().forEach(party -> party.tell(parcel));
+    }
   }
 
   /**
@@ -127,8 +208,8 @@ public final class Post {
 
   private Behavior<Message> onListed(Listed message) {
     String party = message.listing().getKey().id().substring("party-".length());
-    Set<ActorRef<SealedEnvelope>> listed = message.listing().getAllServiceInstances(key(party));
-    lines.computeIfPresent(party, (name, line) -> new Line(line.usual(), listed));
+    Set<ActorRef<Parcel>> listed = message.listing().getAllServiceInstances(key(party));
+    lines.computeIfPresent(party, (unused, line) -> new Line(line.usual(), listed));
     return Behaviors.same();
   }
 }

@@ -1,14 +1,10 @@
 package io.countersign.deploy.node;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.countersign.deploy.cluster.Post;
-import io.countersign.protocol.wire.Outbox;
-import io.countersign.protocol.wire.SealedEnvelope;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -64,12 +60,9 @@ final class NodeGuardian {
 
   private void start(
       ActorContext<Void> context, String name, NodePart part, Surroundings surroundings) {
-    Outbox outbox = surroundings.outbox(context);
-    ActorRef<SealedEnvelope> party = context.spawn(part.party(outbox), Post.PARTY);
-    context.watch(party);
     surroundings.admit(
         context,
-        party,
+        part,
         () -> stop.accept(NodeExit.REJOIN, "the coordinator lives in another cluster"));
     context.getLog().info("node {} is starting", name);
   }

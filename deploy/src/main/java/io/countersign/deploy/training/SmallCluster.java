@@ -16,6 +16,7 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import io.countersign.deploy.cluster.AkkaClassLoader;
 import io.countersign.deploy.cluster.ClusterSettings;
+import io.countersign.deploy.cluster.Parcel;
 import io.countersign.deploy.cluster.Post;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.SelfSigned;
@@ -95,7 +96,7 @@ final class SmallCluster {
   private static Behavior<Void> receiving(CountDownLatch arrived) {
     return Behaviors.setup(
         context -> {
-          ActorRef<SealedEnvelope> party =
+          ActorRef<Parcel> party =
               context.spawn(
                   Behaviors.receiveMessage(
                       message -> {
@@ -124,6 +125,7 @@ final class SmallCluster {
               Post.outbox(
                   context.spawn(
                       Post.create(
+                          NAME,
                           Map.of(
                               NAME, AddressFromURIString.parse("akka://" + NAME + "@" + receiver))),
                       "post"));

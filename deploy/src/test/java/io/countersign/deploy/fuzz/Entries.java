@@ -23,6 +23,7 @@ final class Entries {
               Map.entry("links", Links::new),
               Map.entry("logs", NodeLogs::new),
               Map.entry("messages", Messages::new),
+              Map.entry("parcels", Parcels::new),
               Map.entry("plans", Plans::new),
               Map.entry("requests", Requests::new),
               Map.entry("ring-records", RingRecords::new),

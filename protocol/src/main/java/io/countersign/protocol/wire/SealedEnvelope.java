@@ -3,8 +3,8 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * One message, encrypted to its recipient: the only message of ours between processes. Its last
- * part holds type and payload; the tag in it covers all the others.
+ * One message, encrypted to its recipient: all that a party hears of another. Its last part holds
+ * type and payload; the tag in it covers all the others.
  *
  * @param opening CBOR of an {@link Opening}, kept as signed
  * @param signature 64 octets r || s of the sender's identity key over {@code

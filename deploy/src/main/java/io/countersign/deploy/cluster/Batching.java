@@ -1,0 +1,108 @@
+package io.countersign.deploy.cluster;
+
+import io.countersign.protocol.wire.SealedEnvelope;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides when the messages for one party leave, after Nagle (RFC 896). While few questions are
+ * open between the two, at once. With {@link #BUSY} of them the line is busy until all are
+ * answered: who asks keeps his next questions until then, who answers keeps the answers. So under
+ * load each wakes, syncs its log and writes to the network once for many, and without load nothing
+ * waits.
+ *
+ * <p>Messages are sealed, so they are only counted: what a coordinator sends is a question, what
+ * others send an answer. Some get none, or are lost; therefore a line is never busy for longer than
+ * {@link #LONGEST}, and counts anew after that, as after so long a silence. Times are nanoseconds
+ * of a monotonic clock. Thread: one.
+ */
+final class Batching {
+  /** More than one request and the probes have open at one party. */
+  static final int BUSY = 5;
+
+  /** Far below every deadline. */
+  static final Duration LONGEST = Duration.ofMillis(200);
+
+  private final boolean asks;
+  private final List<SealedEnvelope> kept = new ArrayList<>();
+  private int octets;
+  private int open;
+  private boolean busy;
+
+  /** When the line became busy; while it is not, when a message was counted last. */
+  private long since;
+
+  /** Whether the line was free since the first of those was kept: they do not wait again. */
+  private boolean due;
+
+  /**
+   * @param asks whether this end sends the questions
+   */
+  Batching(boolean asks) {
+    this.asks = asks;
+  }
+
+  /** Whether a message fits into one {@link Parcel} with those that are kept. */
+  boolean hasRoomFor(SealedEnvelope message) {
+    return kept.isEmpty()
+        || (kept.size() < Parcel.MOST_ENVELOPES && octets + message.length() <= Parcel.MOST_OCTETS);
+  }
+
+  /** A message for which there is room is to be sent. */
+  void keep(SealedEnvelope message, long now) {
+    kept.add(message);
+    octets += message.length();
+    if (!asks) {
+      count(-1, now);
+    }
+  }
+
+  /** So many messages came from the other end. */
+  void arrived(int messages, long now) {
+    count(asks ? -messages : messages, now);
+  }
+
+  /** How long what is kept may still wait, zero if it is due; empty if nothing is kept. */
+  Optional<Duration> patience(long now) {
+    expire(now);
+    return kept.isEmpty()
+        ? Optional.empty()
+        : Optional.of(busy && !due ? LONGEST.minusNanos(now - since) : Duration.ZERO);
+  }
+
+  /** What was kept, in its order; it is sent now. */
+  List<SealedEnvelope> take(long now) {
+    List<SealedEnvelope> taken = List.copyOf(kept);
+    kept.clear();
+    due = false;
+    octets = 0;
+    if (asks) {
+      count(taken.size(), now);
+    }
+    return taken;
+  }
+
+  private void count(int questions, long now) {
+    expire(now);
+    open = Math.max(0, open + questions);
+    if (!busy) {
+      since = now;
+    }
+    if (open == 0) {
+      busy = false;
+    } else if (!busy && open >= BUSY) {
+      busy = true;
+
+      due = !kept.isEmpty();
+    }
+  }
+
+  private void expire(long now) {
+    if (now - since >= LONGEST.toNanos()) {
+      busy = false;
+      open = 0;
+    }
+  }
+}

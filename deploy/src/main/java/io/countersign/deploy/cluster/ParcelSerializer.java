@@ -1,0 +1,81 @@
+package io.countersign.deploy.cluster;
+
+import akka.serialization.JSerializer;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.wire.SealedEnvelope;
+import io.countersign.protocol.wire.SealedEnvelopeSerializer;
+import io.countersign.protocol.wire.WireException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Akka's serializer of {@link Parcel}: octet 1 (version); length of the sender's name in one octet,
+ * and the name; then to the end each envelope as {@link SealedEnvelopeSerializer} writes it, after
+ * its length in four octets, big-endian. Anything else is refused (I8).
+ */
+public final class ParcelSerializer extends JSerializer {
+  private static final byte VERSION = 1;
+  private static final String CHECK = "parcel:form";
+
+  private final SealedEnvelopeSerializer inner = new SealedEnvelopeSerializer();
+
+  @Override
+  public int identifier() {
+    return 0x0c5f;
+  }
+
+  @Override
+  public boolean includeManifest() {
+    return false;
+  }
+
+  @Override
+  public byte[] toBinary(Object object) {
+    Parcel parcel = (Parcel) object;
+    byte[] from = parcel.from().getBytes(StandardCharsets.US_ASCII);
+    List<byte[]> envelopes = parcel.envelopes().stream().map(inner::toBinary).toList();
+    int octets = envelopes.stream().mapToInt(envelope -> Integer.BYTES + envelope.length).sum();
+    ByteBuffer out = ByteBuffer.allocate(2 + from.length + octets);
+    out.put(VERSION).put((byte) from.length).put(from);
+    envelopes.forEach(envelope -> out.putInt(envelope.length).put(envelope));
+    return out.array();
+  }
+
+  @Override
+  public Object fromBinaryJava(byte[] bytes, @Nullable Class<?> manifest) {
+    return read(bytes);
+  }
+
+  /**
+   * @throws WireException {@code parcel:form}, or as {@link SealedEnvelopeSerializer#read}
+   */
+  public static Parcel read(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    require(in.remaining() >= 2 && in.get() == VERSION, "not of version " + VERSION);
+    String from = new String(take(in, in.get()), StandardCharsets.US_ASCII);
+    require(Name.isValid(from), "its sender has no name");
+    List<SealedEnvelope> envelopes = new ArrayList<>();
+    do {
+      require(envelopes.size() < Parcel.MOST_ENVELOPES, "too many envelopes");
+      require(in.remaining() >= Integer.BYTES, "cut short");
+      envelopes.add(SealedEnvelopeSerializer.read(take(in, in.getInt())));
+    } while (in.hasRemaining());
+    return new Parcel(from, envelopes);
+  }
+
+  private static byte[] take(ByteBuffer in, int length) {
+    require(length >= 0 && length <= in.remaining(), "cut short");
+    byte[] octets = new byte[length];
+    in.get(octets);
+    return octets;
+  }
+
+  private static void require(boolean holds, String detail) {
+    if (!holds) {
+      throw new WireException(CHECK, detail);
+    }
+  }
+}

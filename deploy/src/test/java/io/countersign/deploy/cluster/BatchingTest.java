@@ -1,0 +1,100 @@
+package io.countersign.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.SealedEnvelope;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class BatchingTest {
+  private static final long LATE = Batching.LONGEST.toNanos();
+
+  private final Batching asking = new Batching(/* asks= */ true);
+  private final Batching answering = new Batching(/* asks= */ false);
+
+  static SealedEnvelope envelope(long sequence, int octets) {
+    return new SealedEnvelope(
+        Octets.of(new byte[3]),
+        Octets.of(new byte[64]),
+        sequence,
+        1,
+        2,
+        Octets.of(new byte[octets]));
+  }
+
+  private void ask(int questions, long now) {
+    for (int i = 0; i < questions; i++) {
+      asking.keep(envelope(i, 1), now);
+      assertThat(asking.patience(now)).contains(Duration.ZERO);
+      assertThat(asking.take(now)).hasSize(1);
+    }
+  }
+
+  @Test
+  void withoutLoadNothingWaits() {
+    for (int round = 0; round < 10; round++) {
+      ask(Batching.BUSY - 1, 0);
+      asking.arrived(Batching.BUSY - 1, 0);
+    }
+    answering.arrived(Batching.BUSY - 1, 0);
+    answering.keep(envelope(1, 1), 0);
+    assertThat(answering.patience(0)).contains(Duration.ZERO);
+  }
+
+  @Test
+  void questionsWaitInOrderUntilAllBeforeAreAnswered() {
+    ask(Batching.BUSY, 0);
+    asking.keep(envelope(8, 1), 1);
+    asking.keep(envelope(9, 1), 1);
+    asking.arrived(Batching.BUSY - 1, 2);
+    assertThat(asking.patience(2)).contains(Batching.LONGEST.minusNanos(2));
+
+    asking.arrived(1, 3);
+
+    assertThat(asking.patience(3)).contains(Duration.ZERO);
+    assertThat(asking.take(3)).containsExactly(envelope(8, 1), envelope(9, 1));
+    assertThat(asking.patience(3)).isEmpty();
+  }
+
+  @Test
+  void answersLeaveWithTheLastOfThem() {
+    answering.arrived(Batching.BUSY, 0);
+    for (int i = 1; i <= Batching.BUSY; i++) {
+      answering.keep(envelope(i, 1), 0);
+      assertThat(answering.patience(0))
+          .contains(i < Batching.BUSY ? Batching.LONGEST : Duration.ZERO);
+    }
+  }
+
+  @Test
+  void questionsThatWereLostAreForgotten() {
+    ask(Batching.BUSY, 0);
+    ask(Batching.BUSY - 1, LATE);
+    ask(Batching.BUSY, 2 * LATE);
+  }
+
+  @Test
+  void noFloodKeepsAnAnswerForLong() {
+    answering.arrived(Parcel.MOST_ENVELOPES, 0);
+    answering.keep(envelope(1, 1), 0);
+    answering.arrived(Parcel.MOST_ENVELOPES, LATE - 1);
+    answering.arrived(Parcel.MOST_ENVELOPES, LATE);
+
+    assertThat(answering.patience(LATE)).contains(Duration.ZERO);
+  }
+
+  @Test
+  void aParcelIsBoundedButTakesTheLongestEnvelopeAlone() {
+    SealedEnvelope longest = envelope(1, SealedEnvelope.MAX_OCTETS);
+    assertThat(asking.hasRoomFor(longest)).isTrue();
+    asking.keep(longest, 0);
+    assertThat(asking.hasRoomFor(envelope(2, 1))).isFalse();
+
+    for (int i = 0; i < Parcel.MOST_ENVELOPES; i++) {
+      assertThat(answering.hasRoomFor(envelope(i, 1))).isTrue();
+      answering.keep(envelope(i, 1), 0);
+    }
+    assertThat(answering.hasRoomFor(envelope(0, 1))).isFalse();
+  }
+}
