@@ -56,8 +56,9 @@ public final class JavaCommand implements NodeCommand {
       // With the quick compiler alone a ring starts a third faster, and a signature costs a third
       // less CPU for its first thousand (deploy/docs/costs.md). But BigInteger would be nine times
       // slower (DESIGN.md).
-      command.add(1, "-XX:TieredStopAtLevel=1");
+      command.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20"));
     }
+    command.addAll(collecting(heapMegabytes(role)));
     command.add("-Dlogback.configurationFile=io/countersign/deploy/logback-node.xml");
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
@@ -77,6 +78,18 @@ public final class JavaCommand implements NodeCommand {
     builder.environment().put("MALLOC_TRIM_THRESHOLD_", "131072");
     surroundings.prepare(node, builder);
     return builder.start();
+  }
+
+  /**
+   * Fewer and cheaper collections for a node under load. What has outlived one is a request that is
+   * remembered: to copy it again gains nothing. Huge pages are of Linux alone.
+   */
+  private static List<String> collecting(int heapMegabytes) {
+    return List.of(
+        "-Xms" + heapMegabytes / 2 + "m",
+        "-XX:MaxTenuringThreshold=1",
+        "-XX:+IgnoreUnrecognizedVMOptions",
+        "-XX:+UseTransparentHugePages");
   }
 
   /** Whether the node exponentiates in Java itself, not in a native library. */
