@@ -20,7 +20,11 @@ import java.util.function.Consumer;
 /** What the demo shows, once its ring runs. */
 final class DemoSteps {
   private static final Duration WAIT = Duration.ofMinutes(2);
-  private static final Duration SHORT_WAIT = Duration.ofSeconds(12);
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
+
+  /** So often the same request is waited for, until the coordinator has noticed who is gone. */
+  private static final int SHORT_WAITS = 10;
+
   private static final String KEY = "main";
 
   private final Session session;
@@ -68,7 +72,11 @@ final class DemoSteps {
     }
     Console.say("== 6. killing one device more: too few are left");
     killUpTo(spare + 1, null);
-    SigningOutcome outcome = sign("parallel", name() + " (too few)", SHORT_WAIT, view -> {});
+    SigningOutcome outcome;
+    int waits = 0;
+    do {
+      outcome = sign("parallel", name() + " (too few)", SHORT_WAIT, view -> {});
+    } while (outcome instanceof SigningOutcome.Pending && ++waits < SHORT_WAITS);
     ExitCode exit = Outcomes.exit(outcome);
     if (exit != ExitCode.CANNOT_SUCCEED) {
       throw new CommandFailure(
