@@ -1,75 +1,70 @@
 package io.countersign.deploy.bench;
 
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.math.BigInteger;
 import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * CPU time of one exponentiation with a random exponent as long as the modulus, under a key of the
- * ring: the yardstick of all costs. It is taken while every core does the same, for a ring under
- * load leaves none idle either, and cores that share caches and clock are slower together.
+ * ring: the yardstick of all costs. It is taken five times a second for as long as this is open,
+ * beside what is measured: a shared machine changes its speed by half from one second to the next,
+ * so a yardstick of another moment says little. Thread: one, and one of its own.
  */
-public final class BareExponentiation {
-  private static final int WARM_UP = 10;
-  private static final int TIMES = 41;
+final class BareExponentiation implements AutoCloseable {
+  private static final long PAUSE_MILLIS = 200;
 
-  private BareExponentiation() {}
+  private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+  private final LongSummaryStatistics nanos = new LongSummaryStatistics();
+  private final BigInteger modulus;
+  private final BigInteger base;
+  private final SecretInteger exponent;
+  private boolean closed;
 
-  /**
-   * Median CPU time in milliseconds.
-   *
-   * @throws InterruptedException if it is told to stop
-   */
-  public static double milliseconds(SecretArithmetic engine, Ring.KeySet key)
-      throws InterruptedException {
-    int cores = Runtime.getRuntime().availableProcessors();
-    ExecutorService threads = Executors.newFixedThreadPool(cores);
-    try {
-      Callable<double[]> one = () -> measured(engine, key);
-      double[] all = new double[cores * TIMES];
-      int at = 0;
-      for (Future<double[]> done : threads.invokeAll(Collections.nCopies(cores, one))) {
-        System.arraycopy(done.get(), 0, all, at, TIMES);
-        at += TIMES;
-      }
-      Arrays.sort(all);
-      return all[all.length / 2];
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the engine cannot compute", e.getCause());
-    } finally {
-      threads.shutdownNow();
+  private BareExponentiation(SecretArithmetic engine, BigInteger modulus) {
+    SecureRandom random = new SecureRandom();
+    int bits = modulus.bitLength();
+    this.modulus = modulus;
+    this.base = new BigInteger(bits - 8, random).setBit(1);
+    this.exponent = engine.load(new BigInteger(bits - 1, random).toByteArray(), bits);
+  }
+
+  /** Begins to take it. */
+  static BareExponentiation begin(SecretArithmetic engine, BigInteger modulus) {
+    BareExponentiation bare = new BareExponentiation(engine, modulus);
+    bare.exponent.pow(bare.base, modulus); // The first prepares the modulus.
+    bare.take();
+    Future<?> unused =
+        bare.thread.scheduleWithFixedDelay(
+            bare::take, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    return bare;
+  }
+
+  private synchronized void take() {
+    if (!closed) {
+      ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+      long before = threads.getCurrentThreadCpuTime();
+      exponent.pow(base, modulus);
+      nanos.accept(threads.getCurrentThreadCpuTime() - before);
     }
   }
 
-  private static double[] measured(SecretArithmetic engine, Ring.KeySet key) {
-    SecureRandom random = new SecureRandom();
-    int bits = key.modulusBits();
-    byte[] exponent = new BigInteger(bits - 1, random).toByteArray();
-    BigInteger base = new BigInteger(bits - 8, random).setBit(1);
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    double[] took = new double[TIMES];
-    try (SecretInteger secret = engine.load(exponent, bits)) {
-      for (int i = -WARM_UP; i < TIMES; i++) {
-        long before = threads.getCurrentThreadCpuTime();
-        secret.pow(base, key.modulus());
-        if (i >= 0) {
-          took[i] = (threads.getCurrentThreadCpuTime() - before) / 1e6;
-        }
-      }
-    } finally {
-      Arrays.fill(exponent, (byte) 0);
-    }
-    return took;
+  /** The mean so far, in milliseconds. */
+  synchronized double milliseconds() {
+    return nanos.getAverage() / 1e6;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    thread.shutdown();
+    exponent.close();
   }
 }

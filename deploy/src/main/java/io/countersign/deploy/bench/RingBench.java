@@ -10,11 +10,13 @@ import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * What signatures of a running local ring cost, how many it makes and how long they take, as ratios
@@ -28,13 +30,15 @@ public final class RingBench {
   private static final double TAIL_TARGET = 4;
   private static final double SERIAL_TARGET = 1.25;
 
-  private static final Duration REST = Duration.ofSeconds(3);
+  private static final Duration REST = Duration.ofSeconds(4);
+  private static final int RESTS = 3;
   private static final int ROUNDS = 5;
-  private static final int BATCH = 100;
+  private static final int BATCH = 250;
   private static final int LONGEST_WARM_UP = 4_000;
   private static final double SETTLED = 0.97;
   private static final int STEP_ROUNDS = 20;
   private static final int ALONE = 30;
+  private static final int FEW = 8;
   private static final List<Double> LOADS = List.of(0.1, 0.3, 0.5, 0.7, 0.85, 1.0, 1.2);
 
   private final Ring.KeySet key;
@@ -112,6 +116,13 @@ public final class RingBench {
     return made;
   }
 
+  /** Lets the clients come a few at a time: a ring that was just started is slow to shake hands. */
+  public void connect(int clients) throws IOException, InterruptedException {
+    for (int come = Math.min(FEW, clients); come <= clients; come += FEW) {
+      sign(come, come);
+    }
+  }
+
   /** Signs so many documents, which is measured by nobody. */
   public void sign(int count, int inFlight) throws IOException, InterruptedException {
     SigningLoad.Measured unused = load.closed("parallel", count, inFlight);
@@ -132,7 +143,7 @@ public final class RingBench {
   /**
    * What a signature costs and how many are made; {@code perSecond} is the ring's throughput.
    *
-   * @param rows {@code CPU} and {@code throughput}
+   * @param rows {@code CPU} under full and under light load, and {@code throughput}
    */
   public record Capacity(List<Row> rows, double perSecond) {
     public Capacity {
@@ -141,16 +152,18 @@ public final class RingBench {
   }
 
   /**
-   * A closed loop. What the processes spend at rest is measured beside and taken off. The yardstick
-   * is taken anew in each round, since the speed of a shared machine changes; the median of the
+   * A closed loop. What the processes spend at rest is measured before and taken off. The yardstick
+   * is taken during each round, since the speed of a shared machine changes; the median of the
    * rounds counts.
    *
    * @param count signatures, at least 5
    */
-  public Capacity capacity(int count, int inFlight) throws IOException, InterruptedException {
+  public Capacity capacity(int count, int clients) throws IOException, InterruptedException {
+    int inFlight = Math.min(clients, count / ROUNDS);
+    double[] idle = idle();
     List<Round> rounds = new ArrayList<>();
     for (int i = 0; i < ROUNDS; i++) {
-      rounds.add(round(count / ROUNDS, inFlight));
+      rounds.add(round(count / ROUNDS, inFlight, idle));
     }
     int cores = Runtime.getRuntime().availableProcessors();
     int t = key.record().threshold();
@@ -165,7 +178,7 @@ public final class RingBench {
             String.format(
                 Locale.ROOT,
                 "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms besides; bare"
-                    + " exponentiation %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f",
+                    + " exponentiation %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight",
                 median.devices(),
                 median.coordinators(),
                 median.agents(),
@@ -174,7 +187,8 @@ public final class RingBench {
                 key.modulusBits(),
                 ROUNDS,
                 rounds.get(0).ratio() / t,
-                rounds.get(ROUNDS - 1).ratio() / t));
+                rounds.get(ROUNDS - 1).ratio() / t,
+                inFlight));
     rounds.sort(Comparator.comparingDouble(round -> round.rate() * round.bare()));
     Round usual = rounds.get(ROUNDS / 2);
     double possible = cores * 1e3 / (t * usual.bare());
@@ -191,27 +205,63 @@ public final class RingBench {
                 possible,
                 cores,
                 inFlight));
-    return new Capacity(List.of(cost, throughput), usual.rate());
+    return new Capacity(List.of(cost, lightCost(count / ROUNDS, idle), throughput), usual.rate());
   }
 
-  private Round round(int times, int inFlight) throws IOException, InterruptedException {
-    double bare = BareExponentiation.milliseconds(engine, key);
-    List<ProcessCosts> all = List.of(devices, coordinators, agents);
-    double[] rest = spent(all);
-    TimeUnit.MILLISECONDS.sleep(REST.toMillis());
-    double[] before = spent(all);
-    SigningLoad.Measured measured = load.closed("parallel", times, inFlight);
-    double[] after = spent(all);
-    double[] each = new double[all.size()];
+  /** With so few at once little is done in batches. */
+  private Row lightCost(int count, double[] idle) throws IOException, InterruptedException {
+    int inFlight = Math.min(FEW, count);
+    Round light = round(count, inFlight, idle);
+    return Row.atMost(
+        "the same with " + inFlight + " in flight",
+        light.ratio() / key.record().threshold(),
+        COST_TARGET,
+        "x",
+        String.format(
+            Locale.ROOT,
+            "devices %.2f ms, coordinator %.2f ms; bare exponentiation %.2f ms; one round, %.1f per second",
+            light.devices(),
+            light.coordinators(),
+            light.bare(),
+            light.rate()));
+  }
+
+  /**
+   * Milliseconds of CPU in a second of rest, as {@link #spent} lists them: the least of several
+   * rests, for after work a process compiles and collects, which must not be taken off.
+   */
+  private double[] idle() throws InterruptedException {
+    double[] least = {Double.MAX_VALUE, Double.MAX_VALUE, Double.MAX_VALUE};
+    for (int rest = 0; rest < RESTS; rest++) {
+      double[] before = spent();
+      TimeUnit.MILLISECONDS.sleep(REST.toMillis());
+      double[] after = spent();
+      Arrays.setAll(least, i -> Math.min(least[i], (after[i] - before[i]) / REST.toSeconds()));
+    }
+    return least;
+  }
+
+  private Round round(int times, int inFlight, double[] idle)
+      throws IOException, InterruptedException {
+    double[] before = spent();
+    SigningLoad.Measured measured;
+    double bare;
+    try (BareExponentiation beside = BareExponentiation.begin(engine, key.modulus())) {
+      measured = load.closed("parallel", times, inFlight);
+      bare = beside.milliseconds();
+    }
+    double[] after = spent();
+    double[] each = new double[idle.length];
     for (int i = 0; i < each.length; i++) {
-      double idle = (before[i] - rest[i]) / REST.toMillis() * measured.seconds() * 1e3;
-      each[i] = Math.max(0, after[i] - before[i] - idle) / times;
+      each[i] = Math.max(0, after[i] - before[i] - idle[i] * measured.seconds()) / times;
     }
     return new Round(each[0], each[1], each[2], measured.rate(), bare);
   }
 
-  private static double[] spent(List<ProcessCosts> all) {
-    return all.stream().mapToDouble(ProcessCosts::cpuMilliseconds).toArray();
+  private double[] spent() {
+    return Stream.of(devices, coordinators, agents)
+        .mapToDouble(ProcessCosts::cpuMilliseconds)
+        .toArray();
   }
 
   /**

@@ -35,6 +35,7 @@ public final class SigningLoad {
   private static final Duration VALIDITY = Duration.ofMinutes(10);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofSeconds(5);
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
   private static final int DOCUMENT_OCTETS = 64;
 
   /** More than a ring on one machine has open before it says that it is busy. */
@@ -86,7 +87,7 @@ public final class SigningLoad {
             () -> {
               List<Long> took = new ArrayList<>();
               while (left.getAndDecrement() > 0) {
-                took.add(sign(mode, System.nanoTime()));
+                took.add(signPatiently(mode));
               }
               return took;
             };
@@ -121,7 +122,7 @@ public final class SigningLoad {
         due += -Math.log(1 - moments.nextDouble()) / perSecond * 1e9;
         long at = begun + (long) due;
         TimeUnit.NANOSECONDS.sleep(at - System.nanoTime());
-        all.add(threads.submit(() -> signUnlessBusy(at)));
+        all.add(threads.submit(() -> signUnlessBusy("parallel", at)));
       }
       List<Long> took = new ArrayList<>();
       int busy = 0;
@@ -136,9 +137,23 @@ public final class SigningLoad {
     }
   }
 
-  private OptionalLong signUnlessBusy(long since) throws IOException, InterruptedException {
+  /** Of clients that all come at once some are turned away, and come again. */
+  private long signPatiently(String mode) throws IOException, InterruptedException {
+    long since = System.nanoTime();
+    while (System.nanoTime() - since < PATIENCE.toNanos()) {
+      OptionalLong millis = signUnlessBusy(mode, since);
+      if (millis.isPresent()) {
+        return millis.getAsLong();
+      }
+      TimeUnit.MILLISECONDS.sleep(BUSY_PAUSE.toMillis());
+    }
+    throw new NotSignedException("the ring stays busy: countersign status");
+  }
+
+  private OptionalLong signUnlessBusy(String mode, long since)
+      throws IOException, InterruptedException {
     try {
-      return OptionalLong.of(sign("parallel", since));
+      return OptionalLong.of(sign(mode, since));
     } catch (ApiException e) {
       if (e.code().equals("busy")) {
         return OptionalLong.empty();
@@ -172,7 +187,7 @@ public final class SigningLoad {
             key.publicExponent(),
             ALGORITHM,
             document.digest(ALGORITHM),
-            api.signature(view.id()));
+            ApiClient.signature(view));
     if (!good) {
       throw new NotSignedException("the ring gave out something that is no signature");
     }

@@ -8,6 +8,7 @@ import io.countersign.deploy.bench.Row;
 import io.countersign.deploy.bench.StartBench;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.io.IOException;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
 final class BenchCommand implements Callable<Integer> {
   private static final String KEY = "main";
   private static final int FEWEST = 5;
-  private static final int MOST_IN_FLIGHT = 32;
+  private static final int MOST_IN_FLIGHT = 128;
   private static final List<Integer> SIZES = List.of(2048, 3072, 4096);
   private static final int STEP_ROUNDS = 40;
 
@@ -58,8 +59,8 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--count",
       paramLabel = "N",
-      defaultValue = "500",
-      description = "Signatures whose cost is measured (default: 500).")
+      defaultValue = "1500",
+      description = "Signatures whose cost is measured (default: 1500).")
   private int count;
 
   @Option(
@@ -74,8 +75,10 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--in-flight",
       paramLabel = "N",
-      defaultValue = "8",
-      description = "Requests open at once, 1 to 32 (default: 8).")
+      defaultValue = "64",
+      description =
+          "Requests open at once, 1 to 128 (default: 64, which keeps a ring busy; with few,"
+              + " nothing is done in batches and a signature costs more).")
   private int inFlight;
 
   @Option(
@@ -112,6 +115,7 @@ final class BenchCommand implements Callable<Integer> {
     if (plot != null && Files.exists(plot)) {
       throw new FileAlreadyExistsException(plot.toString());
     }
+    FastPrimitives.install();
     RingFolder folder = options.existing();
     SecretArithmetic engine = Engines.best();
     List<Row> rows = new ArrayList<>();
@@ -143,6 +147,7 @@ final class BenchCommand implements Callable<Integer> {
       SIZES.forEach(bits -> rows.addAll(primitives.measure(bits, STEP_ROUNDS)));
     }
     if (only.contains(Part.cost) || only.contains(Part.tail) || plot != null) {
+      bench.connect(inFlight);
       if (warmUp < 0) {
         int made = bench.warmUp(inFlight);
         Console.say("warm after " + made + " signatures");
