@@ -37,6 +37,7 @@ final class DeviceNode extends Node {
   private @Nullable Consumer<byte[]> beats;
   private final Witness witness;
   private boolean destroyed;
+  private Duration stalledUntil = Duration.ZERO;
 
   DeviceNode(World world, Network network, String name, Witness witness) {
     super(world, network, name, witness);
@@ -166,7 +167,9 @@ final class DeviceNode extends Node {
           @Override
           public void run() {
             if (open[0] && !files.isEnded()) {
-              tick.run();
+              if (isGuarded()) {
+                tick.run();
+              }
               world().timeline().after(every, this);
             }
           }
@@ -176,12 +179,25 @@ final class DeviceNode extends Node {
   }
 
   /**
+   * Its guard gets neither time nor beats for a while, and the device goes on: the gate alone stops
+   * it (I5).
+   */
+  void stallGuard(Duration lasts) {
+    stalledUntil = world().timeline().now().plus(lasts);
+  }
+
+  /** Whether its guard runs. */
+  boolean isGuarded() {
+    return isUp() && world().timeline().now().compareTo(stalledUntil) >= 0;
+  }
+
+  /**
    * A datagram of a heartbeat source arrives.
    *
    * @return whether anybody listened
    */
   boolean beat(byte[] datagram) {
-    if (beats == null || !isUp()) {
+    if (beats == null || !isGuarded()) {
       return false;
     }
     beats.accept(datagram);

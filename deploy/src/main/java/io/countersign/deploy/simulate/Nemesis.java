@@ -8,6 +8,9 @@ import java.util.Random;
 final class Nemesis {
   private static final int WRONG_CLOCK_SECONDS = 8;
 
+  /** Longer than a device may act without its heartbeat. */
+  private static final Duration LEAST_STALL = Duration.ofSeconds(8);
+
   private final World world;
   private final Network network;
   private final List<Node> nodes;
@@ -24,7 +27,8 @@ final class Nemesis {
     CLOCK,
     FULL_DISK,
     PULSES,
-    DEAF
+    DEAF,
+    STALL
   }
 
   Nemesis(World world, Network network, List<Node> nodes, List<PulseNode> pulses) {
@@ -48,6 +52,10 @@ final class Nemesis {
 
   private <T> T any(List<T> all) {
     return all.get(random.nextInt(all.size()));
+  }
+
+  private DeviceNode anyDevice() {
+    return (DeviceNode) any(nodes.stream().filter(DeviceNode.class::isInstance).toList());
   }
 
   private void strike() {
@@ -89,8 +97,13 @@ final class Nemesis {
         then(lasts, pulse::start);
       }
       case DEAF -> {
-        Node device = any(nodes.stream().filter(DeviceNode.class::isInstance).toList());
+        Node device = anyDevice();
         pulses.forEach(pulse -> cut(pulse.name(), device.name(), lasts.multipliedBy(8)));
+      }
+      case STALL -> {
+        DeviceNode device = anyDevice();
+        say("guard of " + device.name() + " stands still");
+        device.stallGuard(LEAST_STALL.plus(lasts));
       }
     }
   }

@@ -94,7 +94,7 @@ final class SilenceWitness {
       }
       return;
     }
-    if (!device.isUp()) {
+    if (!device.isGuarded()) {
       upSince.remove(name);
       return;
     }
