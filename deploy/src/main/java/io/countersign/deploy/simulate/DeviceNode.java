@@ -56,6 +56,7 @@ final class DeviceNode extends Node {
 
   @Override
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
+    witness.begins(name());
     KnownRing known = world().known();
     Ring ring = known.ring();
     DeviceLog log =

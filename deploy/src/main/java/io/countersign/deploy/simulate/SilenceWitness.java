@@ -32,8 +32,13 @@ final class SilenceWitness {
   private final Map<String, Duration> erasedAfter = new HashMap<>();
   private final Map<String, Ended> ended = new HashMap<>();
 
-  /** A silence that a beat ended. */
-  private record Ended(Duration silence, Duration at) {}
+  /**
+   * A silence that a beat ended.
+   *
+   * @param lastOfALife whether the process ended before it heard another: its mark may not know of
+   *     it
+   */
+  private record Ended(Duration silence, Duration at, boolean lastOfALife) {}
 
   SilenceWitness(Trace trace, Timeline timeline, KnownRing known) {
     this.trace = trace;
@@ -47,8 +52,14 @@ final class SilenceWitness {
         .computeIfAbsent(device, name -> new HashMap<>())
         .merge(source, issued, (a, b) -> a.compareTo(b) > 0 ? a : b);
     if (silence(device).compareTo(before) < 0) {
-      ended.put(device, new Ended(before, timeline.now()));
+      ended.put(device, new Ended(before, timeline.now(), /* lastOfALife= */ false));
     }
+  }
+
+  /** A device's process begins. */
+  void begins(String device) {
+    ended.computeIfPresent(
+        device, (name, last) -> new Ended(last.silence(), last.at(), /* lastOfALife= */ true));
   }
 
   private HeartbeatPolicy policy(String device) {
@@ -75,13 +86,20 @@ final class SilenceWitness {
 
   /**
    * A device destroys its shares now. What it hears later changes nothing, nor does a beat that
-   * came too late and just before.
+   * came too late and just before, or was lost with its process.
    */
   void destroys(String device) {
-    Ended last = ended.getOrDefault(device, new Ended(Duration.ZERO, Duration.ZERO));
-    boolean justNow = timeline.now().minus(last.at()).compareTo(JUST_NOW) < 0;
-    Duration unused =
-        erasedAfter.computeIfAbsent(device, n -> justNow ? last.silence() : silence(n));
+    Duration silence = silence(device);
+    Ended last = ended.get(device);
+    if (last != null) {
+      Duration since = timeline.now().minus(last.at());
+      if (last.lastOfALife()) {
+        silence = last.silence().plus(since);
+      } else if (since.compareTo(JUST_NOW) < 0) {
+        silence = last.silence();
+      }
+    }
+    erasedAfter.putIfAbsent(device, silence);
   }
 
   /** To be called every second or so. */

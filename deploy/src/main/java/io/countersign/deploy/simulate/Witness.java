@@ -25,6 +25,11 @@ final class Witness {
     acts.logged(node, line);
   }
 
+  /** A device's process begins. */
+  void begins(String device) {
+    silence.begins(device);
+  }
+
   /** A device's guard destroys its shares. */
   void destroys(String device) {
     silence.destroys(device);

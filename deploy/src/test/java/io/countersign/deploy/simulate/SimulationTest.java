@@ -41,6 +41,16 @@ class SimulationTest {
     assertThat(runs.signed()).isGreaterThanOrEqualTo(runs.seeds());
   }
 
+  /**
+   * Silent up to its limit, a device hears a beat and ends before its mark says so: it may erase.
+   */
+  @Test
+  void aBeatThatWasLostWithItsProcessSavesNoDevice() {
+    for (long seed : new long[] {1_798_158_910L, 1_798_159_216L, 1_798_159_313L}) {
+      assertThat(Simulation.run(seed, null).broken()).isEmpty();
+    }
+  }
+
   @Test
   void theSameSeedIsTheSameRun() {
     List<String> first = new ArrayList<>();
