@@ -124,12 +124,14 @@ final class ActWitness {
     }
   }
 
+  /** None is enough for a key or an epoch that the device does not have. */
   private int quorum(String device, DeviceProtocol.Plan plan) {
     return ring.keysOf(device).stream()
         .filter(
             key ->
                 key.families().values().stream()
-                    .anyMatch(r -> r.keyId().octets().equals(plan.keyId())))
+                    .anyMatch(
+                        r -> r.keyId().octets().equals(plan.keyId()) && r.epoch() == plan.epoch()))
         .findFirst()
         .map(key -> key.record().quorums().getOrDefault(device, Integer.MAX_VALUE))
         .orElse(Integer.MAX_VALUE);

@@ -37,6 +37,7 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
   static final String NAME = "impostor";
   private static final int REMEMBERED = 12;
   private static final double BOLDNESS = 0.25;
+  private static final int WRONG_EPOCH_ONE_IN = 7;
 
   private final World world;
   private final Network network;
@@ -50,6 +51,10 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
 
   private final List<Hop> hops = new ArrayList<>();
   private final Optional<Traitor> traitor;
+
+  /** By how much the epoch of its own plans is wrong. */
+  private final int epochOff;
+
   private boolean rests;
 
   Impostor(World world, Network network) {
@@ -57,6 +62,7 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
     this.network = network;
     this.random = world.random(NAME);
     this.boldness = random.nextBoolean() ? BOLDNESS : 0;
+    this.epochOff = world.random("epoch").nextInt(WRONG_EPOCH_ONE_IN) == 0 ? 1 : 0;
     KnownRing known = world.known();
     List<String> devices = known.names(Role.DEVICE);
     this.traitor =
@@ -191,7 +197,10 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
         approvals);
   }
 
-  /** The same attempt with another signer beside this device, right in itself. */
+  /**
+   * The same attempt with another signer beside this device, right in itself but for {@link
+   * #epochOff}.
+   */
   private Prepare replanned(String device, Prepare real) {
     Ring ring = world.known().ring();
     SignedRequest request = SignedRequest.verified(real.signedRequest(), ring);
@@ -213,12 +222,13 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
     signers.set(gone, idle.get(random.nextInt(idle.size())));
     Collections.sort(signers);
     int row = record.phf().rowsSeparating(signers).get(0);
+    int epoch = plan.epoch() + epochOff;
     AttemptPlan other =
         new AttemptPlan(
             plan.attempt(),
             SigningMode.fromLabel(plan.mode()),
             record.keyId(),
-            plan.epoch(),
+            epoch,
             row,
             signers);
     Octets header = other.header(key, request.request(), request.id()).hash().octets();
@@ -226,7 +236,7 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
         real.request(),
         real.signedRequest(),
         real.content(),
-        new Plan(plan.attempt(), plan.mode(), plan.keyId(), plan.epoch(), row, signers),
+        new Plan(plan.attempt(), plan.mode(), plan.keyId(), epoch, row, signers),
         header,
         real.approvals());
   }

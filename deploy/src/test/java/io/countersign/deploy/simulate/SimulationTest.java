@@ -47,7 +47,9 @@ class SimulationTest {
   @Test
   void aBeatThatWasLostWithItsProcessSavesNoDevice() {
     for (long seed : new long[] {1_798_158_910L, 1_798_159_216L, 1_798_159_313L}) {
-      assertThat(Simulation.run(seed, null).broken()).isEmpty();
+      List<String> trace = new ArrayList<>();
+      assertThat(Simulation.run(seed, trace::add).broken()).isEmpty();
+      assertThat(trace).anyMatch(line -> line.contains("ends with ERASED"));
     }
   }
 
