@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Issue 7, item 1: whole rings on virtual time, each seed another; then protocol bugs are planted, and found within 1,000 seeds each.
-# SEEDS runs and a sample of 3 bugs; FULL=1: 20,000 runs (about an hour and a half on two cores) and all bugs.
+# SEEDS runs and a sample of 3 bugs; FULL=1: 20,000 runs (about 40 minutes on two cores) and all bugs.
 . "$(dirname "$0")/lib.sh"
 seeds=${SEEDS:-400}
 sample=3
