@@ -83,6 +83,26 @@
           <!-- Nothing is built beside this module: its tests have both cores. -->
           <forkCount>2</forkCount>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>simulation</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- It runs as many seeds as its time allows, so it has the machine to itself. -->
+            <id>simulation</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>simulation</groups>
+              <forkCount>1</forkCount>
+              <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dcountersign.log=OFF</argLine>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,10 +13,11 @@ import org.junit.jupiter.api.Test;
  * -Dcountersign.seeds} and {@code -Dcountersign.seconds} choose others; a seed that breaks prints
  * the command that shows what happened.
  */
+@Tag("simulation")
 class SimulationTest {
   private static final long FROM = Long.getLong("countersign.seed", 1);
   private static final long SEEDS = Long.getLong("countersign.seeds", 400);
-  private static final long SECONDS = Long.getLong("countersign.seconds", 40);
+  private static final long SECONDS = Long.getLong("countersign.seconds", 50);
 
   /** A planted bug is searched for until it is found, or this many seeds found nothing. */
   private static final String PLANTED = "planted.bug";
