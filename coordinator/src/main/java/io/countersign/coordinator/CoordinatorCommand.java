@@ -1,4 +1,5 @@
 package io.countersign.coordinator;
+import io.countersign.protocol.evidence.SignedApproval;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -35,8 +36,12 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
    *
    * @param content the document, where the request's form is {@code content}
    */
-  record Submit(SignedRequest request, @Nullable Octets content, ActorRef<Reply> replyTo)
-      implements CoordinatorCommand {}
+  record Submit(SignedRequest request, @Nullable Octets content, List<SignedApproval> approvals, ActorRef<Reply> replyTo) implements CoordinatorCommand {
+ public Submit { approvals = List.copyOf(approvals); }
+
+ /** One that nobody has approved yet. */
+ public Submit(SignedRequest request, @Nullable Octets content, ActorRef<Reply> replyTo) { this(request, content, List.of(), replyTo); }
+}
 
   /**
    * Asks for a request.

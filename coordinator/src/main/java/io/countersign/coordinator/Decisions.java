@@ -74,10 +74,7 @@ final class Decisions {
     if (situation.approvals(device.name()).containsKey(agent)) {
       return Optional.empty();
     }
-    check(
-        Situation.ahead(signed, wall) == 0,
-        "approval:clock",
-        "is dated too far ahead: set the clock of the machine where " + agent + " signed it");
+    requireNotAhead(signed, wall);
     requireOpen();
     check(
         !stored.declined().containsKey(agent),
@@ -133,7 +130,11 @@ final class Decisions {
         wall.getEpochSecond());
   }
 
-  private void requireOpen() {
+  static void requireNotAhead(SignedApproval signed, Instant wall) {
+check(Situation.ahead(signed, wall) == 0, "approval:clock", "is dated too far ahead: set the clock of the machine where " + signed.approval().agent() + " signed it");
+}
+
+private void requireOpen() {
     String ended = stored.signature().isPresent() ? "signed" : "refused or expired";
     check(stored.isOpen(), "request:ended", "the request has ended, it is " + ended);
   }

@@ -1,4 +1,5 @@
 package io.countersign.coordinator;
+import java.util.TreeMap;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -213,7 +214,16 @@ final class People {
                 matter.content().orElse(null))));
   }
 
-  /** An answer of an agents' node about one of its agents. */
+  /** Stores approvals that came with the request: nobody could be asked for them again. */
+static void enclosed(Turn turn, List<SignedApproval> approvals) {
+ Map<String, List<String>> byDevice = new TreeMap<>();
+ for (SignedApproval signed : approvals) {
+  byDevice.computeIfAbsent(signed.approval().device(), device -> new ArrayList<>()).add(signed.jws().text());
+ }
+ byDevice.forEach((device, texts) -> turn.emit(new RequestEvent.ApprovalsGathered(device, texts, turn.seconds())));
+}
+
+/** An answer of an agents' node about one of its agents. */
   static void on(Turn turn, String node, AgentProtocol message) {
     if (message instanceof AgentProtocol.Approved approved) {
       onApproved(turn, node, approved);

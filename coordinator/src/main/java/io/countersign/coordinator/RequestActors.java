@@ -72,7 +72,8 @@ final class RequestActors {
       }
       registry.admit(id, requester, octets);
     }
-    child(id).tell(new RequestCommand.Submit(message.request(), content, message.replyTo()));
+    var submitted = new RequestInput.Submitted(message.request(), content, message.approvals());
+child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));
     return Behaviors.same();
   }
 

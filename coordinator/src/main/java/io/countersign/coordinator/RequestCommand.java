@@ -10,8 +10,7 @@ import java.util.function.Predicate;
 
 /** What others may say to a {@link RequestEntity}. */
 sealed interface RequestCommand extends RequestEntity.Message {
-  record Submit(
-      SignedRequest request, Optional<Octets> content, ActorRef<CoordinatorCommand.Reply> replyTo)
+  record Submit(RequestInput.Submitted submitted, ActorRef<CoordinatorCommand.Reply> replyTo)
       implements RequestCommand {}
 
   /** To whom the request is another's it is not found. */

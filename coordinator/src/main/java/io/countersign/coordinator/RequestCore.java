@@ -76,6 +76,7 @@ import java.util.Optional;
  *  47    asking      tick, the last one is much slower  same          people of other devices are asked
  *                    than usual, no other t are ready
  *  48    asking      the same, other t are ready        voting        AttemptFailed, next plan without it
+ *  49    (nothing)   submitted with approvals           as 4 to 5     Accepted, ApprovalsGathered; who lacks is asked
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -137,7 +138,7 @@ final class RequestCore {
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
       turn.emit(
           new RequestEvent.Accepted(
-              submitted.request().jws().text(), submitted.content().orElse(null), turn.seconds()));
+              submitted.request().jws().text(), submitted.content().orElse(null), turn.seconds())); People.enclosed(turn, submitted.approvals());
     } else if (turn.isOpen()) {
       take(turn, input);
     }

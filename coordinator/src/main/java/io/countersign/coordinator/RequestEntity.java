@@ -193,7 +193,7 @@ final class RequestEntity
     submitting.add(message.replyTo());
     return take(
         stored,
-        new RequestInput.Submitted(message.request(), message.content()),
+        message.submitted(),
         after -> {
           submitting.remove(message.replyTo());
           message.replyTo().tell(shown.accepted());

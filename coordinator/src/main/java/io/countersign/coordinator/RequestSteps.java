@@ -1,4 +1,5 @@
 package io.countersign.coordinator;
+import io.countersign.protocol.evidence.SigningRequest;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -48,7 +49,11 @@ final class RequestSteps {
 
   /** Takes one step; what it wants stored and done is left to the caller. */
   RequestCore.Step take(Stored stored, RequestInput input) {
-    RequestCore.Step step = parts.core().step(stored, progress, input, moment());
+    if (input instanceof RequestInput.Submitted submitted && !submitted.approvals().isEmpty()) {
+ // With a slot its first attempt is stored together with it.
+ parts.slots().takeIfFree(request, claim(submitted.request().request()));
+}
+RequestCore.Step step = parts.core().step(stored, progress, input, moment());
     progress = step.progress();
     parts.board().saw(step.seen());
     due = step.wake();
@@ -56,7 +61,7 @@ final class RequestSteps {
       armed = Optional.empty();
     }
     if (step.wantsSlot()) {
-      parts.slots().want(request, claim(step.stored().about()));
+      parts.slots().want(request, claim(step.stored().about().request()));
     } else if (progress.phase() instanceof Phase.Idle) {
       parts.slots().leave(request);
     }
@@ -64,16 +69,14 @@ final class RequestSteps {
     if (step.wantsToAsk()) {
       Matter about = step.stored().about();
       long octets = People.copiesOctets(about, parts.core().ring());
-      parts.copies().want(request, claim(about).weighing(octets));
+      parts.copies().want(request, claim(about.request()).weighing(octets));
     } else if (progress.copies().isEmpty()) {
       parts.copies().leave(request);
     }
     return step;
   }
 
-  private Slots.Claim claim(Matter about) {
-    int priority = parts.core().limits().scheduling().priority(about.key().name());
-    return new Slots.Claim(about.request().requester(), priority, 1);
+  private Slots.Claim claim(SigningRequest asked) { int priority = parts.core().limits().scheduling().priority(asked.key()); return new Slots.Claim(asked.requester(), priority, 1);
   }
 
   Progress progress() {

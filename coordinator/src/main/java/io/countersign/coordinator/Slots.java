@@ -102,7 +102,12 @@ final class Slots {
     }
   }
 
-  /** Gives a slot back, or no longer waits for one. */
+  /** Takes a slot at once if there is one and nobody waits; the request is not woken. */
+synchronized void takeIfFree(ActorRef<RequestEntity.Message> request, Claim claim) {
+ if (waiting.isEmpty() && !holders.containsKey(request) && taken + claim.weight() <= most && open.test(claim)) { give(request, claim); }
+}
+
+/** Gives a slot back, or no longer waits for one. */
   synchronized void leave(ActorRef<RequestEntity.Message> request) {
     Claim waited = waiting.get(request);
     if (waited != null) {
@@ -136,7 +141,9 @@ final class Slots {
         });
   }
 
-  private void grant() {
+  private void give(ActorRef<RequestEntity.Message> request, Claim claim) { holders.put(request, claim); taken += claim.weight(); takenBy.merge(claim.requester(), claim.weight(), Long::sum); }
+
+private void grant() {
     Optional<ActorRef<RequestEntity.Message>> next = next();
     while (next.isPresent()) {
       Claim claim = Objects.requireNonNull(waiting.get(next.get()));
@@ -144,9 +151,7 @@ final class Slots {
         return;
       }
       unqueue(next.get(), claim);
-      holders.put(next.get(), claim);
-      taken += claim.weight();
-      takenBy.merge(claim.requester(), claim.weight(), Long::sum);
+      give(next.get(), claim);
       next.get().tell(new RequestCommand.Wake());
       next = next();
     }

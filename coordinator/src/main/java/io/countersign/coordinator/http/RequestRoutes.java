@@ -1,4 +1,5 @@
 package io.countersign.coordinator.http;
+import io.countersign.protocol.evidence.SignedApproval;
 
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.ContentTypes;
@@ -94,7 +95,12 @@ final class RequestRoutes {
             });
   }
 
-  private SignedRequest admitted(SubmitBody body, String requester) {
+  private List<SignedApproval> approvals(SubmitBody body, SignedRequest signed) {
+ try { return Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant()); }
+ catch (EvidenceException e) { throw Problem.refused(e, Optional.of(signed.id())); }
+}
+
+private SignedRequest admitted(SubmitBody body, String requester) {
     SignedRequest signed;
     try {
       signed =
@@ -114,11 +120,11 @@ final class RequestRoutes {
   }
 
   private CompletionStage<HttpResponse> submit(
-      SignedRequest signed, SubmitBody body, Duration waitFor) {
+      SignedRequest signed, SubmitBody body, Duration waitFor) { List<SignedApproval> approvals = approvals(body, signed);
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.Submit(signed, body.content().orElse(null), replyTo))
+                new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo))
         .thenCompose(
             reply ->
                 reply instanceof CoordinatorCommand.Accepted && !waitFor.isZero()

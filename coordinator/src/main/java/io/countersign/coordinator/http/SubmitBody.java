@@ -1,4 +1,5 @@
 package io.countersign.coordinator.http;
+import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -8,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The body of {@code POST /v1/requests}: the compact JWS of the request and, where the request's
- * form is {@code content}, the document in base64.
+ * form is {@code content}, the document in base64; and approvals, if its people gave them before.
  *
  * <p>No record: Jackson wants every component of a record to be there, and {@code content} is left
  * out where only the digest travels.
  */
 final class SubmitBody {
   private final String request;
-  private @Nullable Octets content;
+  private @Nullable Octets content; private List<String> approvals = List.of();
 
   @JsonCreator
   SubmitBody(@JsonProperty("request") String request) {
@@ -27,7 +28,11 @@ final class SubmitBody {
     this.content = content;
   }
 
-  String request() {
+  @JsonProperty("approvals") void setApprovals(List<String> approvals) { this.approvals = List.copyOf(approvals); }
+
+List<String> approvals() { return approvals; }
+
+String request() {
     return request;
   }
 

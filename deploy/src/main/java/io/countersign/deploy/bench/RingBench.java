@@ -1,4 +1,6 @@
 package io.countersign.deploy.bench;
+import io.countersign.deploy.bench.Orders.Order;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.Requests;
@@ -43,14 +45,14 @@ public final class RingBench {
 
   private final Ring.KeySet key;
   private final SecretArithmetic engine;
-  private final SigningLoad load;
+  private final SigningLoad load; private final Orders orders;
   private final ProcessCosts devices;
   private final ProcessCosts coordinators;
   private final ProcessCosts agents;
   private final Consumer<String> say;
 
   /**
-   * @param key whose signatures are measured; its people approve by themselves
+   * @param key whose signatures are measured
    * @param engine that the ring's devices use
    * @param say is told how far it is
    * @throws IOException if a node that takes part does not run
@@ -60,13 +62,13 @@ public final class RingBench {
       Ring ring,
       Ring.KeySet key,
       ApiClient api,
-      Requests requests,
+      Orders orders,
       SecretArithmetic engine,
       Consumer<String> say)
       throws IOException {
     this.key = key;
     this.engine = engine;
-    this.load = new SigningLoad(api, requests, key);
+    this.load = new SigningLoad(api, orders); this.orders = orders;
     this.devices =
         ProcessCosts.of(
             folder, key.record().devices().stream().map(KeyRecord.Device::name).toList());
@@ -104,8 +106,7 @@ public final class RingBench {
     int dearer = 0;
     int made = 0;
     while (dearer < 3 && made < LONGEST_WARM_UP) {
-      double before = signing();
-      sign(BATCH, inFlight);
+      List<Order> batch = approved(BATCH); double before = signing(); SigningLoad.Measured unused = load.closed(batch, inFlight);
       made += BATCH;
       double spent = signing() - before;
       dearer = spent < SETTLED * least ? 0 : dearer + 1;
@@ -125,8 +126,9 @@ public final class RingBench {
 
   /** Signs so many documents, which is measured by nobody. */
   public void sign(int count, int inFlight) throws IOException, InterruptedException {
-    SigningLoad.Measured unused = load.closed("parallel", count, inFlight);
-  }
+    SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight); }
+
+private List<Order> approved(double count) throws IOException { return orders.approved(SigningMode.PARALLEL, (int) Math.ceil(count)); }
 
   private double signing() {
     return devices.cpuMilliseconds() + coordinators.cpuMilliseconds();
@@ -136,7 +138,7 @@ public final class RingBench {
   private record Round(
       double devices, double coordinators, double agents, double rate, double bare) {
     double ratio() {
-      return (devices + coordinators) / bare;
+      return (devices + coordinators + agents) / bare;
     }
   }
 
@@ -163,7 +165,7 @@ public final class RingBench {
     double[] idle = idle();
     List<Round> rounds = new ArrayList<>();
     for (int i = 0; i < ROUNDS; i++) {
-      rounds.add(round(count / ROUNDS, inFlight, idle));
+      rounds.add(round(approved(count / ROUNDS), inFlight, idle));
     }
     int cores = Runtime.getRuntime().availableProcessors();
     int t = key.record().threshold();
@@ -171,13 +173,13 @@ public final class RingBench {
     Round median = rounds.get(ROUNDS / 2);
     Row cost =
         Row.atMost(
-            "CPU of a parallel " + t + "-of-" + key.n() + " signature, agents apart",
+            "CPU of a parallel " + t + "-of-" + key.n() + " signature, approved to verified",
             median.ratio() / t,
             COST_TARGET,
             "x",
             String.format(
                 Locale.ROOT,
-                "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms besides; bare"
+                "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms; bare"
                     + " exponentiation %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight",
                 median.devices(),
                 median.coordinators(),
@@ -211,7 +213,7 @@ public final class RingBench {
   /** With so few at once little is done in batches. */
   private Row lightCost(int count, double[] idle) throws IOException, InterruptedException {
     int inFlight = Math.min(FEW, count);
-    Round light = round(count, inFlight, idle);
+    Round light = round(approved(count), inFlight, idle);
     return Row.atMost(
         "the same with " + inFlight + " in flight",
         light.ratio() / key.record().threshold(),
@@ -241,19 +243,19 @@ public final class RingBench {
     return least;
   }
 
-  private Round round(int times, int inFlight, double[] idle)
+  private Round round(List<Order> wanted, int inFlight, double[] idle)
       throws IOException, InterruptedException {
     double[] before = spent();
     SigningLoad.Measured measured;
     double bare;
     try (BareExponentiation beside = BareExponentiation.begin(engine, key.modulus())) {
-      measured = load.closed("parallel", times, inFlight);
+      measured = load.closed(wanted, inFlight);
       bare = beside.milliseconds();
     }
     double[] after = spent();
     double[] each = new double[idle.length];
     for (int i = 0; i < each.length; i++) {
-      each[i] = Math.max(0, after[i] - before[i] - idle[i] * measured.seconds()) / times;
+      each[i] = Math.max(0, after[i] - before[i] - idle[i] * measured.seconds()) / wanted.size();
     }
     return new Round(each[0], each[1], each[2], measured.rate(), bare);
   }
@@ -270,8 +272,8 @@ public final class RingBench {
    * @param perSecond its throughput
    */
   public Row tail(double perSecond, Duration duration) throws IOException, InterruptedException {
-    Distribution alone = load.closed("parallel", ALONE, 1).latency();
-    SigningLoad.Measured half = load.open(perSecond / 2, duration);
+    Distribution alone = load.closed(approved(ALONE), 1).latency();
+    SigningLoad.Measured half = load.open(approved(perSecond / 2 * duration.toSeconds()), perSecond / 2);
     return Row.atMost(
         "99 of 100 latencies at half of that load / an unloaded ring's median",
         (double) half.latency().p99Millis() / Math.max(1, alone.medianMillis()),
@@ -295,7 +297,7 @@ public final class RingBench {
     int t = key.record().threshold();
     double least =
         t * costs.bare() + (t - 2) * costs.proof() + (t - 1) * (t - 2) / 2.0 * costs.verification();
-    Distribution serial = load.closed("serial", ALONE, 1).latency();
+    Distribution serial = load.closed(orders.approved(SigningMode.SERIAL, ALONE), 1).latency();
     return Row.atMost(
         "latency of a serial " + t + "-of-" + key.n() + " signature / its arithmetic",
         serial.medianMillis() / least,
@@ -323,7 +325,7 @@ public final class RingBench {
       throws IOException, InterruptedException {
     List<LoadPicture.Point> points = new ArrayList<>();
     for (double part : LOADS) {
-      SigningLoad.Measured measured = load.open(part * perSecond, each);
+      SigningLoad.Measured measured = load.open(approved(part * perSecond * each.toSeconds()), part * perSecond);
       LoadPicture.Point point =
           new LoadPicture.Point(
               part * perSecond, measured.rate(), measured.latency(), measured.busy());

@@ -1,4 +1,7 @@
 package io.countersign.deploy.bench;
+import io.countersign.deploy.bench.Orders.Order;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiClient;
@@ -27,33 +30,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Has small documents signed under load and notes how long each took, from the making of the
- * request until its signature is verified. Whoever approves must do so by himself. Thread: one.
+ * Has small documents signed under load and notes how long each took, from when it is handed in until its signature is verified. Thread: one.
  */
-public final class SigningLoad {
-  private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
-  private static final Duration VALIDITY = Duration.ofMinutes(10);
+final class SigningLoad {
+  
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofSeconds(5);
   private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
-  private static final int DOCUMENT_OCTETS = 64;
+  
 
   /** More than a ring on one machine has open before it says that it is busy. */
   private static final int MOST_OPEN = 256;
 
   private final ApiClient api;
-  private final Requests requests;
-  private final Ring.KeySet key;
-  private final SecureRandom random = new SecureRandom();
+  private final Orders orders;
 
-  /**
-   * @param key that signs documents of any content
-   */
-  public SigningLoad(ApiClient api, Requests requests, Ring.KeySet key) {
-    this.api = api;
-    this.requests = requests;
-    this.key = key;
-  }
+SigningLoad(ApiClient api, Orders orders) { this.api = api; this.orders = orders; }
 
   /**
    * What was measured.
@@ -62,9 +54,9 @@ public final class SigningLoad {
    * @param busy requests that were turned away, since the ring had too many
    * @param seconds from the first request to the last signature
    */
-  public record Measured(Distribution latency, int busy, double seconds) {
+  record Measured(Distribution latency, int busy, double seconds) {
     /** Signatures per second. */
-    public double rate() {
+    double rate() {
       return latency.n() / seconds;
     }
   }
@@ -72,12 +64,11 @@ public final class SigningLoad {
   /**
    * A closed loop: each client asks for the next signature when it has the last.
    *
-   * @param mode {@code parallel} or {@code serial}
    * @throws NotSignedException if a request was not signed
    */
-  public Measured closed(String mode, int count, int clients)
+  Measured closed(List<Order> wanted, int clients)
       throws IOException, InterruptedException {
-    AtomicInteger left = new AtomicInteger(count);
+    Queue<Order> left = new ConcurrentLinkedQueue<>(wanted);
     ExecutorService threads = Executors.newFixedThreadPool(clients);
     try {
       long begun = System.nanoTime();
@@ -86,8 +77,7 @@ public final class SigningLoad {
         Callable<List<Long>> client =
             () -> {
               List<Long> took = new ArrayList<>();
-              while (left.getAndDecrement() > 0) {
-                took.add(signPatiently(mode));
+              for (Order order = left.poll(); order != null; order = left.poll()) { took.add(signPatiently(order));
               }
               return took;
             };
@@ -110,7 +100,7 @@ public final class SigningLoad {
    * @param perSecond requests on average
    * @throws NotSignedException if a request was not signed
    */
-  public Measured open(double perSecond, Duration duration)
+  Measured open(List<Order> wanted, double perSecond)
       throws IOException, InterruptedException {
     Random moments = new Random(1);
     ExecutorService threads = Executors.newFixedThreadPool(MOST_OPEN);
@@ -118,11 +108,11 @@ public final class SigningLoad {
       List<Future<OptionalLong>> all = new ArrayList<>();
       long begun = System.nanoTime();
       double due = 0;
-      while (due < duration.toNanos()) {
+      for (Order order : wanted) {
         due += -Math.log(1 - moments.nextDouble()) / perSecond * 1e9;
         long at = begun + (long) due;
         TimeUnit.NANOSECONDS.sleep(at - System.nanoTime());
-        all.add(threads.submit(() -> signUnlessBusy("parallel", at)));
+        all.add(threads.submit(() -> signUnlessBusy(order, at)));
       }
       List<Long> took = new ArrayList<>();
       int busy = 0;
@@ -138,10 +128,10 @@ public final class SigningLoad {
   }
 
   /** Of clients that all come at once some are turned away, and come again. */
-  private long signPatiently(String mode) throws IOException, InterruptedException {
+  private long signPatiently(Order order) throws IOException, InterruptedException {
     long since = System.nanoTime();
     while (System.nanoTime() - since < PATIENCE.toNanos()) {
-      OptionalLong millis = signUnlessBusy(mode, since);
+      OptionalLong millis = signUnlessBusy(order, since);
       if (millis.isPresent()) {
         return millis.getAsLong();
       }
@@ -150,10 +140,10 @@ public final class SigningLoad {
     throw new NotSignedException("the ring stays busy: countersign status");
   }
 
-  private OptionalLong signUnlessBusy(String mode, long since)
+  private OptionalLong signUnlessBusy(Order order, long since)
       throws IOException, InterruptedException {
     try {
-      return OptionalLong.of(sign(mode, since));
+      return OptionalLong.of(sign(order, since));
     } catch (ApiException e) {
       if (e.code().equals("busy")) {
         return OptionalLong.empty();
@@ -163,16 +153,8 @@ public final class SigningLoad {
   }
 
   /** Milliseconds since a moment until the signature is verified. */
-  private long sign(String mode, long since) throws IOException, InterruptedException {
-    byte[] content = new byte[DOCUMENT_OCTETS];
-    random.nextBytes(content);
-    // No chance octets that begin as DER does, which no key signs.
-    content[0] = 0;
-    Document document =
-        Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
-    SignedRequest request =
-        requests.fresh(new Requests.Wish(document, "bench", key, ALGORITHM, mode, VALIDITY));
-    RequestView view = api.submit(request.jws().text(), Octets.of(content), POLL);
+  private long sign(Order order, long since) throws IOException, InterruptedException {
+    RequestView view = api.submit(order.request().jws().text(), order.content(), order.approvals(), POLL);
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!view.over() && System.nanoTime() < end) {
       view = api.show(view.id(), POLL);
@@ -181,14 +163,7 @@ public final class SigningLoad {
       throw new NotSignedException(
           "a request of the bench is " + view.state() + ": " + view.missing() + view.reason());
     }
-    boolean good =
-        SignatureVerifier.verify(
-            key.modulus(),
-            key.publicExponent(),
-            ALGORITHM,
-            document.digest(ALGORITHM),
-            ApiClient.signature(view));
-    if (!good) {
+    if (!orders.verifies(order, ApiClient.signature(view))) {
       throw new NotSignedException("the ring gave out something that is no signature");
     }
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);

@@ -1,4 +1,5 @@
 package io.countersign.deploy.ceremony;
+import java.nio.charset.StandardCharsets;
 
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.device.ceremony.SeatInput;
@@ -69,7 +70,7 @@ public final class DealingProcess implements Dealing {
       if (exit != 0) {
         throw new IOException("the process that deals ended with exit code " + exit);
       }
-      Result result = Json.read("ceremony:dealing", answer, Result.class);
+      Result result = result(answer);
       return result.fault().isEmpty()
           ? new SeatInput.Worked(task, result.dealt().get(0))
           : new SeatInput.Failed(task, result.fault().get(0));
@@ -78,7 +79,14 @@ public final class DealingProcess implements Dealing {
     }
   }
 
-  /**
+  /** Java writes its own warnings to the standard output too, as do agents that watch it. */
+static Result result(byte[] output) throws IOException {
+ String answer = new String(output, StandardCharsets.UTF_8).lines().filter(line -> line.startsWith("{\"dealt\":")).findFirst()
+   .orElseThrow(() -> new IOException("the process that deals ended without an answer"));
+ return Json.read("ceremony:dealing", answer.getBytes(StandardCharsets.UTF_8), Result.class);
+}
+
+/**
    * What that process does.
    *
    * @param task the line that came

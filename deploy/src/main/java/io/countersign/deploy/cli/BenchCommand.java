@@ -1,4 +1,5 @@
 package io.countersign.deploy.cli;
+import io.countersign.deploy.bench.Orders;
 
 import io.countersign.deploy.bench.LoadPicture;
 import io.countersign.deploy.bench.NotSignedException;
@@ -119,11 +120,11 @@ final class BenchCommand implements Callable<Integer> {
     RingFolder folder = options.existing();
     SecretArithmetic engine = Engines.best();
     List<Row> rows = new ArrayList<>();
-    try (Session session = Session.open(folder)) {
+    try (Session session = Session.open(folder); Orders orders = new Orders(folder, session.ring(), session.key(KEY), session.requests())) {
       Ring.KeySet key = session.key(KEY);
       RingBench bench =
           new RingBench(
-              folder, session.ring(), key, session.api(), session.requests(), engine, Console::say);
+              folder, session.ring(), key, session.api(), orders, engine, Console::say);
       measure(bench, engine, rows);
       starts(new StartBench(folder, key, session.api()), rows);
     } catch (NotSignedException e) {

@@ -57,13 +57,7 @@ final class AgentsPart implements NodePart {
       throws IOException {
     List<AgentSetup.Seat> seats = new ArrayList<>();
     for (NodeConfig.CardFiles files : agents.cards()) {
-      char[] pin = PinFile.read(files.pinFile());
-      try {
-        Card card = Card.open(files.card(), files.agent(), pin);
-        seats.add(new AgentSetup.Seat(card, AgentPolicy.ofLabel(files.policy())));
-      } finally {
-        Arrays.fill(pin, '\0');
-      }
+      seats.add(new AgentSetup.Seat(files.open(), AgentPolicy.ofLabel(files.policy())));
     }
     AgentSetup.requireFitting(config.node(), keys.ring(), keys.identity(), seats, agents.people());
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
