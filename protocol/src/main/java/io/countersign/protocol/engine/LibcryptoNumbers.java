@@ -83,7 +83,7 @@ final class LibcryptoNumbers {
   static native int BN_mod_mul_montgomery(
       long result, long a, long b, long montgomery, long context);
 
-  static native long BN_mod_inverse(long result, long a, long modulus, long context);
+  
 
   static native int BN_mul(long product, long a, long b, long context);
 

@@ -1,4 +1,5 @@
 package io.countersign.protocol.engine;
+import io.countersign.protocol.thresholdrsa.ModularInverse;
 
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
@@ -56,11 +57,10 @@ final class Montgomery {
    * @throws IllegalArgumentException if the exponent is negative and the base is no unit
    */
   BigInteger publicPower(BigInteger base, BigInteger exponent) {
-    try (Bignum x = Bignum.of(base);
-        Bignum a = Bignum.of(exponent.abs());
+    try (Bignum x = signed(base, exponent); Bignum a = Bignum.of(exponent.abs());
         Bignum y = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {
-      invertIfNegative(x, exponent, context);
+      
       Libcrypto.check(
           LibcryptoNumbers.BN_mod_exp_mont(
               y.address(), x.address(), a.address(), modulus, context.address(), prepared),
@@ -72,19 +72,11 @@ final class Montgomery {
   }
 
   /**
-   * Makes the base the one whose {@code |exponent|}-th power is wanted.
+   * The base or its inverse: that whose {@code |exponent|}-th power is wanted.
    *
    * @throws IllegalArgumentException if the exponent is negative and the base is no unit
    */
-  void invertIfNegative(Bignum base, BigInteger exponent, BignumContext context) {
-    if (exponent.signum() < 0
-        && LibcryptoNumbers.BN_mod_inverse(
-                base.address(), base.address(), modulus, context.address())
-            == 0) {
-      LibcryptoNumbers.ERR_clear_error();
-      throw Operands.noUnit();
-    }
-  }
+  Bignum signed(BigInteger base, BigInteger exponent) { return Bignum.of(exponent.signum() < 0 ? ModularInverse.of(base, n).orElseThrow(Operands::noUnit) : base); }
 
   /** {@code a b mod n} for public operands from 0 to n - 1. */
   BigInteger publicProduct(BigInteger a, BigInteger b) {
@@ -92,9 +84,8 @@ final class Montgomery {
         Bignum factor = Bignum.of(b);
         BignumContext context = BignumContext.ordinary()) {
       enter(product, product, context);
-      multiply(
-          product, product, factor,
-          context); // One factor in Montgomery's form: the product is not.
+      // With one factor in Montgomery's form the product is not in it.
+multiply(product, product, factor, context);
       return new BigInteger(1, product.publicOctets(octets));
     } finally {
       Reference.reachabilityFence(this);
@@ -107,14 +98,13 @@ final class Montgomery {
       // For libcrypto's function 0^0 is 0 here.
       return x.signum() == 0 ? publicPower(b, y) : publicPower(a, x);
     }
-    try (Bignum first = Bignum.of(a);
+    try (Bignum first = signed(a, x);
         Bignum firstExponent = Bignum.of(x.abs());
-        Bignum second = Bignum.of(b);
+        Bignum second = signed(b, y);
         Bignum secondExponent = Bignum.of(y.abs());
         Bignum product = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {
-      invertIfNegative(first, x, context);
-      invertIfNegative(second, y, context);
+      
       Libcrypto.check(
           LibcryptoNumbers.BN_mod_exp2_mont(
               product.address(),

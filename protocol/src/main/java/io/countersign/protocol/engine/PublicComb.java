@@ -24,9 +24,9 @@ final class PublicComb {
   PublicComb(Montgomery modulus, BigInteger base, BigInteger sign, CombShape shape) {
     this.modulus = modulus;
     this.shape = shape;
-    try (Bignum number = Bignum.of(base);
+    try (Bignum number = modulus.signed(base, sign);
         BignumContext context = BignumContext.ordinary()) {
-      modulus.invertIfNegative(number, sign, context);
+      
       this.entries = shape.entries(modulus, number, context);
     }
     List<Bignum> owned = entries;
