@@ -137,8 +137,7 @@ final class Attempts {
     if (phase instanceof Phase.Chaining p) {
       return new DeviceProtocol.SignHop(id, plan.attempt(), plan.header(), p.votes(), p.hops());
     }
-    if (phase instanceof Phase.Proving) {
-      return new DeviceProtocol.Prove(id, plan.attempt(), plan.header());
+    if (phase instanceof Phase.Proving p) { return p.hops().isEmpty() ? new DeviceProtocol.Prove(id, plan.attempt(), plan.header()) : new DeviceProtocol.ProveHop(id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }
     return prepare(turn, plan, device);
   }
@@ -185,7 +184,7 @@ final class Attempts {
     if (phase instanceof Phase.Proving) {
       silent.forEach(waiting::remove);
       turn.phase(phase.waitingFor(waiting));
-      Parallel.blameWhenAllAnswered(turn);
+      Proofs.blameWhenAllAnswered(turn);
       return;
     }
     List<String> names = silent.stream().sorted().map(turn.matter()::nameOf).toList();

@@ -35,7 +35,7 @@ final class Devices {
           .ifPresent(i -> Serial.onHop(turn, i, m));
     } else if (message instanceof DeviceProtocol.Proved m) {
       signer(turn, from, m.attempt(), m.header(), m.device())
-          .ifPresent(i -> Parallel.onProof(turn, i, m));
+          .ifPresent(i -> Proofs.onProof(turn, i, m));
     } else if (message instanceof DeviceProtocol.Refused m) {
       waitedFor(turn, from, m.attempt()).ifPresent(i -> onRefused(turn, i, m.refusal()));
     }
@@ -102,7 +102,7 @@ final class Devices {
       return;
     }
     if (phase instanceof Phase.Proving) {
-      Parallel.withoutProof(turn, device);
+      Proofs.withoutProof(turn, device);
       return;
     }
     String name = turn.matter().nameOf(device);
@@ -211,7 +211,7 @@ final class Devices {
     List<String> unresponsive =
         new ArrayList<>(blamed.unproven().stream().map(matter::nameOf).toList());
     unresponsive.forEach(name -> reasons.add(name + " gave no proof"));
-    if (excluded.isEmpty() && accuser != 0) {
+    if (reasons.isEmpty() && accuser != 0) {
       unresponsive.add(matter.nameOf(accuser));
       reasons.add(matter.nameOf(accuser) + " accused others, and their proofs hold");
     }

@@ -79,56 +79,15 @@ final class Parallel {
     Attempts.ask(
         turn,
         new Phase.Proving(
-            phase.votes(),
-            phase.partials(),
-            Attempts.all(turn, signers, turn.limits().partialDeadline()),
+            phase.partials(), List.of(), 0, Attempts.all(turn, signers, turn.limits().partialDeadline()),
             Map.of()));
-  }
-
-  static void onProof(Turn turn, int device, Proved message) {
-    if (!(turn.progress().phase() instanceof Phase.Proving phase)
-        || !phase.waiting().containsKey(device)) {
-      return;
-    }
-    try {
-      ProofOfCorrectness proof = ProofOfCorrectness.decode(turn.matter().record(), message.proof());
-      turn.phase(
-          new Phase.Proving(
-              phase.votes(),
-              phase.partials(),
-              With.out(phase.waiting(), device),
-              With.entry(phase.proofs(), device, proof)));
-      blameWhenAllAnswered(turn);
-    } catch (CheckFailed e) {
-      Attempts.failBecauseOf(turn, device, e.check());
-    }
-  }
-
-  /** A device will give no proof. */
-  static void withoutProof(Turn turn, int device) {
-    Phase phase = turn.progress().phase();
-    turn.phase(phase.waitingFor(With.out(phase.waiting(), device)));
-    blameWhenAllAnswered(turn);
-  }
-
-  static void blameWhenAllAnswered(Turn turn) {
-    if (turn.progress().phase() instanceof Phase.Proving phase && phase.waiting().isEmpty()) {
-      turn.phase(new Phase.Blaming(0));
-      compute(
-          turn,
-          new CombineJob.Blame(
-              turn.matter(),
-              Attempts.header(turn),
-              values(turn, phase.partials()),
-              phase.proofs()));
-    }
   }
 
   static void compute(Turn turn, CombineJob job) {
     turn.effect(new RequestEffect.Compute(Attempts.plan(turn.stored()).attempt(), job));
   }
 
-  private static List<PartialSignature> values(Turn turn, List<RequestEvent.Partial> partials) {
+  static List<PartialSignature> values(Turn turn, List<RequestEvent.Partial> partials) {
     return partials.stream()
         .map(p -> PartialSignature.decode(turn.matter().record(), p.device(), p.y()))
         .toList();

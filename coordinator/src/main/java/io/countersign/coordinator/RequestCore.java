@@ -49,6 +49,7 @@ import java.util.Optional;
  *  24    chaining    last hop                           combining     finish
  *  25    chaining    wrong length, wrong signature      voting/wait   AttemptFailed (excluded), next plan
  *  26    chaining    refused: bad contribution          blaming       verify all proofs
+ *                    the same by the last device        proving       ProveHop to the one before
  *  27    combining   signature                          signed        Signed
  *  28    combining   culprits known at once             voting/wait   AttemptFailed (excluded), next plan
  *  29    combining   some value is wrong                proving       Prove to t

@@ -32,7 +32,7 @@ final class Serial {
     }
     List<DeviceProtocol.Hop> hops = With.added(phase.hops(), message.hop());
     try {
-      Hop hop = chain(turn, hops).get(phase.hops().size());
+      Hop hop = chain(turn, hops, Map.of()).get(phase.hops().size());
       if (message.hop().device() != device
           || !Attempts.signedBy(
               turn,
@@ -52,36 +52,35 @@ final class Serial {
     }
     turn.phase(new Phase.Combining(phase.votes(), List.of(), hops));
     Parallel.compute(
-        turn, new CombineJob.Finish(turn.matter(), Attempts.header(turn), chain(turn, hops)));
+        turn, new CombineJob.Finish(turn.matter(), Attempts.header(turn), chain(turn, hops, Map.of())));
   }
 
   /**
    * The device says that an earlier hop is wrong. Its word alone blames nobody: the proofs are
-   * verified here.
+   * verified here, and that of the hop before the last is asked for only now.
    */
   static void onAccusation(Turn turn, int accuser, Phase.Chaining phase) {
-    turn.phase(new Phase.Blaming(accuser));
-    Parallel.compute(
-        turn,
-        new CombineJob.BlameHops(turn.matter(), Attempts.header(turn), chain(turn, phase.hops())));
+    List<Integer> unproven = phase.hops().stream().filter(hop -> hop.proof().length() == 0).map(DeviceProtocol.Hop::device).toList();
+Map<Integer, Pending> waiting = Attempts.all(turn, unproven, turn.limits().hopDeadline());
+Attempts.ask(turn, new Phase.Proving(List.of(), phase.hops(), accuser, waiting, Map.of())); Proofs.blameWhenAllAnswered(turn);
   }
 
   /**
    * The hops as numbers: each begins where the one before ended, the first at u.
    *
-   * @throws CheckFailed {@code partial:length}, {@code proof:length}
+   * @param later proofs that came after their hops, by device
+* @throws CheckFailed {@code partial:length}, {@code proof:length}
    */
-  private static List<Hop> chain(Turn turn, List<DeviceProtocol.Hop> hops) {
+  static List<Hop> chain(Turn turn, List<DeviceProtocol.Hop> hops, Map<Integer, ProofOfCorrectness> later) {
     Matter matter = turn.matter();
     BigInteger yIn = matter.record().base(matter.encoded(Attempts.header(turn)));
     List<Hop> chain = new ArrayList<>();
     for (DeviceProtocol.Hop hop : hops) {
       int position = chain.size() + 1;
-      boolean last = position == matter.threshold();
+      boolean needed = Hop.needsProof(position, matter.record().threshold());
       BigInteger y = PartialSignature.decode(matter.record(), hop.device(), hop.y()).y();
       Optional<ProofOfCorrectness> proof =
-          last && hop.proof().length() == 0
-              ? Optional.empty()
+          !needed && hop.proof().length() == 0 ? Optional.ofNullable(later.get(hop.device()))
               : Optional.of(ProofOfCorrectness.decode(matter.record(), hop.proof()));
       chain.add(new Hop(position, hop.device(), yIn, y, proof));
       yIn = y;

@@ -15,8 +15,8 @@ import java.util.Set;
  * What a device remembers of one attempt that it voted for. It only grows:
  *
  * <pre>
- *   voted -> released -> proved        parallel
- *   voted -> hop begun -> hop answered serial
+ *   voted -> released -> proved                      parallel
+ *   voted -> hop begun -> hop answered (-> proved)   serial
  * </pre>
  *
  * @param basis what its vote said and stood on

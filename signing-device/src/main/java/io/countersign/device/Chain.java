@@ -1,4 +1,5 @@
 package io.countersign.device;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 
 import io.countersign.device.AttemptCheck.Known;
 import io.countersign.device.DeviceRecord.HopStarted;
@@ -53,9 +54,7 @@ final class Chain {
             SigningMode.SERIAL,
             now);
     votes.check(known.key(), known.attempt(), sign.votes());
-    BigInteger u = known.record().base(known.record().encode(known.header()));
-    List<Hop> earlier =
-        hops.verified(known.key(), known.record(), known.attempt(), u, sign.earlier());
+    List<Hop> earlier = verified(known, sign.earlier());
     Attempt.Place place = new Attempt.Place(earlier.size() + 1, HopGate.digest(sign.earlier()));
     requirePlace(known.attempt(), place);
     Optional<DeviceProtocol.Hop> answered = known.attempt().hop();
@@ -65,7 +64,28 @@ final class Chain {
     return compute(step, from, sign, known, place, earlier);
   }
 
-  private Step compute(
+  /**
+ * Decides on the proof of the hop before the last: for the very input that it was made of.
+ *
+ * @throws Refusing or CheckFailed, whichever check fails first
+ */
+Step prove(Step step, String from, ProveHop prove, Instant now) {
+ Known known = attempts.require(step.state().ledger(), prove.request(), prove.attempt(), prove.header(), SigningMode.SERIAL, now);
+ int position = prove.earlier().size() + 1;
+ if (known.attempt().hop().isEmpty() || position != known.record().threshold().t() - 1) {
+  throw new Refusing(Code.BAD_REQUEST, "prove:released", "this device did not give the attempt's hop before the last");
+ }
+ requirePlace(known.attempt(), new Attempt.Place(position, HopGate.digest(prove.earlier())));
+ Job job = new Job.HopProof(known.request(), known.number(), known.record().keyId(), known.header(), verified(known, prove.earlier()));
+ return computations.prove(step, from, job, known.attempt());
+}
+
+private List<Hop> verified(Known known, List<DeviceProtocol.Hop> earlier) {
+ BigInteger u = known.record().base(known.record().encode(known.header()));
+ return hops.verified(known.key(), known.record(), known.attempt(), u, earlier);
+}
+
+private Step compute(
       Step step, String from, SignHop sign, Known known, Attempt.Place place, List<Hop> earlier) {
     Job job =
         new Job.NextHop(

@@ -1,4 +1,5 @@
 package io.countersign.device;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 
 import io.countersign.device.AttemptCheck.Known;
 import io.countersign.device.DeviceRecord.HopAnswered;
@@ -38,6 +39,7 @@ import java.util.function.UnaryOperator;
  *   SignPartially  voted, all t votes         release logged, computed, then PartiallySigned
  *   SignHop        voted, all t votes, hops   hop-start logged, computed, hop-answer logged, then HopSigned
  *   Prove          released                   computed, proof logged, then Proved
+ *   ProveHop       answered without a proof   the same
  *   any of them    again                      the same answer
  *   any of them    a check fails              a notice logged, then Refused; nothing else changes
  *   any of them    the check itself fails     the same, message:unexpected
@@ -160,7 +162,7 @@ final class DeviceCore {
     if (message instanceof Prove prove) {
       return prove(step, from, prove, received.now());
     }
-    if (message instanceof Probe probe) {
+    if (message instanceof ProveHop prove) { return chain.prove(step, from, prove, received.now()); } if (message instanceof Probe probe) {
       return step.effect(new Effect.Report(from, probe.id(), step.state().running().size()));
     }
     if (message instanceof Heads heads) {
@@ -240,13 +242,10 @@ final class DeviceCore {
       throw new Refusing(
           Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
     }
-    Optional<Octets> given = known.attempt().proof();
-    if (given.isPresent()) {
-      return step.send(from, Answers.proved(known.request(), known.attempt(), given.get()));
-    }
+    
     Job job =
         new Job.Proof(known.request(), known.number(), known.record().keyId(), known.header());
-    return computations.begin(step, from, job, Optional.empty());
+    return computations.prove(step, from, job, known.attempt());
   }
 
   /** A result goes to all who asked for it, after what it needs is in the log. */

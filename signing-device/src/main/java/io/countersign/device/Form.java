@@ -1,4 +1,5 @@
 package io.countersign.device;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
@@ -45,8 +46,7 @@ final class Form {
     } else if (message instanceof SignHop m) {
       check(m.request(), m.header());
       checkVotes(m.votes(), PerfectHashFamily.DEVICES_MAX);
-      m.earlier().forEach(Form::check);
-      require(m.earlier().size() < PerfectHashFamily.DEVICES_MAX, "too many hops");
+      checkHops(m.earlier()); } else if (message instanceof ProveHop m) { check(m.request(), m.header()); checkHops(m.earlier());
     } else if (message instanceof Prove m) {
       check(m.request(), m.header());
     }
@@ -72,7 +72,9 @@ final class Form {
     votes.forEach(vote -> require(vote.signature() != null, "a vote without signature"));
   }
 
-  private static void check(Hop hop) {
+  private static void checkHops(List<Hop> hops) { hops.forEach(Form::check); require(hops.size() < PerfectHashFamily.DEVICES_MAX, "too many hops"); }
+
+private static void check(Hop hop) {
     require(
         hop.y() != null && hop.proof() != null && hop.signature() != null,
         "a hop without value, proof or signature");

@@ -64,7 +64,12 @@ sealed interface Job {
     }
   }
 
-  /** What came of a job. */
+  /** The proof of a hop that was given without one. */
+record HopProof(Octets request, int attempt, KeyId keyId, SessionHeader header, List<Hop> earlier) implements Job { public HopProof { earlier = List.copyOf(earlier); }
+
+@Override public Id id() { return new Id(request, attempt, Kind.PROOF); } }
+
+/** What came of a job. */
   sealed interface Outcome {}
 
   /**

@@ -50,7 +50,7 @@ final class ShareWork {
   }
 
   /**
-   * Prepares a proof for a share whose every use needs one: those of serial signing.
+   * Prepares a proof for a share whose ordinary use needs some: those of serial signing.
    *
    * @return whether there is more to prepare
    */
@@ -77,7 +77,7 @@ final class ShareWork {
       if (job instanceof NextHop next) {
         return hop(held, em, next);
       }
-      return job instanceof Job.Partial ? partial(held, em, job) : proof(held, em, job);
+      if (job instanceof Job.HopProof asked) { return new Job.ProofMade(serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record())); } return job instanceof Job.Partial ? partial(held, em, job) : proof(held, em, job);
     } catch (CheckFailed failed) {
       return new Job.NotMade(Refusing.of(failed), failed.culprit().orElse(0));
     }

@@ -54,7 +54,7 @@ public final class Combiner {
     open(header, em, partials);
     List<Culprit> outside = new ArrayList<>();
     for (PartialSignature partial : partials) {
-      outsideOfGroup("partial", partial.device(), partial.y()).ifPresent(outside::add);
+      group.outside("partial", partial.device(), partial.y()).ifPresent(outside::add);
     }
     if (!outside.isEmpty()) {
       return new BadPartials(outside);
@@ -85,7 +85,7 @@ public final class Combiner {
     for (PartialSignature partial : partials) {
       int device = partial.device();
       ProofOfCorrectness proof = proofs.get(device);
-      Optional<Culprit> culprit = outsideOfGroup("partial", device, partial.y());
+      Optional<Culprit> culprit = group.outside("partial", device, partial.y());
       if (culprit.isEmpty() && proof != null) {
         culprit = failedProof(header, em, partial, proof);
       }
@@ -112,7 +112,7 @@ public final class Combiner {
           "hop:devices", "need " + record.threshold().t() + " hops, got " + chain.size());
     }
     int last = hops.get(hops.size() - 1).device();
-    Optional<Culprit> outside = outsideOfGroup("hop", last, chain.output());
+    Optional<Culprit> outside = group.outside("hop", last, chain.output());
     if (outside.isPresent()) {
       return new BadPartials(List.of(outside.get()));
     }
@@ -147,14 +147,7 @@ public final class Combiner {
         .or(() -> Signature.ifVerifies(em, exponent(), record.modulus().subtract(s), group));
   }
 
-  private Optional<Culprit> outsideOfGroup(String what, int device, BigInteger y) {
-    try {
-      group.check(what, y);
-      return Optional.empty();
-    } catch (CheckFailed failed) {
-      return Optional.of(new Culprit(device, failed.check()));
-    }
-  }
+  
 
   private Optional<Culprit> failedProof(
       SessionHeader header, EncodedMessage em, PartialSignature partial, ProofOfCorrectness proof) {

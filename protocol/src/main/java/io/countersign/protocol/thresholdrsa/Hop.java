@@ -15,6 +15,9 @@ import java.util.Optional;
  */
 public record Hop(
     int position, int device, BigInteger yIn, BigInteger y, Optional<ProofOfCorrectness> proof) {
+/** Whether the next device needs a proof of the hop at this position: of 1 to t - 2 (CRYPTO.md 3.3). */
+public static boolean needsProof(int position, Threshold threshold) { return position <= threshold.t() - 2; }
+
   /**
    * Checks position and index.
    *

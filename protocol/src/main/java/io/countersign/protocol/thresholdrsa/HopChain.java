@@ -79,7 +79,7 @@ final class HopChain {
     }
   }
 
-  /** The devices whose own proof fails, and those that gave none. */
+  /** The devices whose value or proof fails, and the others that gave no proof. */
   Blame blame() {
     List<Culprit> culprits = new ArrayList<>();
     List<Integer> unproven = new ArrayList<>();
@@ -89,12 +89,14 @@ final class HopChain {
               proof ->
                   verify(hop, proof)
                       .ifPresent(failed -> culprits.add(new Culprit(hop.device(), failed.check()))),
-              () -> unproven.add(hop.device()));
+              () -> outsideOfGroup(hop).ifPresentOrElse(culprits::add, () -> unproven.add(hop.device())));
     }
     return new Blame(culprits, unproven);
   }
 
-  private Optional<CheckFailed> verify(Hop hop, ProofOfCorrectness proof) {
+  private Optional<Culprit> outsideOfGroup(Hop hop) { return group.outside("hop", hop.device(), hop.y()); }
+
+private Optional<CheckFailed> verify(Hop hop, ProofOfCorrectness proof) {
     CorrectnessStatement statement =
         CorrectnessStatement.ofSession(
             group, record, header, hop.device(), hop.position(), input(hop), hop.y());

@@ -1,4 +1,5 @@
 package io.countersign.protocol.thresholdrsa;
+import java.util.Optional;
 
 import java.math.BigInteger;
 import java.util.List;
@@ -63,7 +64,10 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
     check(what, y, 0);
   }
 
-  /** Whether y is in the group. */
+  /** The device, if the value that it gave fails {@link #check}. */
+final Optional<Culprit> outside(String what, int device, BigInteger y) { try { check(what, y); return Optional.empty(); } catch (CheckFailed failed) { return Optional.of(new Culprit(device, failed.check())); } }
+
+/** Whether y is in the group. */
   public abstract boolean contains(BigInteger y);
 
   /** The product. */
