@@ -86,10 +86,8 @@ final class People {
         && Situation.of(turn).quorums() < turn.matter().threshold();
   }
 
-  /** Whether an attempt runs, whose signers have their quorums, and nobody is slow. */
-  private static boolean needsNobody(Turn turn) {
-    return !turn.isIdle() && !isSlow(turn);
-  }
+  /** Whether an attempt runs or waits for its turn alone, and nobody is slow. */
+private static boolean needsNobody(Turn turn) { return (!turn.isIdle() || turn.wantsSlot()) && !isSlow(turn); }
 
   /** Whether somebody who was asked has not agreed in good time, or a device does not answer. */
   private static boolean isSlow(Turn turn) {
@@ -159,7 +157,7 @@ final class People {
   }
 
   /** When those who were asked are asked again, if they do not answer and nothing changes. */
-  static List<Instant> nextAsks(Turn turn) {
+  static List<Instant> nextAsks(Turn turn) { if (turn.progress().asks().isEmpty()) { return List.of(); }
     List<Instant> times = new ArrayList<>();
     for (Ring.Agent agent : missed(turn)) {
       Progress.Ask ask = turn.progress().asks().get(agent.name());

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * What signatures of a running local ring cost, how many it makes and how long they take, as ratios
  * to what the bare exponentiations alone would (issue 6). Everything runs on one machine, the
- * client too. Thread: one.
+ * client too.  Thread: one.
  */
 public final class RingBench {
   private static final double COST_TARGET = 1.35;

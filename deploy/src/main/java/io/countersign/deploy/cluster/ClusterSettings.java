@@ -113,7 +113,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
         cluster {
           downing-provider-class = "io.countersign.deploy.cluster.CoordinatorDowning"
           jmx.enabled = off
-          monitored-by-nr-of-members = 3
+          # With a shorter one than the node has, the cluster keeps a thread of its own awake.
+          scheduler.tick-duration = 100 ms
           retry-unsuccessful-join-after = 1 s
           shutdown-after-unsuccessful-join-seed-nodes = off
           gossip-interval = 1 s
@@ -134,7 +135,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           typed.receptionist {
             write-consistency = local
             pruning-interval = 1 s
-            distributed-data { gossip-interval = 1 s, notify-subscribers-interval = 200 ms }
+            # Until it knows a node, the post sends to the address in the record.
+            distributed-data { gossip-interval = 4 s, notify-subscribers-interval = 1 s }
           }
         }
         coordinated-shutdown {
