@@ -10,7 +10,7 @@ if [ "${FULL:-}" = 1 ]; then
 fi
 say "seed $seed"
 "$countersign" drill simulate --seeds "$seeds" --from "$seed" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: countersign drill simulate --from SEED --trace shows it"
-java -Xmx1500m "-Dlogback.configurationFile=$root/deploy/src/main/resources/logback.xml" \
+java -Xmx1500m \
   -Dplanted.folder=deploy/acceptance/planted-simulate "-Dplanted.sample=$sample" "-Dplanted.seed=$seed" -Dcountersign.seeds=20 "-Dcountersign.seed=$seed" \
   -cp "$(test_classpath)" io.countersign.deploy.planted.PlantedBugs "$root" "$@" >"$work/planted" 2>"$work/talk" || {
   grep -E '^(found|MISSED|[0-9]+ planted)' "$work/planted"

@@ -43,7 +43,6 @@ final class HostProcess implements AutoCloseable {
     arguments.add(folder.toString());
     List<String> command = JavaCommand.self(HEAP, arguments);
     command.add(1, "-Dcountersign.run=" + folder);
-    command.add(1, "-Dlogback.configurationFile=io/countersign/deploy/logback-node.xml");
     if (!asNode) {
       command.add(1, "-XX:TieredStopAtLevel=1");
     }

@@ -59,7 +59,6 @@ public final class JavaCommand implements NodeCommand {
       command.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20"));
     }
     command.addAll(collecting(heapMegabytes(role)));
-    command.add("-Dlogback.configurationFile=io/countersign/deploy/logback-node.xml");
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
     command.addAll(List.of(MAIN, "node", "run", "--conf", node.config().toString()));

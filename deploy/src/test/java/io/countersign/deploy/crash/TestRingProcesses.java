@@ -87,7 +87,6 @@ final class TestRingProcesses implements AutoCloseable {
 
   private static Process start(RingFolder.NodeFolder node, String build) throws IOException {
     List<String> command = new ArrayList<>(JavaCommand.java(256));
-    command.add("-Dlogback.configurationFile=io/countersign/deploy/logback-node.xml");
     command.add("-Dcountersign.run=" + node.run());
     command.addAll(List.of("io.countersign.deploy.node.TestBuild", build, node.path().toString()));
     File out = node.run().resolve("node.out").toFile();
