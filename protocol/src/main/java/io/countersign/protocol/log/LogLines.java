@@ -24,9 +24,7 @@ import java.util.TreeMap;
  * writing what was read gives the same octets.
  */
 final class LogLines {
-  private static final DateTimeFormatter AT =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
-          .withZone(ZoneOffset.UTC);
+  
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -39,13 +37,15 @@ final class LogLines {
                   .build())
           .build();
 
-  private LogLines() {}
+  private static final int ESCAPE_OCTETS = 6;
+
+private LogLines() {}
 
   /** The line without its line feed. */
   static byte[] render(LogRecord record) {
     StringBuilder out = new StringBuilder(256);
     out.append("{\"n\":").append(record.n());
-    out.append(",\"at\":\"").append(AT.format(record.at()));
+    out.append(",\"at\":\"").append(Stamp.of(record.at()).text());
     out.append("\",\"prev\":\"").append(record.prev());
     out.append("\",\"kind\":\"").append(record.kind()).append('"');
     record.request().ifPresent(id -> out.append(",\"request\":\"").append(id).append('"'));
@@ -54,13 +54,25 @@ final class LogLines {
     return out.append('}').toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  static int bodyOctets(Map<String, Object> sorted) {
+  /** Octets of a body as it is written, or more for one that is far from any limit. */
+static int bodyOctets(Map<String, Object> sorted) {
+long most = 2;
+for (Map.Entry<String, Object> field : sorted.entrySet()) { most += atMost(field.getKey()) + atMost(field.getValue()); }
+if (most <= LogLimits.BODY_OCTETS / 4) { return (int) most; }
+
     StringBuilder out = new StringBuilder(256);
     body(out, sorted);
     return out.length();
   }
 
-  /**
+  /** As if each character were escaped; with quotes, brackets and a separator. */
+private static long atMost(Object value) {
+ long octets = 3;
+ if (value instanceof List<?> list) { for (Object item : list) { octets += atMost(item); } return octets; }
+ return octets + (long) ESCAPE_OCTETS * value.toString().length();
+}
+
+/**
    * @param line without its line feed
    * @throws MalformedLine if it is not the one spelling of a record within {@link LogLimits}
    */
@@ -113,7 +125,7 @@ final class LogLines {
     Optional<String> request =
         head.containsKey("request") ? Optional.of(text(head, "request")) : Optional.empty();
     request.ifPresent(LogEntry::checkRequest);
-    Instant at = Instant.parse(text(head, "at"));
+    Instant at = Stamp.parse(text(head, "at"));
     long n = (Long) head.getOrDefault("n", 0L);
     return new LogRecord(n, at, prev, kind, request, LogEntry.checkedBody(body));
   }
