@@ -33,6 +33,9 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
 
   private record Probe() implements Message {}
 
+/** A device that has just started arms within moments, and requests may wait for it. */
+private record ProbeAgain(String device) implements Message {}
+
   /** Requests hang on it from now on: the board says so, and it is to look at once. */
   record Serve() implements Message {}
 
@@ -56,7 +59,9 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
 
   private static final int TICKS_PER_PROBE_OF_STANDBY = 20;
 
-  private final String self;
+  private static final Duration ARMING = Duration.ofMillis(80);
+
+private final TimerScheduler<Message> timers; private final String self;
   private final Ring ring;
   private final Clock clock;
   private final InstantSource steady;
@@ -80,7 +85,7 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
       ActorRef<Switchboard.Message> switchboard,
       ActorRef<Coordinator.Message> guardian) {
     super(context);
-    this.self = setup.name();
+    this.timers = timers; this.self = setup.name();
     this.ring = setup.ring();
     this.heads = new LogHeads(ring, setup.log().heads().latest());
     this.log = setup.log();
@@ -111,7 +116,7 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Probe.class, m -> onProbe())
-        .onMessage(Serve.class, m -> probe())
+        .onMessage(ProbeAgain.class, this::onProbeAgain).onMessage(Serve.class, m -> probe())
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Heard.class, this::onHeard)
         .onMessage(HeadTold.class, this::onHeadTold)
@@ -144,7 +149,9 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
     return this;
   }
 
-  private void tellHeads() {
+  private Behavior<Message> onProbeAgain(ProbeAgain message) { switchboard.tell(new Switchboard.Send(message.device(), new DeviceProtocol.Probe(probe))); return this; }
+
+private void tellHeads() {
     Duration monotonic = NodeClock.monotonic(clock);
     heads.told(self, speaker.state(log.head(), monotonic));
     for (Ring.Party device : ring.inForce(Role.DEVICE)) {
@@ -176,7 +183,7 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
 
   private Behavior<Message> onAnswered(Answered message) {
     if (answers.answered(message.from(), message.state(), probe)) {
-      publish(false);
+      publish(false); if (answers.mayBeArming(message.from())) { timers.startSingleTimer(new ProbeAgain(message.from()), ARMING); }
     }
     return this;
   }
