@@ -44,7 +44,7 @@ final class SeatGroup implements Seats {
     arguments.addAll(List.of("--seat", names));
     arguments.addAll(List.of("--table", "127.0.0.1:" + port));
     arguments.add("--until-input-ends");
-    this.command = JavaCommand.self(HEAP, arguments);
+    this.command = JavaCommand.brief(HEAP, arguments);
     Threads.start("seats-" + seats.get(0), this::keep);
   }
 

@@ -136,7 +136,7 @@ final class DemoCommand implements Callable<Integer> {
       done = true;
       Console.say("== stopping all processes and removing " + home);
       endMaking();
-      supervisor.ifPresent(Supervisor::close);
+      supervisor.ifPresent(Supervisor::kill);
       try {
         PrivateFiles.deleteTree(home);
       } catch (IOException e) {

@@ -42,9 +42,9 @@ final class DemoSteps {
 
   void run() throws IOException, InterruptedException {
     Console.say("== 3. signing " + name() + " in parallel mode: all signers at the same time");
-    Octets parallel = signed(sign("parallel", name(), WAIT, view -> {}));
+    Octets parallel = signed(sign("parallel", name(), WAIT));
     Console.say("== 4. signing it in serial mode: one signer after another");
-    Octets serial = signed(sign("serial", name(), WAIT, view -> {}));
+    Octets serial = signed(sign("serial", name(), WAIT));
     if (!parallel.equals(serial)) {
       throw new CommandFailure(ExitCode.INTEGRITY, "the two modes gave different signatures");
     }
@@ -62,20 +62,21 @@ final class DemoSteps {
   private void loseDevices(Octets expected) throws IOException, InterruptedException {
     int spare = key.n() - key.record().threshold();
     if (spare > 0) {
-      Console.say("== 5. killing " + spare + " devices (SIGKILL) while it signs once more");
-      Octets again =
-          signed(sign("parallel", name() + " (again)", WAIT, view -> killUpTo(spare, view)));
+      Console.say("== 5. killing " + spare + " devices (SIGKILL) as it is asked to sign once more");
+      // Sooner than it could be signed; the coordinator has not noticed, and may plan with them.
+killUpTo(spare);
+Octets again = signed(sign("parallel", name() + " (again)", WAIT));
       if (!again.equals(expected)) {
         throw new CommandFailure(ExitCode.INTEGRITY, "the signature differs");
       }
       Console.say("   signed all the same, without " + String.join(" and ", killed));
     }
     Console.say("== 6. killing one device more: too few are left");
-    killUpTo(spare + 1, null);
+    killUpTo(spare + 1);
     SigningOutcome outcome;
     int waits = 0;
     do {
-      outcome = sign("parallel", name() + " (too few)", SHORT_WAIT, view -> {});
+      outcome = sign("parallel", name() + " (too few)", SHORT_WAIT);
     } while (outcome instanceof SigningOutcome.Pending && ++waits < SHORT_WAITS);
     ExitCode exit = Outcomes.exit(outcome);
     if (exit != ExitCode.CANNOT_SUCCEED) {
@@ -87,7 +88,7 @@ final class DemoSteps {
   }
 
   private SigningOutcome sign(
-      String mode, String name, Duration wait, Consumer<RequestView> watching)
+      String mode, String name, Duration wait)
       throws IOException, InterruptedException {
     Progress progress = new Progress(line -> Console.say("   " + line));
     Signing signing =
@@ -95,10 +96,7 @@ final class DemoSteps {
             session.api(),
             session.requests(),
             Clock.systemUTC(),
-            view -> {
-              watching.accept(view);
-              progress.accept(view);
-            });
+            progress);
     return signing.run(
         new Requests.Wish(files.document(), name, key, DemoFiles.ALGORITHM, mode), wait);
   }
@@ -112,19 +110,8 @@ final class DemoSteps {
         ExitCode.REMOTE, Outcomes.sentence(outcome.view(), exit, outcome.view().name()));
   }
 
-  /** Kills devices until so many are dead, those that sign just now first. */
-  private void killUpTo(int count, @org.jspecify.annotations.Nullable RequestView view) {
-    List<String> candidates = new ArrayList<>();
-    if (view != null) {
-      candidates.addAll(view.signers());
-    }
-    key.record().devices().forEach(device -> candidates.add(device.name()));
-    for (String device : candidates) {
-      if (killed.size() < count && !killed.contains(device)) {
-        kill(device);
-      }
-    }
-  }
+  /** Kills devices until so many are dead. */
+  private void killUpTo(int count) { while (killed.size() < count) { kill(key.record().devices().get(killed.size()).name()); } }
 
   private void kill(String device) {
     NodeProcess process = new NodeProcess(ring.node(device));

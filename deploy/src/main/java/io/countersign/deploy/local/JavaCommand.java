@@ -25,7 +25,9 @@ public final class JavaCommand implements NodeCommand {
   /** The main class of every process of this program. */
   static final String MAIN = "io.countersign.deploy.Main";
 
-  private final boolean endWithParent;
+  private static final String ANY_ENGINE = "auto";
+
+private final boolean endWithParent;
   private final Surroundings surroundings;
 
   /** Where a node's process runs: a command before its own, an environment. */
@@ -52,12 +54,7 @@ public final class JavaCommand implements NodeCommand {
   public Process start(RingFolder.NodeFolder node) throws IOException {
     Role role = node.role().orElse(Role.DEVICE);
     List<String> command = new ArrayList<>(java(heapMegabytes(role)));
-    if (!computesInJava(node)) {
-      // With the quick compiler alone a ring starts a third faster, and a signature costs a third
-      // less CPU for its first thousand (deploy/docs/costs.md). But BigInteger would be nine times
-      // slower (DESIGN.md).
-      command.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20"));
-    }
+    command.addAll(1, compiling(node.engine()));
     command.addAll(collecting(heapMegabytes(role)));
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
@@ -91,11 +88,13 @@ public final class JavaCommand implements NodeCommand {
         "-XX:+UseTransparentHugePages");
   }
 
-  /** Whether the node exponentiates in Java itself, not in a native library. */
-  private static boolean computesInJava(RingFolder.NodeFolder node) {
-    String engine = node.engine();
-    return (engine.equals("auto") ? Engines.best().name() : engine).equals("java");
-  }
+  /**
+ * With the quick compiler alone a ring starts a third faster, and a signature costs a third less CPU for its first thousand
+ * (deploy/docs/costs.md). But BigInteger would be nine times slower (DESIGN.md): not where that is the engine.
+ */
+private static List<String> compiling(String engine) {
+ return (engine.equals(ANY_ENGINE) ? Engines.best().name() : engine).equals("java") ? List.of() : List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20");
+}
 
   /**
    * The beginning of a command: Java and its options, without main class and arguments.
@@ -113,6 +112,8 @@ public final class JavaCommand implements NodeCommand {
     command.add("-XX:ReservedCodeCacheSize=64m");
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-Xss512k");
+// Else a thread wakes twenty times a second, for counters that nobody reads.
+command.add("-XX:-UsePerfData");
     String archive = System.getProperty(ARCHIVE_PROPERTY, "");
     if (!archive.isEmpty() && Files.isReadable(Path.of(archive))) {
       command.add("-XX:SharedArchiveFile=" + archive);
@@ -149,7 +150,10 @@ public final class JavaCommand implements NodeCommand {
     return command;
   }
 
-  private static int heapMegabytes(Role role) {
+  /** The same for one that has ended before the second compiler would pay. */
+public static List<String> brief(int heapMegabytes, List<String> arguments) { List<String> command = self(heapMegabytes, arguments); command.addAll(1, compiling(ANY_ENGINE)); return command; }
+
+private static int heapMegabytes(Role role) {
     return switch (role) {
       case COORDINATOR -> 256;
       case HEARTBEAT -> 32;

@@ -63,13 +63,13 @@ public final class Supervisor implements AutoCloseable {
 
   /** One node and what happened to it. */
   private static final class Watched {
-    private final NodeProcess node;
+    private final NodeProcess node; private final Duration gap;
     private Optional<ProcessHandle> process = Optional.empty();
     private Duration pause = FIRST_PAUSE;
     private long startedNanos;
     private long notBeforeNanos;
 
-    private Watched(NodeProcess node) {
+    private Watched(NodeProcess node, Duration gap) { this.gap = gap;
       this.node = node;
       this.notBeforeNanos = System.nanoTime();
     }
@@ -85,7 +85,8 @@ public final class Supervisor implements AutoCloseable {
     List<String> names = new ArrayList<>(ring.nodeNames());
     names.sort(Comparator.comparing(name -> turn(ring.node(name))));
     for (String name : names) {
-      nodes.put(name, new Watched(new NodeProcess(ring.node(name))));
+      // A heartbeat source has no connections.
+boolean beats = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT)); nodes.put(name, new Watched(new NodeProcess(ring.node(name)), beats ? Duration.ZERO : START_GAP));
     }
   }
 
@@ -115,7 +116,12 @@ public final class Supervisor implements AutoCloseable {
 
   /** Stops every node, first kindly, after some seconds by force; nothing is left running. */
   @Override
-  public void close() {
+  public void close() { close(PATIENCE); }
+
+/** The same by force at once, for a ring that is thrown away. */
+public void kill() { close(Duration.ZERO); }
+
+private void close(Duration patience) {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
@@ -125,8 +131,7 @@ public final class Supervisor implements AutoCloseable {
           if (looking != null) {
             looking.cancel(false);
           }
-          stopAll();
-          return true;
+          stopAll(patience); return true;
         });
     thread.shutdown();
   }
@@ -171,7 +176,7 @@ public final class Supervisor implements AutoCloseable {
         adopt(watched, lost.get());
         return;
       }
-      nextStartNanos = System.nanoTime() + START_GAP.toNanos();
+      nextStartNanos = System.nanoTime() + watched.gap.toNanos();
       spawn(watched);
     }
   }
@@ -248,7 +253,7 @@ public final class Supervisor implements AutoCloseable {
     watched.pause = steady ? FIRST_PAUSE : next;
   }
 
-  private void stopAll() {
+  private void stopAll(Duration patience) {
     List<ProcessHandle> running = new ArrayList<>();
     for (Watched watched : nodes.values()) {
       try {
@@ -260,7 +265,7 @@ public final class Supervisor implements AutoCloseable {
     running.forEach(ProcessHandle::destroy);
     CompletableFuture<Void> gone = allGone(running);
     try {
-      gone.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      gone.get(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | InterruptedException | ExecutionException e) {
       running.forEach(ProcessHandle::destroyForcibly);
       allGone(running).join();
