@@ -1,4 +1,5 @@
 package io.countersign.agent;
+import io.countersign.protocol.engine.FastProvider;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,7 +34,8 @@ final class CardCertificate {
 
   static X509Certificate selfSigned(String name, KeyPair pair) {
     X500Name subject = new X500Name("CN=" + name);
-    byte[] spki = pair.getPublic().getEncoded();
+    JcaContentSignerBuilder signer = new JcaContentSignerBuilder("SHA256withRSA"); FastProvider.forVerification().ifPresent(signer::setProvider);
+byte[] spki = pair.getPublic().getEncoded();
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(spki);
       byte[] certificate =
@@ -44,7 +46,7 @@ final class CardCertificate {
                   Date.from(NO_END),
                   subject,
                   SubjectPublicKeyInfo.getInstance(spki))
-              .build(new JcaContentSignerBuilder("SHA256withRSA").build(pair.getPrivate()))
+              .build(signer.build(pair.getPrivate()))
               .getEncoded();
       return (X509Certificate)
           CertificateFactory.getInstance("X.509")

@@ -38,16 +38,16 @@ public final class CoordinatorLog implements Closeable {
 
   private final NodeLog log;
   private final LogOwner owner;
-  private final HeadWitness heads;
+  private final Witnessed before;
 
   private final Optional<LogUnwritable> unwritable;
 
   private CoordinatorLog(
-      NodeLog log, LogOwner owner, HeadWitness heads, Optional<LogUnwritable> unwritable) {
+      NodeLog log, LogOwner owner, Witnessed before, Optional<LogUnwritable> unwritable) {
     this.unwritable = unwritable;
     this.log = log;
     this.owner = owner;
-    this.heads = heads;
+    this.before = before;
   }
 
   /**
@@ -80,7 +80,7 @@ public final class CoordinatorLog implements Closeable {
         log.close();
       }
     }
-    return new CoordinatorLog(log, owner, witnessed.heads, unwritable);
+    return new CoordinatorLog(log, owner, witnessed, unwritable);
   }
 
   /** Why it could not be recorded that this life began; its coordinator must not act then. */
@@ -88,7 +88,10 @@ public final class CoordinatorLog implements Closeable {
     return unwritable;
   }
 
-  static LogOwner owner(String name, Ring ring, LogSigner identity) {
+  /** Whether nothing was recorded before this life. */
+public boolean isFirstLife() { return !before.any; }
+
+static LogOwner owner(String name, Ring ring, LogSigner identity) {
     Ring.Party party =
         ring.party(name)
             .orElseThrow(() -> new IllegalArgumentException("the ring has no party " + name));
@@ -107,7 +110,7 @@ public final class CoordinatorLog implements Closeable {
 
   /** What it held of other nodes' heads when it was opened. */
   HeadWitness heads() {
-    return heads;
+    return before.heads;
   }
 
   /** The log itself; one committer writes it. */
@@ -121,13 +124,13 @@ public final class CoordinatorLog implements Closeable {
   }
 
   private static final class Witnessed implements Consumer<LogRecord> {
-    private HeadWitness heads = HeadWitness.NONE;
+    private HeadWitness heads = HeadWitness.NONE; private boolean any;
     private final RecordMark records = new RecordMark();
     private final LatestRecords latest = new LatestRecords(NodeNotices::topic);
 
     @Override
     public void accept(LogRecord record) {
-      latest.accept(record);
+      any = true; latest.accept(record);
       heads = heads.replayed(record);
       records.accept(record);
     }

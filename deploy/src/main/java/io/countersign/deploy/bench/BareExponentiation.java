@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * CPU time of one exponentiation with a random exponent as long as the modulus, under a key of the
- * ring: the yardstick of all costs. It is taken five times a second for as long as this is open,
+ * ring: the yardstick of all costs. It is taken four times a second for as long as this is open,
  * beside what is measured: a shared machine changes its speed by half from one second to the next,
  * so a yardstick of another moment says little. Thread: one, and one of its own.
  */
 final class BareExponentiation implements AutoCloseable {
-  private static final long PAUSE_MILLIS = 200;
+  private static final long PAUSE_MILLIS = 250;
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final LongSummaryStatistics nanos = new LongSummaryStatistics();

@@ -16,8 +16,8 @@ import java.util.Locale;
  */
 public final class Primitives {
   private static final double PARTIAL_TARGET = 1.05;
-  private static final double PROOF_TARGET = 1.3;
-  private static final double VERIFICATION_TARGET = 1.7;
+  static final double PROOF_TARGET = 1.3;
+  static final double VERIFICATION_TARGET = 1.7;
 
   private static final int WARM_UP_BITS = 512;
   private static final int WARM_UP_ROUNDS = 3_000;

@@ -38,8 +38,8 @@ public final class RingBench {
   private static final int BATCH = 250;
   private static final int LONGEST_WARM_UP = 4_000;
   private static final double SETTLED = 0.97;
-  private static final int STEP_ROUNDS = 20;
-  private static final int ALONE = 30;
+  
+  private static final int ALONE = 60;
   private static final int FEW = 8;
   private static final List<Double> LOADS = List.of(0.1, 0.3, 0.5, 0.7, 0.85, 1.0, 1.2);
 
@@ -289,31 +289,18 @@ private List<Order> approved(double count) throws IOException { return orders.ap
             alone.medianMillis()));
   }
 
-  /** A serial signature's latency over that of the arithmetic which must come one by one. */
-  public Row serial() throws IOException, InterruptedException {
-    Primitives primitives = new Primitives(engine);
-    primitives.warmUp();
-    Primitives.Costs costs = primitives.costs(key.modulusBits(), STEP_ROUNDS);
-    int t = key.record().threshold();
-    double least =
-        t * costs.bare() + (t - 2) * costs.proof() + (t - 1) * (t - 2) / 2.0 * costs.verification();
-    Distribution serial = load.closed(orders.approved(SigningMode.SERIAL, ALONE), 1).latency();
-    return Row.atMost(
-        "latency of a serial " + t + "-of-" + key.n() + " signature / its arithmetic",
-        serial.medianMillis() / least,
-        SERIAL_TARGET,
-        "x",
-        String.format(
-            Locale.ROOT,
-            "median %d ms of %d, from the request to the verified signature; %d exponentiations, %d"
-                + " proofs and %d verifications take %.0f ms",
-            serial.medianMillis(),
-            serial.n(),
-            t,
-            t - 2,
-            (t - 1) * (t - 2) / 2,
-            least));
-  }
+  /** A serial signature's latency over that of the arithmetic which must come one by one.
+ *
+ * @param warmUp serial signatures that are made before, at least 1
+ */ public Row serial(int warmUp) throws IOException, InterruptedException {
+    SigningLoad.Measured unused = load.closed(orders.approved(SigningMode.SERIAL, warmUp), FEW);
+Distribution serial; double bare;
+List<Order> wanted = orders.approved(SigningMode.SERIAL, ALONE);
+try (BareExponentiation beside = BareExponentiation.begin(engine, key.modulus())) { serial = load.closed(wanted, 1).latency(); bare = beside.milliseconds(); }
+int t = key.record().threshold();
+double allowed = bare * (t + (t - 2) * Primitives.PROOF_TARGET + (t - 1) * (t - 2) / 2.0 * Primitives.VERIFICATION_TARGET);
+return Row.atMost("latency of a serial " + t + "-of-" + key.n() + " signature / its arithmetic", serial.medianMillis() / allowed, SERIAL_TARGET, "x",
+String.format(Locale.ROOT, "median %d ms of %d, approved to verified; %d exponentiations, %d proofs and %d verifications take %.0f ms at their targets", serial.medianMillis(), serial.n(), t, t - 2, (t - 1) * (t - 2) / 2, allowed)); }
 
   /**
    * Open loops of more and more requests.

@@ -167,7 +167,7 @@ final class BenchCommand implements Callable<Integer> {
       }
     }
     if (only.contains(Part.serial)) {
-      rows.add(bench.serial());
+      rows.add(bench.serial(count / FEWEST));
     }
   }
 

@@ -1,4 +1,5 @@
 package io.countersign.deploy.cli;
+import io.countersign.protocol.engine.FastPrimitives;
 
 import io.countersign.deploy.ceremony.RingMaking;
 import io.countersign.deploy.local.JavaCommand;
@@ -47,7 +48,7 @@ final class DemoCommand implements Callable<Integer> {
   private boolean force;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException, InterruptedException { FastPrimitives.install();
     DemoFiles files = DemoFiles.of(file, force);
     RingPlan plan = shape.plan(RING);
     Path home = Files.createTempDirectory("countersign-demo-");

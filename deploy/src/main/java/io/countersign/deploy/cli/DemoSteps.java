@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 /** What the demo shows, once its ring runs. */
 final class DemoSteps {
   private static final Duration WAIT = Duration.ofMinutes(2);
-  private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
   /** So often the same request is waited for, until the coordinator has noticed who is gone. */
-  private static final int SHORT_WAITS = 10;
+  private static final int SHORT_WAITS = 30;
 
   private static final String KEY = "main";
 

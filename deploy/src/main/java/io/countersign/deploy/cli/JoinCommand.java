@@ -1,4 +1,5 @@
 package io.countersign.deploy.cli;
+import io.countersign.protocol.engine.FastPrimitives;
 
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
@@ -80,7 +81,7 @@ final class JoinCommand implements Callable<Integer> {
   private boolean untilInputEnds;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException, InterruptedException { FastPrimitives.install();
     Clock clock = Clock.systemUTC();
     Plan plan = PlanFile.readShared(file);
     List<Plan.Seat> seats = names.stream().map(name -> seat(plan, name)).toList();

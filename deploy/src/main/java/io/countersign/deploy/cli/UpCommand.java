@@ -1,4 +1,5 @@
 package io.countersign.deploy.cli;
+import io.countersign.protocol.engine.FastPrimitives;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.local.LocalRing;
@@ -57,7 +58,7 @@ final class UpCommand implements Callable<Integer> {
   private int wait;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException, InterruptedException { FastPrimitives.install();
     RingFolder ring = options.folder();
     if (!new RingCreation(options, shape, existing).runIfMissing()) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);

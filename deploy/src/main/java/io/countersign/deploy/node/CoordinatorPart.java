@@ -1,4 +1,5 @@
 package io.countersign.deploy.node;
+import io.countersign.protocol.evidence.Role;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -107,7 +108,10 @@ final class CoordinatorPart implements NodePart {
                         .formatted(ConfigUtil.quoteString(config.journal().toString()))));
   }
 
-  private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}
+  /** Nobody else could have founded one. */
+@Override public boolean foundsCluster() { return keys.ring().parties(Role.COORDINATOR).size() == 1 && log.isFirstLife(); }
+
+private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}
 
   @Override
   public Behavior<SealedEnvelope> party(Outbox outbox) {

@@ -1,4 +1,5 @@
 package io.countersign.deploy.node;
+import io.countersign.protocol.evidence.Json;
 
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
@@ -68,7 +69,8 @@ public final class NodeMain {
 
   /** As {@link #run(Path, Clock)} with other parts, for test builds of a node. */
   static int run(Path conf, Clock clock, NodeParts parts) {
-    FastPrimitives.install();
+    
+FastPrimitives.install();
     try {
       return new NodeMain(NodeConfigReader.read(conf), clock, parts).run().code();
     } catch (ConfigException e) {
@@ -122,10 +124,7 @@ public final class NodeMain {
       if (config.part() instanceof NodeConfig.SatellitePart part) {
         return answer(part, keys);
       }
-      ClusterSettings settings =
-          new ClusterSettings(
-              config.ring(), config.listen(), config.role(), Seeds.of(keys.ring(), config.node()));
-      NodePart part = part(keys);
+      NodePart part = part(keys); List<Endpoint> seeds = part.foundsCluster() ? List.of(config.listen()) : Seeds.of(keys.ring(), config.node()); ClusterSettings settings = new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
       try {
         ActorSystem<Void> system = start(part, keys, settings);
         system.getWhenTerminated().toCompletableFuture().join();

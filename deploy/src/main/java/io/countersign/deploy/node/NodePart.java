@@ -20,6 +20,9 @@ interface NodePart {
     return ConfigFactory.empty();
   }
 
-  /** The actor system has ended; what has last words says them now. */
+  /** Whether it is known that the ring never had a cluster, so that none need be looked for. */
+default boolean foundsCluster() { return false; }
+
+/** The actor system has ended; what has last words says them now. */
   default void ended() {}
 }

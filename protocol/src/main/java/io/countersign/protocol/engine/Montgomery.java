@@ -61,9 +61,9 @@ final class Montgomery {
         Bignum y = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {
       
-      Libcrypto.check(
-          LibcryptoNumbers.BN_mod_exp_mont(
-              y.address(), x.address(), a.address(), modulus, context.address(), prepared),
+      // A search for primes is little else than powers of 2, which need hardly any products.
+boolean ofTwo = base.equals(BigInteger.TWO) && exponent.signum() > 0;
+Libcrypto.check(ofTwo ? LibcryptoNumbers.BN_mod_exp_mont_word(y.address(), 2, a.address(), modulus, context.address(), prepared) : LibcryptoNumbers.BN_mod_exp_mont(y.address(), x.address(), a.address(), modulus, context.address(), prepared),
           "BN_mod_exp_mont");
       return new BigInteger(1, y.publicOctets(octets));
     } finally {

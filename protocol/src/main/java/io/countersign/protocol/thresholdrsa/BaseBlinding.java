@@ -31,8 +31,8 @@ final class BaseBlinding {
    */
   BigInteger pow(BigInteger base, SecretInteger share, BigInteger v, BigInteger vs) {
     BigInteger rho = new BigInteger(RHO_BITS, random);
-    BigInteger blinded = group.multiply(base, group.pow(v, rho));
+    BigInteger blinded = group.multiply(base, group.powFixed(v, rho));
     BigInteger raised = share.pow(blinded, group.modulus());
-    return group.multiply(raised, group.pow(vs, rho.negate()));
+    return group.multiply(raised, group.powFixed(vs, rho.negate()));
   }
 }

@@ -47,7 +47,7 @@ void divided(BigInteger quotient) {}
 final boolean run() {
     while (length > 2) {
       if (cofactors()) {
-        combine(); combined(a, b, c, d); } else if (!divide()) {
+        combine(u, v, length, a, b, c, d); combined(a, b, c, d); } else if (!divide()) {
         return false;
       }
       while (length > 0 && u[length - 1] == 0) {
@@ -75,9 +75,9 @@ if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) { combined(0, 1, 1, -quoti
     b = 0;
     c = 0;
     d = 1;
-    while (y + c != 0 && y + d != 0) {
-      long quotient = (x + a) / (y + c);
-      if (quotient != (x + b) / (y + d) || quotient >= COFACTOR_MAX) {
+    while (y > 0) {
+      // A guess that is tested below: Java's quick compiler divides longs by a call.
+long quotient = (long) ((double) x / (double) y); if (quotient >= COFACTOR_MAX) {
         break;
       }
       long nextC = a - quotient * c;
@@ -85,11 +85,10 @@ if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) { combined(0, 1, 1, -quoti
       if (Math.abs(nextC) >= COFACTOR_MAX || Math.abs(nextD) >= COFACTOR_MAX) {
         break;
       }
-      stepped((int) quotient);
       long remainder = x - quotient * y;
-      x = y;
-      y = remainder;
-      a = c;
+// It must be the quotient of (x + a) / (y + c) and of (x + b) / (y + d), between which u / v lies.
+if (!isBelow(remainder + nextC, y + c) || !isBelow(remainder + nextD, y + d)) { break; }
+stepped((int) quotient); x = y; y = remainder; a = c;
       c = nextC;
       b = d;
       d = nextD;
@@ -97,7 +96,9 @@ if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) { combined(0, 1, 1, -quoti
     return b != 0;
   }
 
-  /** The 62 bits from u's highest one on down. */
+  private static boolean isBelow(long remainder, long divisor) { return remainder >= 0 && remainder < divisor; }
+
+/** The 62 bits from u's highest one on down. */
   private long leading(int[] words, int spare) {
     long high = ((words[length - 1] & WORD) << 32) | (words[length - 2] & WORD);
     long shifted =
@@ -105,7 +106,7 @@ if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) { combined(0, 1, 1, -quoti
     return shifted >>> (Long.SIZE - LEADING_BITS);
   }
 
-  private void combine() {
+  private static void combine(int[] u, int[] v, int length, long a, long b, long c, long d) {
     long carryU = 0;
     long carryV = 0;
     for (int i = 0; i < length; i++) {

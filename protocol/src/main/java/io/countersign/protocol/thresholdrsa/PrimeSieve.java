@@ -23,11 +23,10 @@ final class PrimeSieve {
    * @param length how many numbers
    */
   static BitSet survivors(BigInteger start, int length) {
-    int[] words = bigEndianWords(start);
+    int[] residues = residues(start);
     BitSet survivors = new BitSet(length);
     survivors.set(0, length);
-    for (int r : SMALL_PRIMES) {
-      int residue = remainder(words, r);
+    for (int i = 0; i < residues.length; i++) { int r = SMALL_PRIMES[i]; int residue = residues[i];
       int inverseOfTwo = (r + 1) >>> 1;
       // p' = 0 mod r: i = -start / 2.
       long first = (long) (r - residue) * inverseOfTwo % r;
@@ -45,13 +44,10 @@ final class PrimeSieve {
     }
   }
 
-  private static int remainder(int[] words, int r) {
-    long rest = 0;
-    for (int word : words) {
-      rest = (rest << Integer.SIZE | Integer.toUnsignedLong(word)) % r;
-    }
-    return (int) rest;
-  }
+  /** Modulo each small prime; all of them word by word, so that no division waits for the one before. */
+private static int[] residues(BigInteger value) { int[] residues = new int[SMALL_PRIMES.length]; for (int word : bigEndianWords(value)) { append(residues, Integer.toUnsignedLong(word)); } return residues; }
+
+private static void append(int[] residues, long word) { for (int i = 0; i < residues.length; i++) { residues[i] = (int) (((long) residues[i] << Integer.SIZE | word) % SMALL_PRIMES[i]); } }
 
   private static int[] bigEndianWords(BigInteger value) {
     int[] words = new int[(value.bitLength() + Integer.SIZE - 1) / Integer.SIZE];
