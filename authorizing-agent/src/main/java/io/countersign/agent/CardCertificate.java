@@ -1,6 +1,6 @@
 package io.countersign.agent;
-import io.countersign.protocol.engine.FastProvider;
 
+import io.countersign.protocol.engine.FastProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -34,8 +34,9 @@ final class CardCertificate {
 
   static X509Certificate selfSigned(String name, KeyPair pair) {
     X500Name subject = new X500Name("CN=" + name);
-    JcaContentSignerBuilder signer = new JcaContentSignerBuilder("SHA256withRSA"); FastProvider.forVerification().ifPresent(signer::setProvider);
-byte[] spki = pair.getPublic().getEncoded();
+    JcaContentSignerBuilder signer = new JcaContentSignerBuilder("SHA256withRSA");
+    FastProvider.forVerification().ifPresent(signer::setProvider);
+    byte[] spki = pair.getPublic().getEncoded();
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(spki);
       byte[] certificate =

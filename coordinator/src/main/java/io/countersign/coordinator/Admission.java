@@ -1,18 +1,18 @@
 package io.countersign.coordinator;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.countersign.protocol.evidence.SignedApproval;
-import java.util.Map;
 
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,25 +44,31 @@ public final class Admission {
   }
 
   /**
- * Reads approvals that came with a request: its people agreed before it was handed in (M6).
- *
- * @param texts compact JWS, of different agents
- * @throws EvidenceException as {@link SignedApproval#verified}; {@code approval:twice}, {@code approval:clock}
- */
-public static List<SignedApproval> approvals(List<String> texts, SignedRequest request, Ring ring, Instant now) {
- Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
- for (String text : texts) {
-  Ring.Party device = ring.party(SignedApproval.again(text).approval().device())
-     .orElseThrow(() -> new EvidenceException("approval:device", "is for no device of this ring"));
-  SignedApproval signed = SignedApproval.verified(text, request, ring, device, now);
-  Decisions.requireNotAhead(signed, now);
-  String agent = signed.approval().agent();
-  if (byAgent.put(agent, signed) != null) { throw new EvidenceException("approval:twice", "two approvals are of " + agent); }
- }
- return List.copyOf(byAgent.values());
-}
+   * Reads approvals that came with a request: its people agreed before it was handed in (M6).
+   *
+   * @param texts compact JWS, of different agents
+   * @throws EvidenceException as {@link SignedApproval#verified}; {@code approval:twice}, {@code
+   *     approval:clock}
+   */
+  public static List<SignedApproval> approvals(
+      List<String> texts, SignedRequest request, Ring ring, Instant now) {
+    Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
+    for (String text : texts) {
+      Ring.Party device =
+          ring.party(SignedApproval.again(text).approval().device())
+              .orElseThrow(
+                  () -> new EvidenceException("approval:device", "is for no device of this ring"));
+      SignedApproval signed = SignedApproval.verified(text, request, ring, device, now);
+      Decisions.requireNotAhead(signed, now);
+      String agent = signed.approval().agent();
+      if (byAgent.put(agent, signed) != null) {
+        throw new EvidenceException("approval:twice", "two approvals are of " + agent);
+      }
+    }
+    return List.copyOf(byAgent.values());
+  }
 
-/** The id of what a client sent, verified or not: what a record of its refusal is about. */
+  /** The id of what a client sent, verified or not: what a record of its refusal is about. */
   public static Optional<Octets> idOf(String text) {
     try {
       Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);

@@ -137,7 +137,11 @@ final class Attempts {
     if (phase instanceof Phase.Chaining p) {
       return new DeviceProtocol.SignHop(id, plan.attempt(), plan.header(), p.votes(), p.hops());
     }
-    if (phase instanceof Phase.Proving p) { return p.hops().isEmpty() ? new DeviceProtocol.Prove(id, plan.attempt(), plan.header()) : new DeviceProtocol.ProveHop(id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
+    if (phase instanceof Phase.Proving p) {
+      return p.hops().isEmpty()
+          ? new DeviceProtocol.Prove(id, plan.attempt(), plan.header())
+          : new DeviceProtocol.ProveHop(
+              id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }
     return prepare(turn, plan, device);
   }

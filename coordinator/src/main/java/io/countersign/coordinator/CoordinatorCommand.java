@@ -1,8 +1,8 @@
 package io.countersign.coordinator;
-import io.countersign.protocol.evidence.SignedApproval;
 
 import akka.actor.typed.ActorRef;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -36,12 +36,21 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
    *
    * @param content the document, where the request's form is {@code content}
    */
-  record Submit(SignedRequest request, @Nullable Octets content, List<SignedApproval> approvals, ActorRef<Reply> replyTo) implements CoordinatorCommand {
- public Submit { approvals = List.copyOf(approvals); }
+  record Submit(
+      SignedRequest request,
+      @Nullable Octets content,
+      List<SignedApproval> approvals,
+      ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {
+    public Submit {
+      approvals = List.copyOf(approvals);
+    }
 
- /** One that nobody has approved yet. */
- public Submit(SignedRequest request, @Nullable Octets content, ActorRef<Reply> replyTo) { this(request, content, List.of(), replyTo); }
-}
+    /** One that nobody has approved yet. */
+    public Submit(SignedRequest request, @Nullable Octets content, ActorRef<Reply> replyTo) {
+      this(request, content, List.of(), replyTo);
+    }
+  }
 
   /**
    * Asks for a request.

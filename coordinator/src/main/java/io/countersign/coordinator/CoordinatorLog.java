@@ -89,9 +89,11 @@ public final class CoordinatorLog implements Closeable {
   }
 
   /** Whether nothing was recorded before this life. */
-public boolean isFirstLife() { return !before.any; }
+  public boolean isFirstLife() {
+    return !before.any;
+  }
 
-static LogOwner owner(String name, Ring ring, LogSigner identity) {
+  static LogOwner owner(String name, Ring ring, LogSigner identity) {
     Ring.Party party =
         ring.party(name)
             .orElseThrow(() -> new IllegalArgumentException("the ring has no party " + name));
@@ -124,13 +126,15 @@ static LogOwner owner(String name, Ring ring, LogSigner identity) {
   }
 
   private static final class Witnessed implements Consumer<LogRecord> {
-    private HeadWitness heads = HeadWitness.NONE; private boolean any;
+    private HeadWitness heads = HeadWitness.NONE;
+    private boolean any;
     private final RecordMark records = new RecordMark();
     private final LatestRecords latest = new LatestRecords(NodeNotices::topic);
 
     @Override
     public void accept(LogRecord record) {
-      any = true; latest.accept(record);
+      any = true;
+      latest.accept(record);
       heads = heads.replayed(record);
       records.accept(record);
     }

@@ -131,10 +131,15 @@ final class Decisions {
   }
 
   static void requireNotAhead(SignedApproval signed, Instant wall) {
-check(Situation.ahead(signed, wall) == 0, "approval:clock", "is dated too far ahead: set the clock of the machine where " + signed.approval().agent() + " signed it");
-}
+    check(
+        Situation.ahead(signed, wall) == 0,
+        "approval:clock",
+        "is dated too far ahead: set the clock of the machine where "
+            + signed.approval().agent()
+            + " signed it");
+  }
 
-private void requireOpen() {
+  private void requireOpen() {
     String ended = stored.signature().isPresent() ? "signed" : "refused or expired";
     check(stored.isOpen(), "request:ended", "the request has ended, it is " + ended);
   }

@@ -21,7 +21,7 @@ final class LastAnswers {
 
   static final int ARMING_ANSWERS = 20;
 
-private final Ring ring;
+  private final Ring ring;
   private final CoordinatorLimits limits;
   private final InstantSource steady;
   private final Map<String, Health.Device> devices = new HashMap<>();
@@ -34,9 +34,9 @@ private final Ring ring;
   private final Map<String, Duration> forgiven = new HashMap<>();
 
   /** By device: answers in a row without a share. */
-private final Map<String, Long> unarmed = new HashMap<>();
+  private final Map<String, Long> unarmed = new HashMap<>();
 
-private Instant ticked;
+  private Instant ticked;
 
   /**
    * @param steady the {@link SteadyTime}
@@ -115,16 +115,24 @@ private Instant ticked;
     return false;
   }
 
-  /** Whether a device that has just answered has no shares open, and has said so only a few times. Then its next answer counts, too. */
-boolean mayBeArming(String device) {
- Health.Device known = devices.get(device);
- if (known == null || !known.reachable() || !known.state().keys().isEmpty()) { unarmed.remove(device); return false; }
- if (unarmed.merge(device, 1L, Long::sum) > ARMING_ANSWERS) { return false; }
- answered.merge(device, -1L, Long::sum);
- return true;
-}
+  /**
+   * Whether a device that has just answered has no shares open, and has said so only a few times.
+   * Then its next answer counts, too.
+   */
+  boolean mayBeArming(String device) {
+    Health.Device known = devices.get(device);
+    if (known == null || !known.reachable() || !known.state().keys().isEmpty()) {
+      unarmed.remove(device);
+      return false;
+    }
+    if (unarmed.merge(device, 1L, Long::sum) > ARMING_ANSWERS) {
+      return false;
+    }
+    answered.merge(device, -1L, Long::sum);
+    return true;
+  }
 
-/** A device that obeys another record than this coordinator is used for nothing (I3). */
+  /** A device that obeys another record than this coordinator is used for nothing (I3). */
   private DeviceProtocol.DeviceState usable(DeviceProtocol.DeviceState state) {
     return state.ring() == ring.sequence() && state.ringHash().equals(ring.hash())
         ? state

@@ -33,8 +33,8 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
 
   private record Probe() implements Message {}
 
-/** A device that has just started arms within moments, and requests may wait for it. */
-private record ProbeAgain(String device) implements Message {}
+  /** A device that has just started arms within moments, and requests may wait for it. */
+  private record ProbeAgain(String device) implements Message {}
 
   /** Requests hang on it from now on: the board says so, and it is to look at once. */
   record Serve() implements Message {}
@@ -61,7 +61,8 @@ private record ProbeAgain(String device) implements Message {}
 
   private static final Duration ARMING = Duration.ofMillis(80);
 
-private final TimerScheduler<Message> timers; private final String self;
+  private final TimerScheduler<Message> timers;
+  private final String self;
   private final Ring ring;
   private final Clock clock;
   private final InstantSource steady;
@@ -85,7 +86,8 @@ private final TimerScheduler<Message> timers; private final String self;
       ActorRef<Switchboard.Message> switchboard,
       ActorRef<Coordinator.Message> guardian) {
     super(context);
-    this.timers = timers; this.self = setup.name();
+    this.timers = timers;
+    this.self = setup.name();
     this.ring = setup.ring();
     this.heads = new LogHeads(ring, setup.log().heads().latest());
     this.log = setup.log();
@@ -116,7 +118,8 @@ private final TimerScheduler<Message> timers; private final String self;
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Probe.class, m -> onProbe())
-        .onMessage(ProbeAgain.class, this::onProbeAgain).onMessage(Serve.class, m -> probe())
+        .onMessage(ProbeAgain.class, this::onProbeAgain)
+        .onMessage(Serve.class, m -> probe())
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Heard.class, this::onHeard)
         .onMessage(HeadTold.class, this::onHeadTold)
@@ -149,9 +152,12 @@ private final TimerScheduler<Message> timers; private final String self;
     return this;
   }
 
-  private Behavior<Message> onProbeAgain(ProbeAgain message) { switchboard.tell(new Switchboard.Send(message.device(), new DeviceProtocol.Probe(probe))); return this; }
+  private Behavior<Message> onProbeAgain(ProbeAgain message) {
+    switchboard.tell(new Switchboard.Send(message.device(), new DeviceProtocol.Probe(probe)));
+    return this;
+  }
 
-private void tellHeads() {
+  private void tellHeads() {
     Duration monotonic = NodeClock.monotonic(clock);
     heads.told(self, speaker.state(log.head(), monotonic));
     for (Ring.Party device : ring.inForce(Role.DEVICE)) {
@@ -183,7 +189,10 @@ private void tellHeads() {
 
   private Behavior<Message> onAnswered(Answered message) {
     if (answers.answered(message.from(), message.state(), probe)) {
-      publish(false); if (answers.mayBeArming(message.from())) { timers.startSingleTimer(new ProbeAgain(message.from()), ARMING); }
+      publish(false);
+      if (answers.mayBeArming(message.from())) {
+        timers.startSingleTimer(new ProbeAgain(message.from()), ARMING);
+      }
     }
     return this;
   }

@@ -2,10 +2,8 @@ package io.countersign.coordinator;
 
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
-import io.countersign.protocol.thresholdrsa.ProofOfCorrectness;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
-import io.countersign.protocol.wire.DeviceProtocol.Proved;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +77,10 @@ final class Parallel {
     Attempts.ask(
         turn,
         new Phase.Proving(
-            phase.partials(), List.of(), 0, Attempts.all(turn, signers, turn.limits().partialDeadline()),
+            phase.partials(),
+            List.of(),
+            0,
+            Attempts.all(turn, signers, turn.limits().partialDeadline()),
             Map.of()));
   }
 

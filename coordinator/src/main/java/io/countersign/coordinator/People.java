@@ -1,5 +1,4 @@
 package io.countersign.coordinator;
-import java.util.TreeMap;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The part of a request that deals with agents: asks them, and counts what they say (M6, M16). */
 final class People {
@@ -87,7 +87,9 @@ final class People {
   }
 
   /** Whether an attempt runs or waits for its turn alone, and nobody is slow. */
-private static boolean needsNobody(Turn turn) { return (!turn.isIdle() || turn.wantsSlot()) && !isSlow(turn); }
+  private static boolean needsNobody(Turn turn) {
+    return (!turn.isIdle() || turn.wantsSlot()) && !isSlow(turn);
+  }
 
   /** Whether somebody who was asked has not agreed in good time, or a device does not answer. */
   private static boolean isSlow(Turn turn) {
@@ -157,7 +159,10 @@ private static boolean needsNobody(Turn turn) { return (!turn.isIdle() || turn.w
   }
 
   /** When those who were asked are asked again, if they do not answer and nothing changes. */
-  static List<Instant> nextAsks(Turn turn) { if (turn.progress().asks().isEmpty()) { return List.of(); }
+  static List<Instant> nextAsks(Turn turn) {
+    if (turn.progress().asks().isEmpty()) {
+      return List.of();
+    }
     List<Instant> times = new ArrayList<>();
     for (Ring.Agent agent : missed(turn)) {
       Progress.Ask ask = turn.progress().asks().get(agent.name());
@@ -213,15 +218,19 @@ private static boolean needsNobody(Turn turn) { return (!turn.isIdle() || turn.w
   }
 
   /** Stores approvals that came with the request: nobody could be asked for them again. */
-static void enclosed(Turn turn, List<SignedApproval> approvals) {
- Map<String, List<String>> byDevice = new TreeMap<>();
- for (SignedApproval signed : approvals) {
-  byDevice.computeIfAbsent(signed.approval().device(), device -> new ArrayList<>()).add(signed.jws().text());
- }
- byDevice.forEach((device, texts) -> turn.emit(new RequestEvent.ApprovalsGathered(device, texts, turn.seconds())));
-}
+  static void enclosed(Turn turn, List<SignedApproval> approvals) {
+    Map<String, List<String>> byDevice = new TreeMap<>();
+    for (SignedApproval signed : approvals) {
+      byDevice
+          .computeIfAbsent(signed.approval().device(), device -> new ArrayList<>())
+          .add(signed.jws().text());
+    }
+    byDevice.forEach(
+        (device, texts) ->
+            turn.emit(new RequestEvent.ApprovalsGathered(device, texts, turn.seconds())));
+  }
 
-/** An answer of an agents' node about one of its agents. */
+  /** An answer of an agents' node about one of its agents. */
   static void on(Turn turn, String node, AgentProtocol message) {
     if (message instanceof AgentProtocol.Approved approved) {
       onApproved(turn, node, approved);

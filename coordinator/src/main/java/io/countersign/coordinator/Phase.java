@@ -79,17 +79,35 @@ sealed interface Phase {
   }
 
   /**
- * Combining failed, and every signer was asked for its proof; or a chain did, and who gave its hop without one. Of the two lists one is empty.
- *
- * @param accuser as in {@link Blaming}
- */
-record Proving(List<RequestEvent.Partial> partials, List<Hop> hops, int accuser, Map<Integer, Pending> waiting, Map<Integer, ProofOfCorrectness> proofs) implements Phase {
- public Proving { partials = List.copyOf(partials); hops = List.copyOf(hops); waiting = Map.copyOf(waiting); proofs = Map.copyOf(proofs); }
+   * Combining failed, and every signer was asked for its proof; or a chain did, and who gave its
+   * hop without one. Of the two lists one is empty.
+   *
+   * @param accuser as in {@link Blaming}
+   */
+  record Proving(
+      List<RequestEvent.Partial> partials,
+      List<Hop> hops,
+      int accuser,
+      Map<Integer, Pending> waiting,
+      Map<Integer, ProofOfCorrectness> proofs)
+      implements Phase {
+    public Proving {
+      partials = List.copyOf(partials);
+      hops = List.copyOf(hops);
+      waiting = Map.copyOf(waiting);
+      proofs = Map.copyOf(proofs);
+    }
 
- @Override public Phase waitingFor(Map<Integer, Pending> others) { return new Proving(partials, hops, accuser, others, proofs); }
+    @Override
+    public Phase waitingFor(Map<Integer, Pending> others) {
+      return new Proving(partials, hops, accuser, others, proofs);
+    }
 
- Proving with(int device, ProofOfCorrectness proof) { return new Proving(partials, hops, accuser, With.out(waiting, device), With.entry(proofs, device, proof)); }
-}
+    Proving with(int device, ProofOfCorrectness proof) {
+      return new Proving(
+          partials, hops, accuser, With.out(waiting, device), With.entry(proofs, device, proof));
+    }
+  }
 
   /**
    * The culprits are being named.

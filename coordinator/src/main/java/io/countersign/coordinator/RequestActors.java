@@ -73,7 +73,7 @@ final class RequestActors {
       registry.admit(id, requester, octets);
     }
     var submitted = new RequestInput.Submitted(message.request(), content, message.approvals());
-child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));
+    child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));
     return Behaviors.same();
   }
 

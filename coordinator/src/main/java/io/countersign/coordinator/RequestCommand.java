@@ -1,11 +1,8 @@
 package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
-import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** What others may say to a {@link RequestEntity}. */

@@ -139,7 +139,8 @@ final class RequestCore {
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
       turn.emit(
           new RequestEvent.Accepted(
-              submitted.request().jws().text(), submitted.content().orElse(null), turn.seconds())); People.enclosed(turn, submitted.approvals());
+              submitted.request().jws().text(), submitted.content().orElse(null), turn.seconds()));
+      People.enclosed(turn, submitted.approvals());
     } else if (turn.isOpen()) {
       take(turn, input);
     }

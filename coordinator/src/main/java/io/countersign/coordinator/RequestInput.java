@@ -1,20 +1,23 @@
 package io.countersign.coordinator;
-import java.util.List;
-import io.countersign.protocol.evidence.SignedApproval;
 
+import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.WireMessage;
+import java.util.List;
 import java.util.Optional;
 
 /** What may happen to a request. */
 sealed interface RequestInput {
   /** A client submits it; {@link Admission} checked it, and the approvals that came with it. */
-record Submitted(SignedRequest request, Optional<Octets> content, List<SignedApproval> approvals) implements RequestInput {
- Submitted(SignedRequest request, Optional<Octets> content) { this(request, content, List.of()); }
-}
+  record Submitted(SignedRequest request, Optional<Octets> content, List<SignedApproval> approvals)
+      implements RequestInput {
+    Submitted(SignedRequest request, Optional<Octets> content) {
+      this(request, content, List.of());
+    }
+  }
 
   /** The journal was read. */
   record Resumed() implements RequestInput {}

@@ -1,8 +1,8 @@
 package io.countersign.coordinator;
-import io.countersign.protocol.evidence.SigningRequest;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.protocol.evidence.SigningRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,10 +50,10 @@ final class RequestSteps {
   /** Takes one step; what it wants stored and done is left to the caller. */
   RequestCore.Step take(Stored stored, RequestInput input) {
     if (input instanceof RequestInput.Submitted submitted && !submitted.approvals().isEmpty()) {
- // With a slot its first attempt is stored together with it.
- parts.slots().takeIfFree(request, claim(submitted.request().request()));
-}
-RequestCore.Step step = parts.core().step(stored, progress, input, moment());
+      // With a slot its first attempt is stored together with it.
+      parts.slots().takeIfFree(request, claim(submitted.request().request()));
+    }
+    RequestCore.Step step = parts.core().step(stored, progress, input, moment());
     progress = step.progress();
     parts.board().saw(step.seen());
     due = step.wake();
@@ -76,7 +76,9 @@ RequestCore.Step step = parts.core().step(stored, progress, input, moment());
     return step;
   }
 
-  private Slots.Claim claim(SigningRequest asked) { int priority = parts.core().limits().scheduling().priority(asked.key()); return new Slots.Claim(asked.requester(), priority, 1);
+  private Slots.Claim claim(SigningRequest asked) {
+    int priority = parts.core().limits().scheduling().priority(asked.key());
+    return new Slots.Claim(asked.requester(), priority, 1);
   }
 
   Progress progress() {

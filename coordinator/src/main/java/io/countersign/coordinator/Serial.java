@@ -52,7 +52,8 @@ final class Serial {
     }
     turn.phase(new Phase.Combining(phase.votes(), List.of(), hops));
     Parallel.compute(
-        turn, new CombineJob.Finish(turn.matter(), Attempts.header(turn), chain(turn, hops, Map.of())));
+        turn,
+        new CombineJob.Finish(turn.matter(), Attempts.header(turn), chain(turn, hops, Map.of())));
   }
 
   /**
@@ -60,18 +61,24 @@ final class Serial {
    * verified here, and that of the hop before the last is asked for only now.
    */
   static void onAccusation(Turn turn, int accuser, Phase.Chaining phase) {
-    List<Integer> unproven = phase.hops().stream().filter(hop -> hop.proof().length() == 0).map(DeviceProtocol.Hop::device).toList();
-Map<Integer, Pending> waiting = Attempts.all(turn, unproven, turn.limits().hopDeadline());
-Attempts.ask(turn, new Phase.Proving(List.of(), phase.hops(), accuser, waiting, Map.of())); Proofs.blameWhenAllAnswered(turn);
+    List<Integer> unproven =
+        phase.hops().stream()
+            .filter(hop -> hop.proof().length() == 0)
+            .map(DeviceProtocol.Hop::device)
+            .toList();
+    Map<Integer, Pending> waiting = Attempts.all(turn, unproven, turn.limits().hopDeadline());
+    Attempts.ask(turn, new Phase.Proving(List.of(), phase.hops(), accuser, waiting, Map.of()));
+    Proofs.blameWhenAllAnswered(turn);
   }
 
   /**
    * The hops as numbers: each begins where the one before ended, the first at u.
    *
    * @param later proofs that came after their hops, by device
-* @throws CheckFailed {@code partial:length}, {@code proof:length}
+   * @throws CheckFailed {@code partial:length}, {@code proof:length}
    */
-  static List<Hop> chain(Turn turn, List<DeviceProtocol.Hop> hops, Map<Integer, ProofOfCorrectness> later) {
+  static List<Hop> chain(
+      Turn turn, List<DeviceProtocol.Hop> hops, Map<Integer, ProofOfCorrectness> later) {
     Matter matter = turn.matter();
     BigInteger yIn = matter.record().base(matter.encoded(Attempts.header(turn)));
     List<Hop> chain = new ArrayList<>();
@@ -80,7 +87,8 @@ Attempts.ask(turn, new Phase.Proving(List.of(), phase.hops(), accuser, waiting, 
       boolean needed = Hop.needsProof(position, matter.record().threshold());
       BigInteger y = PartialSignature.decode(matter.record(), hop.device(), hop.y()).y();
       Optional<ProofOfCorrectness> proof =
-          !needed && hop.proof().length() == 0 ? Optional.ofNullable(later.get(hop.device()))
+          !needed && hop.proof().length() == 0
+              ? Optional.ofNullable(later.get(hop.device()))
               : Optional.of(ProofOfCorrectness.decode(matter.record(), hop.proof()));
       chain.add(new Hop(position, hop.device(), yIn, y, proof));
       yIn = y;

@@ -103,11 +103,16 @@ final class Slots {
   }
 
   /** Takes a slot at once if there is one and nobody waits; the request is not woken. */
-synchronized void takeIfFree(ActorRef<RequestEntity.Message> request, Claim claim) {
- if (waiting.isEmpty() && !holders.containsKey(request) && taken + claim.weight() <= most && open.test(claim)) { give(request, claim); }
-}
+  synchronized void takeIfFree(ActorRef<RequestEntity.Message> request, Claim claim) {
+    if (waiting.isEmpty()
+        && !holders.containsKey(request)
+        && taken + claim.weight() <= most
+        && open.test(claim)) {
+      give(request, claim);
+    }
+  }
 
-/** Gives a slot back, or no longer waits for one. */
+  /** Gives a slot back, or no longer waits for one. */
   synchronized void leave(ActorRef<RequestEntity.Message> request) {
     Claim waited = waiting.get(request);
     if (waited != null) {
@@ -141,9 +146,13 @@ synchronized void takeIfFree(ActorRef<RequestEntity.Message> request, Claim clai
         });
   }
 
-  private void give(ActorRef<RequestEntity.Message> request, Claim claim) { holders.put(request, claim); taken += claim.weight(); takenBy.merge(claim.requester(), claim.weight(), Long::sum); }
+  private void give(ActorRef<RequestEntity.Message> request, Claim claim) {
+    holders.put(request, claim);
+    taken += claim.weight();
+    takenBy.merge(claim.requester(), claim.weight(), Long::sum);
+  }
 
-private void grant() {
+  private void grant() {
     Optional<ActorRef<RequestEntity.Message>> next = next();
     while (next.isPresent()) {
       Claim claim = Objects.requireNonNull(waiting.get(next.get()));

@@ -82,6 +82,16 @@ class CoordinatorLogTest {
     assertThat(records.get(2).text("signature")).isEqualTo(signature.sha256().hex());
   }
 
+  /** A later life that founded a cluster without looking would split the ring. */
+  @Test
+  void onlyOneLifeIsTheFirst() throws IOException {
+    for (int life = 1; life <= 2; life++) {
+      try (CoordinatorLog opened = log.open(RING)) {
+        assertThat(opened.isFirstLife()).isEqualTo(life == 1);
+      }
+    }
+  }
+
   @Test
   void aSignatureIsNotGivenOutBeforeItsRecordIsSynced() throws Exception {
     SignedRequest request = request();

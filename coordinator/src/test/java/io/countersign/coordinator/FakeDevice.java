@@ -84,6 +84,9 @@ final class FakeDevice {
     if (message instanceof DeviceProtocol.Prove m) {
       return proved(m);
     }
+    if (message instanceof DeviceProtocol.ProveHop m) {
+      return provedHop(m);
+    }
     throw new IllegalArgumentException("not a question: " + message);
   }
 
@@ -164,6 +167,19 @@ final class FakeDevice {
     }
   }
 
+  private DeviceProtocol provedHop(DeviceProtocol.ProveHop m) {
+    SessionHeader header = header(m.header());
+    PublicRecord record = record(header, Family.MULT);
+    try (KeyShare share =
+        ring.dealing(key(header).name()).share(Family.MULT, index()).load(Engines.best())) {
+      ProofOfCorrectness proof =
+          new SerialSigner(record, share, Engines.best(), random)
+              .prove(header, record.encode(header), chain(record, header, m.earlier()));
+      return new DeviceProtocol.Proved(
+          m.request(), m.attempt(), m.header(), index(), proof.encode(record));
+    }
+  }
+
   private DeviceProtocol hop(DeviceProtocol.SignHop m) {
     SessionHeader header = header(m.header());
     PublicRecord record = record(header, Family.MULT);
@@ -204,7 +220,9 @@ final class FakeDevice {
               hop.device(),
               yIn,
               y,
-              Optional.of(ProofOfCorrectness.decode(record, hop.proof()))));
+              Optional.of(hop.proof())
+                  .filter(proof -> proof.length() > 0)
+                  .map(proof -> ProofOfCorrectness.decode(record, proof))));
       yIn = y;
     }
     return hops;

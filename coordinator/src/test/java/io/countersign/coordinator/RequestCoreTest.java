@@ -899,8 +899,12 @@ class RequestCoreTest {
       bench.agree(3);
       bench.feed(
           new RequestInput.FromDevice(first, bench.devices.get(first).answer(hopQuestion(bench))));
-
       bench.answerAll();
+      assertThat(bench.questions().values())
+          .singleElement()
+          .isInstanceOf(DeviceProtocol.ProveHop.class);
+      bench.answerAll();
+
       assertThat(bench.progress.phase()).isInstanceOf(Phase.Blaming.class);
       bench.compute();
 
@@ -1006,6 +1010,23 @@ class RequestCoreTest {
     }
 
     @Test
+    void line32RestsWhoHidesTheProofOfHisHopAndNotHisAccuser() {
+      RequestBench bench = RequestBench.chaining();
+      bench.devices.get("device-1").lie();
+      bench.answerAll();
+      bench.answerAll();
+      bench.agree(3);
+
+      bench.tick(RequestBench.LIMITS.hopDeadline());
+      bench.compute();
+
+      assertThat(bench.view().culprits()).isEmpty();
+      assertThat(bench.lastEvent(RequestEvent.AttemptFailed.class).reason())
+          .isEqualTo("device-1 gave no proof");
+      assertThat(bench.plan().signers()).containsExactly(2, 3);
+    }
+
+    @Test
     void line32RestsAnAccuserWhoWasWrong() {
       RequestBench bench = RequestBench.chaining();
       bench.agree(3);
@@ -1015,6 +1036,7 @@ class RequestCoreTest {
           new RequestInput.FromDevice(first, bench.devices.get(first).answer(hopQuestion(bench))));
 
       bench.refuse(second, Refusal.of(Refusal.Code.BAD_CONTRIBUTION, "proof:c", "it lies"));
+      bench.answerAll();
       bench.compute();
 
       assertThat(bench.view().culprits()).isEmpty();

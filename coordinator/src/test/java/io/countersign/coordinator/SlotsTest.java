@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,19 @@ class SlotsTest {
     second.expectMessageClass(RequestCommand.Wake.class);
     assertThat(slots.holds(second.getRef())).isTrue();
     assertThat(slots.holds(third.getRef())).isFalse();
+  }
+
+  @Test
+  void whoTakesOneAtOnceExceedsNoBoundAndOvertakesNobody() {
+    Slots two = new Slots(2);
+    two.takeIfFree(first.getRef(), claim(1));
+    two.takeIfFree(second.getRef(), claim(2));
+    two.want(second.getRef(), claim(2));
+    two.takeIfFree(third.getRef(), claim(1));
+
+    assertThat(List.of(first, second, third))
+        .filteredOn(one -> two.holds(one.getRef()))
+        .containsExactly(first);
   }
 
   @Test

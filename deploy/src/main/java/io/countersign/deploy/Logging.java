@@ -1,4 +1,5 @@
 package io.countersign.deploy;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -18,8 +19,9 @@ import ch.qos.logback.core.spi.LifeCycle;
 import ch.qos.logback.core.util.FileSize;
 
 /**
- * What a process says for its operator; the signed log is another thing. Set up by program, for to read a file of settings takes
- * every node and command an eighth of a second. Whoever names one ({@code -Dlogback.configurationFile}) has it all his way.
+ * What a process says for its operator; the signed log is another thing. Set up by program, for to
+ * read a file of settings takes every node and command an eighth of a second. Whoever names one
+ * ({@code -Dlogback.configurationFile}) has it all his way.
  *
  * <pre>
  * countersign.run        a folder: all is said in its node.log, of which three earlier ones are kept
@@ -28,55 +30,72 @@ import ch.qos.logback.core.util.FileSize;
  * </pre>
  */
 public final class Logging extends ContextAwareBase implements Configurator {
- private static final String IN_FILE = "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{24} - %msg%n%ex";
- private static final String ON_CONSOLE = "%-5level %msg%n";
- private static final int FILES_KEPT = 3;
- private static final String FILE_SIZE = "4MB";
+  private static final String IN_FILE =
+      "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{24} - %msg%n%ex";
+  private static final String ON_CONSOLE = "%-5level %msg%n";
+  private static final int FILES_KEPT = 3;
+  private static final String FILE_SIZE = "4MB";
 
- @Override public ExecutionStatus configure(LoggerContext loggers) {
-  if (System.getProperty("logback.configurationFile") != null) { return ExecutionStatus.INVOKE_NEXT_IF_ANY; }
-  Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
-  String folder = System.getProperty("countersign.run");
-  if (folder == null) {
-   root.setLevel(Level.toLevel(System.getProperty("countersign.log"), Level.WARN));
-   root.addAppender(console());
-  } else {
-   root.setLevel(Level.INFO);
-   loggers.getLogger("akka.cluster.ClusterGossip").setLevel(Level.WARN);
-   loggers.getLogger("akka.remote.artery.compress").setLevel(Level.ERROR);
-   root.addAppender(file(folder));
+  @Override
+  public ExecutionStatus configure(LoggerContext loggers) {
+    if (System.getProperty("logback.configurationFile") != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    String folder = System.getProperty("countersign.run");
+    if (folder == null) {
+      root.setLevel(Level.toLevel(System.getProperty("countersign.log"), Level.WARN));
+      root.addAppender(console());
+    } else {
+      root.setLevel(Level.INFO);
+      loggers.getLogger("akka.cluster.ClusterGossip").setLevel(Level.WARN);
+      loggers.getLogger("akka.remote.artery.compress").setLevel(Level.ERROR);
+      root.addAppender(file(folder));
+    }
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
-  return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
- }
 
- private Appender<ILoggingEvent> console() {
-  ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-  console.setTarget("System.err"); console.setEncoder(encoder(ON_CONSOLE));
-  return started(console);
- }
-
- private Appender<ILoggingEvent> file(String folder) {
-  RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
-  file.setName("file"); file.setFile(folder + "/node.log"); file.setEncoder(encoder(IN_FILE));
-  FixedWindowRollingPolicy earlier = new FixedWindowRollingPolicy();
-  earlier.setParent(file); earlier.setFileNamePattern(folder + "/node.%i.log"); earlier.setMaxIndex(FILES_KEPT);
-  file.setRollingPolicy(started(earlier));
-  SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
-  full.setMaxFileSize(FileSize.valueOf(FILE_SIZE));
-  file.setTriggeringPolicy(started(full));
-  return started(file);
- }
-
- private Encoder<ILoggingEvent> encoder(String pattern) {
-  if ("json".equals(System.getProperty("countersign.log.form"))) {
-   JsonEncoder json = new JsonEncoder();
-   json.setWithFormattedMessage(true); json.setWithArguments(false); json.setWithMessage(false); json.setWithContext(false); json.setWithSequenceNumber(false);
-   return started(json);
+  private Appender<ILoggingEvent> console() {
+    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+    console.setTarget("System.err");
+    console.setEncoder(encoder(ON_CONSOLE));
+    return started(console);
   }
-  PatternLayoutEncoder text = new PatternLayoutEncoder();
-  text.setPattern(pattern);
-  return started(text);
- }
 
- private <T extends ContextAware & LifeCycle> T started(T part) { part.setContext(context); part.start(); return part; }
+  private Appender<ILoggingEvent> file(String folder) {
+    RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
+    file.setName("file");
+    file.setFile(folder + "/node.log");
+    file.setEncoder(encoder(IN_FILE));
+    FixedWindowRollingPolicy earlier = new FixedWindowRollingPolicy();
+    earlier.setParent(file);
+    earlier.setFileNamePattern(folder + "/node.%i.log");
+    earlier.setMaxIndex(FILES_KEPT);
+    file.setRollingPolicy(started(earlier));
+    SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
+    full.setMaxFileSize(FileSize.valueOf(FILE_SIZE));
+    file.setTriggeringPolicy(started(full));
+    return started(file);
+  }
+
+  private Encoder<ILoggingEvent> encoder(String pattern) {
+    if ("json".equals(System.getProperty("countersign.log.form"))) {
+      JsonEncoder json = new JsonEncoder();
+      json.setWithFormattedMessage(true);
+      json.setWithArguments(false);
+      json.setWithMessage(false);
+      json.setWithContext(false);
+      json.setWithSequenceNumber(false);
+      return started(json);
+    }
+    PatternLayoutEncoder text = new PatternLayoutEncoder();
+    text.setPattern(pattern);
+    return started(text);
+  }
+
+  private <T extends ContextAware & LifeCycle> T started(T part) {
+    part.setContext(context);
+    part.start();
+    return part;
+  }
 }

@@ -1,11 +1,11 @@
 package io.countersign.device;
-import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 
 import io.countersign.device.AttemptCheck.Known;
 import io.countersign.device.DeviceRecord.HopStarted;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 import io.countersign.protocol.wire.DeviceProtocol.SignHop;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.math.BigInteger;
@@ -65,27 +65,43 @@ final class Chain {
   }
 
   /**
- * Decides on the proof of the hop before the last: for the very input that it was made of.
- *
- * @throws Refusing or CheckFailed, whichever check fails first
- */
-Step prove(Step step, String from, ProveHop prove, Instant now) {
- Known known = attempts.require(step.state().ledger(), prove.request(), prove.attempt(), prove.header(), SigningMode.SERIAL, now);
- int position = prove.earlier().size() + 1;
- if (known.attempt().hop().isEmpty() || position != known.record().threshold().t() - 1) {
-  throw new Refusing(Code.BAD_REQUEST, "prove:released", "this device did not give the attempt's hop before the last");
- }
- requirePlace(known.attempt(), new Attempt.Place(position, HopGate.digest(prove.earlier())));
- Job job = new Job.HopProof(known.request(), known.number(), known.record().keyId(), known.header(), verified(known, prove.earlier()));
- return computations.prove(step, from, job, known.attempt());
-}
+   * Decides on the proof of the hop before the last: for the very input that it was made of.
+   *
+   * @throws Refusing or CheckFailed, whichever check fails first
+   */
+  Step prove(Step step, String from, ProveHop prove, Instant now) {
+    Known known =
+        attempts.require(
+            step.state().ledger(),
+            prove.request(),
+            prove.attempt(),
+            prove.header(),
+            SigningMode.SERIAL,
+            now);
+    int position = prove.earlier().size() + 1;
+    if (known.attempt().hop().isEmpty() || position != known.record().threshold().t() - 1) {
+      throw new Refusing(
+          Code.BAD_REQUEST,
+          "prove:released",
+          "this device did not give the attempt's hop before the last");
+    }
+    requirePlace(known.attempt(), new Attempt.Place(position, HopGate.digest(prove.earlier())));
+    Job job =
+        new Job.HopProof(
+            known.request(),
+            known.number(),
+            known.record().keyId(),
+            known.header(),
+            verified(known, prove.earlier()));
+    return computations.prove(step, from, job, known.attempt());
+  }
 
-private List<Hop> verified(Known known, List<DeviceProtocol.Hop> earlier) {
- BigInteger u = known.record().base(known.record().encode(known.header()));
- return hops.verified(known.key(), known.record(), known.attempt(), u, earlier);
-}
+  private List<Hop> verified(Known known, List<DeviceProtocol.Hop> earlier) {
+    BigInteger u = known.record().base(known.record().encode(known.header()));
+    return hops.verified(known.key(), known.record(), known.attempt(), u, earlier);
+  }
 
-private Step compute(
+  private Step compute(
       Step step, String from, SignHop sign, Known known, Attempt.Place place, List<Hop> earlier) {
     Job job =
         new Job.NextHop(

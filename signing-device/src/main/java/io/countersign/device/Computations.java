@@ -22,11 +22,14 @@ final class Computations {
   }
 
   /** An attempt's one proof: that which was given before, else it is begun. */
-Step prove(Step step, String from, Job job, Attempt attempt) {
- return attempt.proof().map(given -> step.send(from, Answers.proved(job.id().request(), attempt, given))).orElseGet(() -> begin(step, from, job, Optional.empty()));
-}
+  Step prove(Step step, String from, Job job, Attempt attempt) {
+    return attempt
+        .proof()
+        .map(given -> step.send(from, Answers.proved(job.id().request(), attempt, given)))
+        .orElseGet(() -> begin(step, from, job, Optional.empty()));
+  }
 
-/**
+  /**
    * Begins a computation, or joins it if it runs.
    *
    * @param act what has to be in the log before

@@ -1,5 +1,4 @@
 package io.countersign.device;
-import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 
 import io.countersign.device.AttemptCheck.Known;
 import io.countersign.device.DeviceRecord.HopAnswered;
@@ -17,6 +16,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Heads;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.DeviceProtocol.Probe;
 import io.countersign.protocol.wire.DeviceProtocol.Prove;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 import io.countersign.protocol.wire.DeviceProtocol.SignHop;
 import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
 import io.countersign.protocol.wire.HeadWitness;
@@ -162,7 +162,10 @@ final class DeviceCore {
     if (message instanceof Prove prove) {
       return prove(step, from, prove, received.now());
     }
-    if (message instanceof ProveHop prove) { return chain.prove(step, from, prove, received.now()); } if (message instanceof Probe probe) {
+    if (message instanceof ProveHop prove) {
+      return chain.prove(step, from, prove, received.now());
+    }
+    if (message instanceof Probe probe) {
       return step.effect(new Effect.Report(from, probe.id(), step.state().running().size()));
     }
     if (message instanceof Heads heads) {
@@ -242,7 +245,7 @@ final class DeviceCore {
       throw new Refusing(
           Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
     }
-    
+
     Job job =
         new Job.Proof(known.request(), known.number(), known.record().keyId(), known.header());
     return computations.prove(step, from, job, known.attempt());

@@ -1,5 +1,4 @@
 package io.countersign.device;
-import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
@@ -12,6 +11,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Hop;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.DeviceProtocol.Prove;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
 import io.countersign.protocol.wire.DeviceProtocol.SignHop;
 import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
@@ -46,7 +46,10 @@ final class Form {
     } else if (message instanceof SignHop m) {
       check(m.request(), m.header());
       checkVotes(m.votes(), PerfectHashFamily.DEVICES_MAX);
-      checkHops(m.earlier()); } else if (message instanceof ProveHop m) { check(m.request(), m.header()); checkHops(m.earlier());
+      checkHops(m.earlier());
+    } else if (message instanceof ProveHop m) {
+      check(m.request(), m.header());
+      checkHops(m.earlier());
     } else if (message instanceof Prove m) {
       check(m.request(), m.header());
     }
@@ -72,9 +75,12 @@ final class Form {
     votes.forEach(vote -> require(vote.signature() != null, "a vote without signature"));
   }
 
-  private static void checkHops(List<Hop> hops) { hops.forEach(Form::check); require(hops.size() < PerfectHashFamily.DEVICES_MAX, "too many hops"); }
+  private static void checkHops(List<Hop> hops) {
+    hops.forEach(Form::check);
+    require(hops.size() < PerfectHashFamily.DEVICES_MAX, "too many hops");
+  }
 
-private static void check(Hop hop) {
+  private static void check(Hop hop) {
     require(
         hop.y() != null && hop.proof() != null && hop.signature() != null,
         "a hop without value, proof or signature");

@@ -65,11 +65,19 @@ sealed interface Job {
   }
 
   /** The proof of a hop that was given without one. */
-record HopProof(Octets request, int attempt, KeyId keyId, SessionHeader header, List<Hop> earlier) implements Job { public HopProof { earlier = List.copyOf(earlier); }
+  record HopProof(Octets request, int attempt, KeyId keyId, SessionHeader header, List<Hop> earlier)
+      implements Job {
+    public HopProof {
+      earlier = List.copyOf(earlier);
+    }
 
-@Override public Id id() { return new Id(request, attempt, Kind.PROOF); } }
+    @Override
+    public Id id() {
+      return new Id(request, attempt, Kind.PROOF);
+    }
+  }
 
-/** What came of a job. */
+  /** What came of a job. */
   sealed interface Outcome {}
 
   /**

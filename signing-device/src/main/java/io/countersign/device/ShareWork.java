@@ -77,7 +77,11 @@ final class ShareWork {
       if (job instanceof NextHop next) {
         return hop(held, em, next);
       }
-      if (job instanceof Job.HopProof asked) { return new Job.ProofMade(serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record())); } return job instanceof Job.Partial ? partial(held, em, job) : proof(held, em, job);
+      if (job instanceof Job.HopProof asked) {
+        return new Job.ProofMade(
+            serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record()));
+      }
+      return job instanceof Job.Partial ? partial(held, em, job) : proof(held, em, job);
     } catch (CheckFailed failed) {
       return new Job.NotMade(Refusing.of(failed), failed.culprit().orElse(0));
     }

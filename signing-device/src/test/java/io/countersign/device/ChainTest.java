@@ -8,6 +8,7 @@ import io.countersign.device.CoreDevice.Kill;
 import io.countersign.device.CoreDevice.Killed;
 import io.countersign.device.CoreDevice.Moment;
 import io.countersign.protocol.thresholdrsa.BigEndian;
+import io.countersign.protocol.thresholdrsa.Blame;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Hop;
@@ -111,9 +112,10 @@ class ChainTest {
     void refusesAHopWithoutItsProofAtTheLastHopToo() {
       DeviceProtocol.Hop second = hop(two, first);
       DeviceProtocol.Hop stripped =
-          new DeviceProtocol.Hop(2, second.y(), Octets.EMPTY, second.signature());
+          new DeviceProtocol.Hop(1, first.y(), Octets.EMPTY, first.signature());
 
-      assertRefuses(four, attempt.signHop(first, stripped), Code.BAD_CONTRIBUTION, "hop:signature");
+      assertRefuses(
+          four, attempt.signHop(stripped, second), Code.BAD_CONTRIBUTION, "hop:signature");
     }
 
     @Test
@@ -253,6 +255,53 @@ class ChainTest {
       Refused refused = two.ask(attempt.signHop(forged(1, outside, 1)), Refused.class);
 
       assertThat(refused.refusal().check()).isEqualTo("hop:range");
+    }
+  }
+
+  /** CRYPTO.md 3.3: the proof of hop t-1 serves blame alone. */
+  @Nested
+  class ProofOnDemand {
+    private final DeviceProtocol.Hop first = hop(one);
+
+    @Test
+    void clearsTheDeviceAndIsTheSameAfterARestart() {
+      DeviceProtocol.Hop second = hop(two, first);
+      assertThat(second.proof().length()).isZero();
+
+      Octets proof = two.ask(prove(first), DeviceProtocol.Proved.class).proof();
+      two.restart();
+
+      List<Hop> proven =
+          read(first, new DeviceProtocol.Hop(2, second.y(), proof, second.signature()));
+      assertThat(new Combiner(attempt.record()).blameHops(attempt.header(), attempt.em(), proven))
+          .isEqualTo(new Blame(List.of(), List.of()));
+      assertThat(two.ask(prove(first), DeviceProtocol.Proved.class).proof()).isEqualTo(proof);
+      assertThat(two.kinds()).containsExactly("vote", "hop-start", "hop-answer", "proof");
+    }
+
+    @Test
+    void isRefusedBeforeTheHopWasGiven() {
+      assertRefuses(two, prove(first), Code.BAD_REQUEST, "prove:released");
+    }
+
+    @Test
+    void isRefusedForAnotherInput() {
+      hop(two, first);
+      assertRefuses(two, prove(hop(four)), Code.ATTEMPT_USED, "hop:reuse");
+    }
+
+    @Test
+    void isRefusedByTheOtherHops() {
+      DeviceProtocol.Hop second = hop(two, first);
+      hop(four, first, second);
+
+      assertRefuses(one, prove(), Code.BAD_REQUEST, "prove:released");
+      assertRefuses(four, prove(first, second), Code.BAD_REQUEST, "prove:released");
+    }
+
+    private DeviceProtocol prove(DeviceProtocol.Hop... earlier) {
+      return new DeviceProtocol.ProveHop(
+          attempt.request().id(), 1, attempt.hash(), List.of(earlier));
     }
   }
 

@@ -54,6 +54,8 @@ class FormTest {
         new SignHop(ID, 1, ID, List.of(), List.of(new Hop(1, ID, ID, null))),
         new SignHop(ID, 1, ID, List.of(), hops),
         new Prove(null, 1, ID),
+        new DeviceProtocol.ProveHop(null, 1, ID, List.of()),
+        new DeviceProtocol.ProveHop(ID, 1, ID, List.of(new DeviceProtocol.Hop(1, null, ID, ID))),
         new Prove(ID, 1, null));
   }
 

@@ -1,5 +1,4 @@
 package io.countersign.coordinator.http;
-import io.countersign.protocol.evidence.SignedApproval;
 
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.ContentTypes;
@@ -19,6 +18,7 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
@@ -96,11 +96,14 @@ final class RequestRoutes {
   }
 
   private List<SignedApproval> approvals(SubmitBody body, SignedRequest signed) {
- try { return Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant()); }
- catch (EvidenceException e) { throw Problem.refused(e, Optional.of(signed.id())); }
-}
+    try {
+      return Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant());
+    } catch (EvidenceException e) {
+      throw Problem.refused(e, Optional.of(signed.id()));
+    }
+  }
 
-private SignedRequest admitted(SubmitBody body, String requester) {
+  private SignedRequest admitted(SubmitBody body, String requester) {
     SignedRequest signed;
     try {
       signed =
@@ -120,11 +123,13 @@ private SignedRequest admitted(SubmitBody body, String requester) {
   }
 
   private CompletionStage<HttpResponse> submit(
-      SignedRequest signed, SubmitBody body, Duration waitFor) { List<SignedApproval> approvals = approvals(body, signed);
+      SignedRequest signed, SubmitBody body, Duration waitFor) {
+    List<SignedApproval> approvals = approvals(body, signed);
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo))
+                new CoordinatorCommand.Submit(
+                    signed, body.content().orElse(null), approvals, replyTo))
         .thenCompose(
             reply ->
                 reply instanceof CoordinatorCommand.Accepted && !waitFor.isZero()

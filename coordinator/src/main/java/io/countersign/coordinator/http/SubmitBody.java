@@ -1,9 +1,9 @@
 package io.countersign.coordinator.http;
-import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubmitBody {
   private final String request;
-  private @Nullable Octets content; private List<String> approvals = List.of();
+  private @Nullable Octets content;
+  private List<String> approvals = List.of();
 
   @JsonCreator
   SubmitBody(@JsonProperty("request") String request) {
@@ -28,11 +29,16 @@ final class SubmitBody {
     this.content = content;
   }
 
-  @JsonProperty("approvals") void setApprovals(List<String> approvals) { this.approvals = List.copyOf(approvals); }
+  @JsonProperty("approvals")
+  void setApprovals(List<String> approvals) {
+    this.approvals = List.copyOf(approvals);
+  }
 
-List<String> approvals() { return approvals; }
+  List<String> approvals() {
+    return approvals;
+  }
 
-String request() {
+  String request() {
     return request;
   }
 

@@ -148,6 +148,18 @@ class HttpApiTest {
   }
 
   @Test
+  void acceptsNoRequestWithAnApprovalThatDoesNotCount() throws Exception {
+    SignedRequest request = request();
+    String with = body(request, DOCUMENT).replace("}", ", \"approvals\": %s}");
+
+    assertProblem(post(operator, with.formatted("[\"a.b.c\"]")), 422, "refused");
+    for (String noList : List.of("null", "[null]", "[1]", "\"a.b.c\"")) {
+      assertProblem(post(operator, with.formatted(noList)), 400, "bad-request");
+    }
+    assertProblem(get(operator, "/v1/requests/" + request.id().hex()), 404, "not-found");
+  }
+
+  @Test
   void answersTheSameRequestWith200() throws Exception {
     SignedRequest request = request();
     assertThat(post(operator, body(request, DOCUMENT)).statusCode()).isEqualTo(202);

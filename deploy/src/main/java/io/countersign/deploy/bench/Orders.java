@@ -1,106 +1,137 @@
 package io.countersign.deploy.bench;
-import java.time.Clock;
-import java.util.stream.Stream;
-import java.util.List;
-import io.countersign.protocol.thresholdrsa.Octets;
+
 import io.countersign.agent.AgentPolicy;
-import io.countersign.protocol.thresholdrsa.SigningMode;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Document;
-import java.security.SecureRandom;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.agent.Card;
-import java.time.Duration;
-import java.io.IOException;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.deploy.config.NodeConfigReader;
-import java.io.ByteArrayInputStream;
-import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.KeyRecord;
-import java.util.ArrayList;
 import io.countersign.agent.OwnHand;
+import io.countersign.deploy.client.Document;
+import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Makes the requests of a bench before it measures, and has them approved with the cards that lie in a local
- * ring and approve everything: people's cards are no part of the machines that sign. Secrets: these cards, forgotten by {@link #close()}. Thread: one.
+ * Makes the requests of a bench before it measures, and has them approved with the cards that lie
+ * in a local ring and approve everything: people's cards are no part of the machines that sign.
+ * Secrets: these cards, forgotten by {@link #close()}. Thread: one.
  */
 public final class Orders implements AutoCloseable {
- private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
- private static final Duration VALIDITY = Duration.ofMinutes(10);
- private static final int DOCUMENT_OCTETS = 64;
+  private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+  private static final Duration VALIDITY = Duration.ofMinutes(10);
+  private static final int DOCUMENT_OCTETS = 64;
 
- private final Ring ring; private final Ring.KeySet key; private final Requests requests;
- private final SecureRandom random = new SecureRandom();
+  private final Ring ring;
+  private final Ring.KeySet key;
+  private final Requests requests;
+  private final SecureRandom random = new SecureRandom();
 
- /** One quorum for each device that has one. */
- private final List<List<Card>> quorums = new ArrayList<>();
+  /** One quorum for each device that has one. */
+  private final List<List<Card>> quorums = new ArrayList<>();
 
- /** What is handed in for one signature. */
- record Order(SignedRequest request, Octets content, List<String> approvals) {}
+  /** What is handed in for one signature. */
+  record Order(SignedRequest request, Octets content, List<String> approvals) {}
 
- /**
-  * @param key that signs documents of any content
-  * @throws NotSignedException if the cards of the ring's folder are too few for a signature
-  */
- public Orders(RingFolder folder, Ring ring, Ring.KeySet key, Requests requests) {
-  this.ring = ring; this.key = key; this.requests = requests;
-  for (KeyRecord.Device device : key.record().devices()) {
-   int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
-   List<NodeConfig.CardFiles> cards = ring.agentsOf(device.name(), key.name()).stream().filter(agent -> !ring.revokes(agent)).flatMap(agent -> automatic(folder, agent)).limit(need).toList();
-   if (cards.size() == need) { quorums.add(cards.stream().map(NodeConfig.CardFiles::open).toList()); }
+  /**
+   * @param key that signs documents of any content
+   * @throws NotSignedException if the cards of the ring's folder are too few for a signature
+   */
+  public Orders(RingFolder folder, Ring ring, Ring.KeySet key, Requests requests) {
+    this.ring = ring;
+    this.key = key;
+    this.requests = requests;
+    for (KeyRecord.Device device : key.record().devices()) {
+      int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
+      List<NodeConfig.CardFiles> cards =
+          ring.agentsOf(device.name(), key.name()).stream()
+              .filter(agent -> !ring.revokes(agent))
+              .flatMap(agent -> automatic(folder, agent))
+              .limit(need)
+              .toList();
+      if (cards.size() == need) {
+        quorums.add(cards.stream().map(NodeConfig.CardFiles::open).toList());
+      }
+    }
+    if (quorums.size() < key.record().threshold()) {
+      close();
+      throw new NotSignedException(
+          "too few agents of this ring approve by themselves: measure another, countersign up --ring NAME makes it");
+    }
   }
-  if (quorums.size() < key.record().threshold()) {
-   close();
-   throw new NotSignedException("too few agents of this ring approve by themselves: measure another, countersign up --ring NAME makes it");
+
+  private static Stream<NodeConfig.CardFiles> automatic(RingFolder folder, Ring.Agent agent) {
+    return NodeConfigReader.read(folder.node(agent.node()).config()).part()
+            instanceof NodeConfig.AgentsPart node
+        ? node.cards().stream()
+            .filter(
+                card ->
+                    card.agent().equals(agent.name())
+                        && card.policy().equals(AgentPolicy.AUTO.label()))
+        : Stream.empty();
   }
- }
 
- private static Stream<NodeConfig.CardFiles> automatic(RingFolder folder, Ring.Agent agent) {
-  return NodeConfigReader.read(folder.node(agent.node()).config()).part() instanceof NodeConfig.AgentsPart node
-   ? node.cards().stream().filter(card -> card.agent().equals(agent.name()) && card.policy().equals(AgentPolicy.AUTO.label())) : Stream.empty();
- }
-
- /** Requests for which the ring has to ask its agents. */
- List<Order> plain(SigningMode mode, int count) throws IOException {
-  List<Order> orders = new ArrayList<>();
-  for (int i = 0; i < count; i++) {
-   byte[] content = new byte[DOCUMENT_OCTETS];
-   random.nextBytes(content);
-   // No chance octets that begin as DER does, which no key signs.
-   content[0] = 0;
-   Document document = Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
-   SignedRequest request = requests.fresh(new Requests.Wish(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
-   orders.add(new Order(request, Octets.of(content), List.of()));
+  /** Requests for which the ring has to ask its agents. */
+  List<Order> plain(SigningMode mode, int count) throws IOException {
+    List<Order> orders = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      byte[] content = new byte[DOCUMENT_OCTETS];
+      random.nextBytes(content);
+      // No chance octets that begin as DER does, which no key signs.
+      content[0] = 0;
+      Document document =
+          Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
+      SignedRequest request =
+          requests.fresh(
+              new Requests.Wish(document, "bench", key, ALGORITHM, mode.label(), VALIDITY));
+      orders.add(new Order(request, Octets.of(content), List.of()));
+    }
+    return orders;
   }
-  return orders;
- }
 
- /** Requests with the quorums of t devices; all devices take turns. */
- List<Order> approved(SigningMode mode, int count) throws IOException {
-  List<Order> plain = plain(mode, count);
-  return IntStream.range(0, count).parallel().mapToObj(turn -> approved(plain.get(turn), turn)).toList();
- }
-
- private Order approved(Order order, int turn) {
-  SignedRequest request = order.request();
-  List<String> approvals = new ArrayList<>();
-  for (int i = 0; i < key.record().threshold(); i++) {
-   for (Card card : quorums.get((turn + i) % quorums.size())) {
-    OwnHand hand = new OwnHand(ring, card, Clock.systemUTC());
-    approvals.add(hand.approve(request.id(), request.jws().text(), order.content()).jws().text());
-   }
+  /** Requests with the quorums of t devices; all devices take turns. */
+  List<Order> approved(SigningMode mode, int count) throws IOException {
+    List<Order> plain = plain(mode, count);
+    return IntStream.range(0, count)
+        .parallel()
+        .mapToObj(turn -> approved(plain.get(turn), turn))
+        .toList();
   }
-  return new Order(request, order.content(), approvals);
- }
 
- /** Whether this is the signature that was ordered. */
- boolean verifies(Order order, Octets signature) {
-  return SignatureVerifier.verify(key.modulus(), key.publicExponent(), ALGORITHM, order.content().sha256(), signature);
- }
+  private Order approved(Order order, int turn) {
+    SignedRequest request = order.request();
+    List<String> approvals = new ArrayList<>();
+    for (int i = 0; i < key.record().threshold(); i++) {
+      for (Card card : quorums.get((turn + i) % quorums.size())) {
+        OwnHand hand = new OwnHand(ring, card, Clock.systemUTC());
+        approvals.add(
+            hand.approve(request.id(), request.jws().text(), order.content()).jws().text());
+      }
+    }
+    return new Order(request, order.content(), approvals);
+  }
 
- @Override public void close() { quorums.forEach(cards -> cards.forEach(Card::close)); }
+  /** Whether this is the signature that was ordered. */
+  boolean verifies(Order order, Octets signature) {
+    return SignatureVerifier.verify(
+        key.modulus(), key.publicExponent(), ALGORITHM, order.content().sha256(), signature);
+  }
+
+  @Override
+  public void close() {
+    quorums.forEach(cards -> cards.forEach(Card::close));
+  }
 }

@@ -1,14 +1,13 @@
 package io.countersign.deploy.bench;
-import io.countersign.deploy.bench.Orders.Order;
-import io.countersign.protocol.thresholdrsa.SigningMode;
 
+import io.countersign.deploy.bench.Orders.Order;
 import io.countersign.deploy.client.ApiClient;
-import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,16 +20,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What signatures of a running local ring cost, how many it makes and how long they take, as ratios
- * to what the bare exponentiations alone would (issue 6). Everything runs on one machine, the
- * client too.  Thread: one.
+ * What signatures of a running local ring cost and how many it makes, as ratios to what the bare
+ * exponentiations alone would (issue 6). Everything runs on one machine, the client too. Thread:
+ * one.
  */
 public final class RingBench {
   private static final double COST_TARGET = 1.35;
   private static final double MEMORY_TARGET = 250;
   private static final double THROUGHPUT_TARGET = 0.70;
-  private static final double TAIL_TARGET = 4;
-  private static final double SERIAL_TARGET = 1.25;
+  private static final double ASKING_TARGET = 1.6;
 
   private static final Duration REST = Duration.ofSeconds(4);
   private static final int RESTS = 3;
@@ -38,14 +36,13 @@ public final class RingBench {
   private static final int BATCH = 250;
   private static final int LONGEST_WARM_UP = 4_000;
   private static final double SETTLED = 0.97;
-  
-  private static final int ALONE = 60;
+
   private static final int FEW = 8;
-  private static final List<Double> LOADS = List.of(0.1, 0.3, 0.5, 0.7, 0.85, 1.0, 1.2);
 
   private final Ring.KeySet key;
   private final SecretArithmetic engine;
-  private final SigningLoad load; private final Orders orders;
+  private final SigningLoad load;
+  private final Orders orders;
   private final ProcessCosts devices;
   private final ProcessCosts coordinators;
   private final ProcessCosts agents;
@@ -68,7 +65,8 @@ public final class RingBench {
       throws IOException {
     this.key = key;
     this.engine = engine;
-    this.load = new SigningLoad(api, orders); this.orders = orders;
+    this.load = new SigningLoad(api, orders);
+    this.orders = orders;
     this.devices =
         ProcessCosts.of(
             folder, key.record().devices().stream().map(KeyRecord.Device::name).toList());
@@ -106,7 +104,9 @@ public final class RingBench {
     int dearer = 0;
     int made = 0;
     while (dearer < 3 && made < LONGEST_WARM_UP) {
-      List<Order> batch = approved(BATCH); double before = signing(); SigningLoad.Measured unused = load.closed(batch, inFlight);
+      List<Order> batch = approved(BATCH);
+      double before = signing();
+      SigningLoad.Measured unused = load.closed(batch, inFlight);
       made += BATCH;
       double spent = signing() - before;
       dearer = spent < SETTLED * least ? 0 : dearer + 1;
@@ -126,9 +126,12 @@ public final class RingBench {
 
   /** Signs so many documents, which is measured by nobody. */
   public void sign(int count, int inFlight) throws IOException, InterruptedException {
-    SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight); }
+    SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight);
+  }
 
-private List<Order> approved(double count) throws IOException { return orders.approved(SigningMode.PARALLEL, (int) Math.ceil(count)); }
+  private List<Order> approved(int count) throws IOException {
+    return orders.approved(SigningMode.PARALLEL, count);
+  }
 
   private double signing() {
     return devices.cpuMilliseconds() + coordinators.cpuMilliseconds();
@@ -145,7 +148,8 @@ private List<Order> approved(double count) throws IOException { return orders.ap
   /**
    * What a signature costs and how many are made; {@code perSecond} is the ring's throughput.
    *
-   * @param rows {@code CPU} under full and under light load, and {@code throughput}
+   * @param rows {@code CPU} under full load, under light load and where the ring asks its agents,
+   *     and {@code throughput}
    */
   public record Capacity(List<Row> rows, double perSecond) {
     public Capacity {
@@ -207,7 +211,33 @@ private List<Order> approved(double count) throws IOException { return orders.ap
                 possible,
                 cores,
                 inFlight));
-    return new Capacity(List.of(cost, lightCost(count / ROUNDS, idle), throughput), usual.rate());
+    return new Capacity(
+        List.of(
+            cost,
+            lightCost(count / ROUNDS, idle),
+            askingCost(count / ROUNDS, inFlight, idle),
+            throughput),
+        usual.rate());
+  }
+
+  /** Of requests that come without approvals, as those of {@code countersign sign} do. */
+  private Row askingCost(int count, int inFlight, double[] idle)
+      throws IOException, InterruptedException {
+    sign(count, inFlight);
+    Round asking = round(orders.plain(SigningMode.PARALLEL, 2 * count), inFlight, idle);
+    return Row.atMost(
+        "the same at full load where agents are asked, their nodes apart",
+        (asking.devices() + asking.coordinators()) / asking.bare() / key.record().threshold(),
+        ASKING_TARGET,
+        "x",
+        String.format(
+            Locale.ROOT,
+            "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms besides; bare exponentiation %.2f ms; one round, %.1f per second",
+            asking.devices(),
+            asking.coordinators(),
+            asking.agents(),
+            asking.bare(),
+            asking.rate()));
   }
 
   /** With so few at once little is done in batches. */
@@ -264,68 +294,5 @@ private List<Order> approved(double count) throws IOException { return orders.ap
     return Stream.of(devices, coordinators, agents)
         .mapToDouble(ProcessCosts::cpuMilliseconds)
         .toArray();
-  }
-
-  /**
-   * How much longer signatures take at half of what the ring can do than when it has nothing else.
-   *
-   * @param perSecond its throughput
-   */
-  public Row tail(double perSecond, Duration duration) throws IOException, InterruptedException {
-    Distribution alone = load.closed(approved(ALONE), 1).latency();
-    SigningLoad.Measured half = load.open(approved(perSecond / 2 * duration.toSeconds()), perSecond / 2);
-    return Row.atMost(
-        "99 of 100 latencies at half of that load / an unloaded ring's median",
-        (double) half.latency().p99Millis() / Math.max(1, alone.medianMillis()),
-        TAIL_TARGET,
-        "x",
-        String.format(
-            Locale.ROOT,
-            "%d ms of %d signatures at %.1f per second, median %d ms; unloaded %d ms",
-            half.latency().p99Millis(),
-            half.latency().n(),
-            half.rate(),
-            half.latency().medianMillis(),
-            alone.medianMillis()));
-  }
-
-  /** A serial signature's latency over that of the arithmetic which must come one by one.
- *
- * @param warmUp serial signatures that are made before, at least 1
- */ public Row serial(int warmUp) throws IOException, InterruptedException {
-    SigningLoad.Measured unused = load.closed(orders.approved(SigningMode.SERIAL, warmUp), FEW);
-Distribution serial; double bare;
-List<Order> wanted = orders.approved(SigningMode.SERIAL, ALONE);
-try (BareExponentiation beside = BareExponentiation.begin(engine, key.modulus())) { serial = load.closed(wanted, 1).latency(); bare = beside.milliseconds(); }
-int t = key.record().threshold();
-double allowed = bare * (t + (t - 2) * Primitives.PROOF_TARGET + (t - 1) * (t - 2) / 2.0 * Primitives.VERIFICATION_TARGET);
-return Row.atMost("latency of a serial " + t + "-of-" + key.n() + " signature / its arithmetic", serial.medianMillis() / allowed, SERIAL_TARGET, "x",
-String.format(Locale.ROOT, "median %d ms of %d, approved to verified; %d exponentiations, %d proofs and %d verifications take %.0f ms at their targets", serial.medianMillis(), serial.n(), t, t - 2, (t - 1) * (t - 2) / 2, allowed)); }
-
-  /**
-   * Open loops of more and more requests.
-   *
-   * @param perSecond the ring's throughput
-   * @param each how long each lasts
-   */
-  public List<LoadPicture.Point> sweep(double perSecond, Duration each)
-      throws IOException, InterruptedException {
-    List<LoadPicture.Point> points = new ArrayList<>();
-    for (double part : LOADS) {
-      SigningLoad.Measured measured = load.open(approved(part * perSecond * each.toSeconds()), part * perSecond);
-      LoadPicture.Point point =
-          new LoadPicture.Point(
-              part * perSecond, measured.rate(), measured.latency(), measured.busy());
-      say.accept(
-          String.format(
-              Locale.ROOT,
-              "offered %.1f per second: %.1f signed, median %d ms, 99 of 100 within %d ms",
-              point.offered(),
-              point.signed(),
-              point.latency().medianMillis(),
-              point.latency().p99Millis()));
-      points.add(point);
-    }
-    return points;
   }
 }

@@ -4,7 +4,7 @@ package io.countersign.deploy.bench;
  * One measured figure against its target.
  *
  * @param name what was measured
- * @param value measured
+ * @param ratio measured; a time or a size where the unit says so
  * @param target at most this, or at least, as {@code bound} says
  * @param bound {@link #MOST} or {@link #LEAST}
  * @param unit of both; {@code x} is a ratio
@@ -13,7 +13,7 @@ package io.countersign.deploy.bench;
  */
 public record Row(
     String name,
-    double value,
+    double ratio,
     double target,
     String bound,
     String unit,

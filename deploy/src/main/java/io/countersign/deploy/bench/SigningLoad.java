@@ -1,43 +1,33 @@
 package io.countersign.deploy.bench;
-import io.countersign.deploy.bench.Orders.Order;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.bench.Orders.Order;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Has small documents signed under load and notes how long each took, from when it is handed in until its signature is verified. Thread: one.
+ * Has small documents signed under load and notes how long each took, from when it is handed in
+ * until its signature is verified. Thread: one.
  */
 final class SigningLoad {
-  
+
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofSeconds(5);
   private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
-  
 
   /** More than a ring on one machine has open before it says that it is busy. */
   private static final int MOST_OPEN = 256;
@@ -45,7 +35,10 @@ final class SigningLoad {
   private final ApiClient api;
   private final Orders orders;
 
-SigningLoad(ApiClient api, Orders orders) { this.api = api; this.orders = orders; }
+  SigningLoad(ApiClient api, Orders orders) {
+    this.api = api;
+    this.orders = orders;
+  }
 
   /**
    * What was measured.
@@ -66,8 +59,7 @@ SigningLoad(ApiClient api, Orders orders) { this.api = api; this.orders = orders
    *
    * @throws NotSignedException if a request was not signed
    */
-  Measured closed(List<Order> wanted, int clients)
-      throws IOException, InterruptedException {
+  Measured closed(List<Order> wanted, int clients) throws IOException, InterruptedException {
     Queue<Order> left = new ConcurrentLinkedQueue<>(wanted);
     ExecutorService threads = Executors.newFixedThreadPool(clients);
     try {
@@ -77,7 +69,8 @@ SigningLoad(ApiClient api, Orders orders) { this.api = api; this.orders = orders
         Callable<List<Long>> client =
             () -> {
               List<Long> took = new ArrayList<>();
-              for (Order order = left.poll(); order != null; order = left.poll()) { took.add(signPatiently(order));
+              for (Order order = left.poll(); order != null; order = left.poll()) {
+                took.add(signPatiently(order));
               }
               return took;
             };
@@ -100,8 +93,7 @@ SigningLoad(ApiClient api, Orders orders) { this.api = api; this.orders = orders
    * @param perSecond requests on average
    * @throws NotSignedException if a request was not signed
    */
-  Measured open(List<Order> wanted, double perSecond)
-      throws IOException, InterruptedException {
+  Measured open(List<Order> wanted, double perSecond) throws IOException, InterruptedException {
     Random moments = new Random(1);
     ExecutorService threads = Executors.newFixedThreadPool(MOST_OPEN);
     try {
@@ -154,7 +146,8 @@ SigningLoad(ApiClient api, Orders orders) { this.api = api; this.orders = orders
 
   /** Milliseconds since a moment until the signature is verified. */
   private long sign(Order order, long since) throws IOException, InterruptedException {
-    RequestView view = api.submit(order.request().jws().text(), order.content(), order.approvals(), POLL);
+    RequestView view =
+        api.submit(order.request().jws().text(), order.content(), order.approvals(), POLL);
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!view.over() && System.nanoTime() < end) {
       view = api.show(view.id(), POLL);

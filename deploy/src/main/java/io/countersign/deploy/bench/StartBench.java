@@ -31,10 +31,13 @@ public final class StartBench {
   /** To ask more often would take the machine from what is measured. */
   private static final long LOOK_MILLIS = 100;
 
-  /** A device signs before the cluster has taken it in again, which is work for all; one start is measured at a time. */
-private static final Duration SETTLING = Duration.ofSeconds(12);
+  /**
+   * A device signs before the cluster has taken it in again, which is work for all; one start is
+   * measured at a time.
+   */
+  private static final Duration SETTLING = Duration.ofSeconds(12);
 
-private static final int DEMO_HEAP_MEBIBYTES = 96;
+  private static final int DEMO_HEAP_MEBIBYTES = 96;
   private static final Duration DEMO_PATIENCE = Duration.ofMinutes(5);
 
   private final RingFolder folder;
@@ -59,7 +62,8 @@ private static final int DEMO_HEAP_MEBIBYTES = 96;
   public Row start() throws IOException, InterruptedException {
     List<Long> took = new ArrayList<>();
     for (KeyRecord.Device device : key.record().devices()) {
-      took.add(start(device.name())); TimeUnit.MILLISECONDS.sleep(SETTLING.toMillis());
+      took.add(start(device.name()));
+      TimeUnit.MILLISECONDS.sleep(SETTLING.toMillis());
     }
     Distribution starts = Distribution.of(took);
     return Row.atMost(

@@ -1,5 +1,4 @@
 package io.countersign.deploy.ceremony;
-import java.nio.charset.StandardCharsets;
 
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.device.ceremony.SeatInput;
@@ -14,6 +13,7 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -79,14 +79,23 @@ public final class DealingProcess implements Dealing {
     }
   }
 
-  /** Java writes its own warnings to the standard output too, as do agents that watch it. */
-static Result result(byte[] output) throws IOException {
- String answer = new String(output, StandardCharsets.UTF_8).lines().filter(line -> line.startsWith("{\"dealt\":")).findFirst()
-   .orElseThrow(() -> new IOException("the process that deals ended without an answer"));
- return Json.read("ceremony:dealing", answer.getBytes(StandardCharsets.UTF_8), Result.class);
-}
+  static byte[] line(Result result) {
+    String json = new String(Json.write(result), StandardCharsets.UTF_8);
+    return ("\n" + json + "\n").getBytes(StandardCharsets.UTF_8);
+  }
 
-/**
+  /** Java writes its own warnings to the standard output too, as do agents that watch it. */
+  static Result result(byte[] output) throws IOException {
+    String answer =
+        new String(output, StandardCharsets.UTF_8)
+            .lines()
+            .filter(line -> line.startsWith("{\"dealt\":"))
+            .findFirst()
+            .orElseThrow(() -> new IOException("the process that deals ended without an answer"));
+    return Json.read("ceremony:dealing", answer.getBytes(StandardCharsets.UTF_8), Result.class);
+  }
+
+  /**
    * What that process does.
    *
    * @param task the line that came
@@ -107,10 +116,10 @@ static Result result(byte[] output) throws IOException {
     SeatInput input = worker.run(new SeatTask(Kind.DEALT, 1, board));
     if (input instanceof SeatInput.Worked worked
         && worked.message() instanceof CeremonyMessage.Dealt dealt) {
-      return Json.write(new Result(List.of(dealt), List.of()));
+      return line(new Result(List.of(dealt), List.of()));
     }
     if (input instanceof SeatInput.Failed failed) {
-      return Json.write(new Result(List.of(), List.of(failed.fault())));
+      return line(new Result(List.of(), List.of(failed.fault())));
     }
     throw new IllegalStateException("dealing gave " + input.getClass());
   }

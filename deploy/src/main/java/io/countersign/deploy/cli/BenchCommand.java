@@ -1,8 +1,9 @@
 package io.countersign.deploy.cli;
-import io.countersign.deploy.bench.Orders;
 
+import io.countersign.deploy.bench.LatencyBench;
 import io.countersign.deploy.bench.LoadPicture;
 import io.countersign.deploy.bench.NotSignedException;
+import io.countersign.deploy.bench.Orders;
 import io.countersign.deploy.bench.Primitives;
 import io.countersign.deploy.bench.RingBench;
 import io.countersign.deploy.bench.Row;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Option;
       "Measure the arithmetic, then what signatures cost on the running local ring, how many it",
       "makes and how long they take, as ratios to bare exponentiations. Start the ring with",
       "countersign up before. It takes some minutes, kills each device once, and runs a demo.",
+      "Its requests are approved before it measures, with the cards in the ring's folder.",
       "Exit codes: 0 measured, whatever came out, 1 local error, 2 remote error."
     },
     mixinStandardHelpOptions = true,
@@ -120,12 +122,13 @@ final class BenchCommand implements Callable<Integer> {
     RingFolder folder = options.existing();
     SecretArithmetic engine = Engines.best();
     List<Row> rows = new ArrayList<>();
-    try (Session session = Session.open(folder); Orders orders = new Orders(folder, session.ring(), session.key(KEY), session.requests())) {
+    try (Session session = Session.open(folder);
+        Orders orders = new Orders(folder, session.ring(), session.key(KEY), session.requests())) {
       Ring.KeySet key = session.key(KEY);
       RingBench bench =
-          new RingBench(
-              folder, session.ring(), key, session.api(), orders, engine, Console::say);
-      measure(bench, engine, rows);
+          new RingBench(folder, session.ring(), key, session.api(), orders, engine, Console::say);
+      measure(
+          bench, new LatencyBench(key, session.api(), orders, engine, Console::say), engine, rows);
       starts(new StartBench(folder, key, session.api()), rows);
     } catch (NotSignedException e) {
       throw new CommandFailure(ExitCode.REMOTE, String.valueOf(e.getMessage()));
@@ -138,7 +141,8 @@ final class BenchCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private void measure(RingBench bench, SecretArithmetic engine, List<Row> rows)
+  private void measure(
+      RingBench bench, LatencyBench latencies, SecretArithmetic engine, List<Row> rows)
       throws IOException, InterruptedException {
     Row memory = bench.memory();
     if (only.contains(Part.primitives)) {
@@ -160,14 +164,14 @@ final class BenchCommand implements Callable<Integer> {
       rows.add(memory);
       Duration each = Duration.ofSeconds(seconds);
       if (only.contains(Part.tail)) {
-        rows.add(bench.tail(capacity.perSecond(), each));
+        rows.add(latencies.tail(capacity.perSecond(), each));
       }
       if (plot != null) {
-        draw(plot, bench.sweep(capacity.perSecond(), each));
+        draw(plot, latencies.sweep(capacity.perSecond(), each));
       }
     }
     if (only.contains(Part.serial)) {
-      rows.add(bench.serial(count / FEWEST));
+      rows.add(latencies.serial(count / FEWEST));
     }
   }
 

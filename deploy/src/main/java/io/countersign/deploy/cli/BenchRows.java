@@ -16,7 +16,7 @@ final class BenchRows {
                     Locale.ROOT,
                     "%-62s %8.2f %-3s target %.2f%s  %-11s (%s)",
                     row.name(),
-                    row.value(),
+                    row.ratio(),
                     row.unit(),
                     row.target(),
                     row.bound().equals(Row.LEAST) ? " or more" : "",

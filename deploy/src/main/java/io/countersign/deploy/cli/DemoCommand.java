@@ -1,5 +1,4 @@
 package io.countersign.deploy.cli;
-import io.countersign.protocol.engine.FastPrimitives;
 
 import io.countersign.deploy.ceremony.RingMaking;
 import io.countersign.deploy.local.JavaCommand;
@@ -8,6 +7,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.Supervisor;
+import io.countersign.protocol.engine.FastPrimitives;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +48,8 @@ final class DemoCommand implements Callable<Integer> {
   private boolean force;
 
   @Override
-  public Integer call() throws IOException, InterruptedException { FastPrimitives.install();
+  public Integer call() throws IOException, InterruptedException {
+    FastPrimitives.install();
     DemoFiles files = DemoFiles.of(file, force);
     RingPlan plan = shape.plan(RING);
     Path home = Files.createTempDirectory("countersign-demo-");

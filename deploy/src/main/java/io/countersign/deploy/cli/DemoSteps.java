@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
 import io.countersign.deploy.client.SigningOutcome;
@@ -15,7 +14,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** What the demo shows, once its ring runs. */
 final class DemoSteps {
@@ -64,8 +62,8 @@ final class DemoSteps {
     if (spare > 0) {
       Console.say("== 5. killing " + spare + " devices (SIGKILL) as it is asked to sign once more");
       // Sooner than it could be signed; the coordinator has not noticed, and may plan with them.
-killUpTo(spare);
-Octets again = signed(sign("parallel", name() + " (again)", WAIT));
+      killUpTo(spare);
+      Octets again = signed(sign("parallel", name() + " (again)", WAIT));
       if (!again.equals(expected)) {
         throw new CommandFailure(ExitCode.INTEGRITY, "the signature differs");
       }
@@ -87,16 +85,10 @@ Octets again = signed(sign("parallel", name() + " (again)", WAIT));
     Console.say("   refused as it must be (exit 5): " + outcome.view().missing());
   }
 
-  private SigningOutcome sign(
-      String mode, String name, Duration wait)
+  private SigningOutcome sign(String mode, String name, Duration wait)
       throws IOException, InterruptedException {
     Progress progress = new Progress(line -> Console.say("   " + line));
-    Signing signing =
-        new Signing(
-            session.api(),
-            session.requests(),
-            Clock.systemUTC(),
-            progress);
+    Signing signing = new Signing(session.api(), session.requests(), Clock.systemUTC(), progress);
     return signing.run(
         new Requests.Wish(files.document(), name, key, DemoFiles.ALGORITHM, mode), wait);
   }
@@ -111,7 +103,11 @@ Octets again = signed(sign("parallel", name() + " (again)", WAIT));
   }
 
   /** Kills devices until so many are dead. */
-  private void killUpTo(int count) { while (killed.size() < count) { kill(key.record().devices().get(killed.size()).name()); } }
+  private void killUpTo(int count) {
+    while (killed.size() < count) {
+      kill(key.record().devices().get(killed.size()).name());
+    }
+  }
 
   private void kill(String device) {
     NodeProcess process = new NodeProcess(ring.node(device));

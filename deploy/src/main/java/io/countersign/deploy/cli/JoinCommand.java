@@ -1,5 +1,4 @@
 package io.countersign.deploy.cli;
-import io.countersign.protocol.engine.FastPrimitives;
 
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
@@ -12,6 +11,7 @@ import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.engine.FastPrimitives;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -81,7 +81,8 @@ final class JoinCommand implements Callable<Integer> {
   private boolean untilInputEnds;
 
   @Override
-  public Integer call() throws IOException, InterruptedException { FastPrimitives.install();
+  public Integer call() throws IOException, InterruptedException {
+    FastPrimitives.install();
     Clock clock = Clock.systemUTC();
     Plan plan = PlanFile.readShared(file);
     List<Plan.Seat> seats = names.stream().map(name -> seat(plan, name)).toList();

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli;
-import io.countersign.protocol.engine.FastPrimitives;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
+import io.countersign.protocol.engine.FastPrimitives;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +58,8 @@ final class UpCommand implements Callable<Integer> {
   private int wait;
 
   @Override
-  public Integer call() throws IOException, InterruptedException { FastPrimitives.install();
+  public Integer call() throws IOException, InterruptedException {
+    FastPrimitives.install();
     RingFolder ring = options.folder();
     if (!new RingCreation(options, shape, existing).runIfMissing()) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);

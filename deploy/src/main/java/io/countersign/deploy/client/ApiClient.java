@@ -111,16 +111,22 @@ public final class ApiClient {
    */
   public RequestView submit(String signedRequest, @Nullable Octets content, Duration wait)
       throws InterruptedException {
-    return submit(signedRequest, content, List.of(), wait); }
+    return submit(signedRequest, content, List.of(), wait);
+  }
 
-/**
- * The same for a request that people have approved before.
- *
- * @param approvals compact JWS; with one that does not count the request is not accepted
- */
-public RequestView submit(String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait) throws InterruptedException {
-Map<String, Object> body = new LinkedHashMap<>();
-    body.put("request", signedRequest); if (!approvals.isEmpty()) { body.put("approvals", approvals); }
+  /**
+   * The same for a request that people have approved before.
+   *
+   * @param approvals compact JWS; with one that does not count the request is not accepted
+   */
+  public RequestView submit(
+      String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait)
+      throws InterruptedException {
+    Map<String, Object> body = new LinkedHashMap<>();
+    body.put("request", signedRequest);
+    if (!approvals.isEmpty()) {
+      body.put("approvals", approvals);
+    }
     if (content != null) {
       body.put("content", Base64.getEncoder().encodeToString(content.toByteArray()));
     }

@@ -1,7 +1,7 @@
 package io.countersign.deploy.config;
+
 import io.countersign.agent.Card;
 import io.countersign.agent.PinFile;
-
 import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.tls.Secrets;
@@ -177,13 +177,20 @@ public record NodeConfig(
    * @param policy {@code auto} or {@code refuse}
    */
   public record CardFiles(String agent, Path card, Path pinFile, String policy) {
-/**
- * Unlocks the card, which the caller closes.
- *
- * @throws io.countersign.agent.CardException if it cannot be
- */
-public Card open() { char[] pin = PinFile.read(pinFile); try { return Card.open(card, agent, pin); } finally { Arrays.fill(pin, '\0'); } }
-}
+    /**
+     * Unlocks the card, which the caller closes.
+     *
+     * @throws io.countersign.agent.CardException if it cannot be
+     */
+    public Card open() {
+      char[] pin = PinFile.read(pinFile);
+      try {
+        return Card.open(card, agent, pin);
+      } finally {
+        Arrays.fill(pin, '\0');
+      }
+    }
+  }
 
   /**
    * A coordinator.

@@ -27,7 +27,7 @@ public final class JavaCommand implements NodeCommand {
 
   private static final String ANY_ENGINE = "auto";
 
-private final boolean endWithParent;
+  private final boolean endWithParent;
   private final Surroundings surroundings;
 
   /** Where a node's process runs: a command before its own, an environment. */
@@ -89,12 +89,15 @@ private final boolean endWithParent;
   }
 
   /**
- * With the quick compiler alone a ring starts a third faster, and a signature costs a third less CPU for its first thousand
- * (deploy/docs/costs.md). But BigInteger would be nine times slower (DESIGN.md): not where that is the engine.
- */
-private static List<String> compiling(String engine) {
- return (engine.equals(ANY_ENGINE) ? Engines.best().name() : engine).equals("java") ? List.of() : List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20");
-}
+   * With the quick compiler alone a ring starts a third faster, and a signature costs a third less
+   * CPU for its first thousand (deploy/docs/costs.md). But BigInteger would be nine times slower
+   * (DESIGN.md): not where that is the engine.
+   */
+  private static List<String> compiling(String engine) {
+    return (engine.equals(ANY_ENGINE) ? Engines.best().name() : engine).equals("java")
+        ? List.of()
+        : List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20");
+  }
 
   /**
    * The beginning of a command: Java and its options, without main class and arguments.
@@ -112,8 +115,8 @@ private static List<String> compiling(String engine) {
     command.add("-XX:ReservedCodeCacheSize=64m");
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-Xss512k");
-// Else a thread wakes twenty times a second, for counters that nobody reads.
-command.add("-XX:-UsePerfData");
+    // Else a thread wakes twenty times a second, for counters that nobody reads.
+    command.add("-XX:-UsePerfData");
     String archive = System.getProperty(ARCHIVE_PROPERTY, "");
     if (!archive.isEmpty() && Files.isReadable(Path.of(archive))) {
       command.add("-XX:SharedArchiveFile=" + archive);
@@ -151,9 +154,13 @@ command.add("-XX:-UsePerfData");
   }
 
   /** The same for one that has ended before the second compiler would pay. */
-public static List<String> brief(int heapMegabytes, List<String> arguments) { List<String> command = self(heapMegabytes, arguments); command.addAll(1, compiling(ANY_ENGINE)); return command; }
+  public static List<String> brief(int heapMegabytes, List<String> arguments) {
+    List<String> command = self(heapMegabytes, arguments);
+    command.addAll(1, compiling(ANY_ENGINE));
+    return command;
+  }
 
-private static int heapMegabytes(Role role) {
+  private static int heapMegabytes(Role role) {
     return switch (role) {
       case COORDINATOR -> 256;
       case HEARTBEAT -> 32;

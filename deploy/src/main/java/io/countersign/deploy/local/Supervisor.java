@@ -63,13 +63,15 @@ public final class Supervisor implements AutoCloseable {
 
   /** One node and what happened to it. */
   private static final class Watched {
-    private final NodeProcess node; private final Duration gap;
+    private final NodeProcess node;
+    private final Duration gap;
     private Optional<ProcessHandle> process = Optional.empty();
     private Duration pause = FIRST_PAUSE;
     private long startedNanos;
     private long notBeforeNanos;
 
-    private Watched(NodeProcess node, Duration gap) { this.gap = gap;
+    private Watched(NodeProcess node, Duration gap) {
+      this.gap = gap;
       this.node = node;
       this.notBeforeNanos = System.nanoTime();
     }
@@ -86,7 +88,9 @@ public final class Supervisor implements AutoCloseable {
     names.sort(Comparator.comparing(name -> turn(ring.node(name))));
     for (String name : names) {
       // A heartbeat source has no connections.
-boolean beats = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT)); nodes.put(name, new Watched(new NodeProcess(ring.node(name)), beats ? Duration.ZERO : START_GAP));
+      boolean beats = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT));
+      nodes.put(
+          name, new Watched(new NodeProcess(ring.node(name)), beats ? Duration.ZERO : START_GAP));
     }
   }
 
@@ -116,12 +120,16 @@ boolean beats = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT)); node
 
   /** Stops every node, first kindly, after some seconds by force; nothing is left running. */
   @Override
-  public void close() { close(PATIENCE); }
+  public void close() {
+    close(PATIENCE);
+  }
 
-/** The same by force at once, for a ring that is thrown away. */
-public void kill() { close(Duration.ZERO); }
+  /** The same by force at once, for a ring that is thrown away. */
+  public void kill() {
+    close(Duration.ZERO);
+  }
 
-private void close(Duration patience) {
+  private void close(Duration patience) {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
@@ -131,7 +139,8 @@ private void close(Duration patience) {
           if (looking != null) {
             looking.cancel(false);
           }
-          stopAll(patience); return true;
+          stopAll(patience);
+          return true;
         });
     thread.shutdown();
   }

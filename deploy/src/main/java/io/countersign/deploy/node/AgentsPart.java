@@ -6,8 +6,6 @@ import io.countersign.agent.AgentNode;
 import io.countersign.agent.AgentPolicy;
 import io.countersign.agent.AgentSetup;
 import io.countersign.agent.ApprovalHistory;
-import io.countersign.agent.Card;
-import io.countersign.agent.PinFile;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.log.NodeLog;
@@ -18,7 +16,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** A node that hosts agents' cards: the cards unlocked, the log verified and replayed. */

@@ -1,5 +1,4 @@
 package io.countersign.deploy.node;
-import io.countersign.protocol.evidence.Role;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -29,6 +28,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.wire.Outbox;
@@ -109,9 +109,12 @@ final class CoordinatorPart implements NodePart {
   }
 
   /** Nobody else could have founded one. */
-@Override public boolean foundsCluster() { return keys.ring().parties(Role.COORDINATOR).size() == 1 && log.isFirstLife(); }
+  @Override
+  public boolean foundsCluster() {
+    return keys.ring().parties(Role.COORDINATOR).size() == 1 && log.isFirstLife();
+  }
 
-private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}
+  private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}
 
   @Override
   public Behavior<SealedEnvelope> party(Outbox outbox) {

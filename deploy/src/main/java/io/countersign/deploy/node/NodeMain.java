@@ -1,5 +1,4 @@
 package io.countersign.deploy.node;
-import io.countersign.protocol.evidence.Json;
 
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
@@ -69,8 +68,8 @@ public final class NodeMain {
 
   /** As {@link #run(Path, Clock)} with other parts, for test builds of a node. */
   static int run(Path conf, Clock clock, NodeParts parts) {
-    
-FastPrimitives.install();
+
+    FastPrimitives.install();
     try {
       return new NodeMain(NodeConfigReader.read(conf), clock, parts).run().code();
     } catch (ConfigException e) {
@@ -124,7 +123,11 @@ FastPrimitives.install();
       if (config.part() instanceof NodeConfig.SatellitePart part) {
         return answer(part, keys);
       }
-      NodePart part = part(keys); List<Endpoint> seeds = part.foundsCluster() ? List.of(config.listen()) : Seeds.of(keys.ring(), config.node()); ClusterSettings settings = new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
+      NodePart part = part(keys);
+      List<Endpoint> seeds =
+          part.foundsCluster() ? List.of(config.listen()) : Seeds.of(keys.ring(), config.node());
+      ClusterSettings settings =
+          new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
       try {
         ActorSystem<Void> system = start(part, keys, settings);
         system.getWhenTerminated().toCompletableFuture().join();

@@ -21,8 +21,10 @@ interface NodePart {
   }
 
   /** Whether it is known that the ring never had a cluster, so that none need be looked for. */
-default boolean foundsCluster() { return false; }
+  default boolean foundsCluster() {
+    return false;
+  }
 
-/** The actor system has ended; what has last words says them now. */
+  /** The actor system has ended; what has last words says them now. */
   default void ended() {}
 }

@@ -19,9 +19,9 @@ class PrimitivesTest {
             "verification of a proof, RSA-2048 / bare exponentiation");
     assertThat(rows).extracting(Row::target).containsExactly(1.05, 1.3, 1.7);
     // Each contains a whole exponentiation; two would be too many for any but a verification.
-    assertThat(rows).allMatch(row -> row.value() > 0.95 && row.value() < 4);
+    assertThat(rows).allMatch(row -> row.ratio() > 0.95 && row.ratio() < 4);
     assertThat(rows)
         .allMatch(
-            row -> row.verdict().equals(row.value() <= row.target() ? "PASS" : "FALLS SHORT"));
+            row -> row.verdict().equals(row.ratio() <= row.target() ? "PASS" : "FALLS SHORT"));
   }
 }

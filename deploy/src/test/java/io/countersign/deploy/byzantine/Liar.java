@@ -196,6 +196,10 @@ final class Liar {
     Session session = forger.session(asked.header());
     int position = asked.earlier().size() + 1;
     Made made = made(session, how, forger.input(asked), position, right.y(), asked.earlier());
+    if (right.proof().length() == 0 && made.proof().length() > 0 && random.nextBoolean()) {
+      proofs.put(asked.header(), made.proof()); // For when it is asked.
+      return forger.hop(asked, made.y(), Octets.EMPTY, named(session, how));
+    }
     Octets proof = made.proof().length() == 0 ? right.proof() : made.proof();
     return forger.hop(asked, made.y(), proof, named(session, how));
   }

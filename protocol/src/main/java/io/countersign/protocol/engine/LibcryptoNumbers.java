@@ -73,9 +73,10 @@ final class LibcryptoNumbers {
   static native int BN_mod_exp_mont(
       long result, long base, long exponent, long modulus, long context, long montgomery);
 
-  static native int BN_mod_exp_mont_word(long result, long word, long exponent, long modulus, long context, long montgomery);
+  static native int BN_mod_exp_mont_word(
+      long result, long word, long exponent, long modulus, long context, long montgomery);
 
-static native int BN_mod_exp2_mont(
+  static native int BN_mod_exp2_mont(
       long result, long a, long x, long b, long y, long modulus, long context, long montgomery);
 
   static native int BN_to_montgomery(long result, long a, long montgomery, long context);
@@ -84,8 +85,6 @@ static native int BN_mod_exp2_mont(
 
   static native int BN_mod_mul_montgomery(
       long result, long a, long b, long montgomery, long context);
-
-  
 
   static native int BN_mul(long product, long a, long b, long context);
 

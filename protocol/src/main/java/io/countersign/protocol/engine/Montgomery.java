@@ -1,6 +1,6 @@
 package io.countersign.protocol.engine;
-import io.countersign.protocol.thresholdrsa.ModularInverse;
 
+import io.countersign.protocol.thresholdrsa.ModularInverse;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.math.BigInteger;
@@ -57,13 +57,19 @@ final class Montgomery {
    * @throws IllegalArgumentException if the exponent is negative and the base is no unit
    */
   BigInteger publicPower(BigInteger base, BigInteger exponent) {
-    try (Bignum x = signed(base, exponent); Bignum a = Bignum.of(exponent.abs());
+    try (Bignum x = signed(base, exponent);
+        Bignum a = Bignum.of(exponent.abs());
         Bignum y = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {
-      
+
       // A search for primes is little else than powers of 2, which need hardly any products.
-boolean ofTwo = base.equals(BigInteger.TWO) && exponent.signum() > 0;
-Libcrypto.check(ofTwo ? LibcryptoNumbers.BN_mod_exp_mont_word(y.address(), 2, a.address(), modulus, context.address(), prepared) : LibcryptoNumbers.BN_mod_exp_mont(y.address(), x.address(), a.address(), modulus, context.address(), prepared),
+      boolean ofTwo = base.equals(BigInteger.TWO) && exponent.signum() > 0;
+      Libcrypto.check(
+          ofTwo
+              ? LibcryptoNumbers.BN_mod_exp_mont_word(
+                  y.address(), 2, a.address(), modulus, context.address(), prepared)
+              : LibcryptoNumbers.BN_mod_exp_mont(
+                  y.address(), x.address(), a.address(), modulus, context.address(), prepared),
           "BN_mod_exp_mont");
       return new BigInteger(1, y.publicOctets(octets));
     } finally {
@@ -76,7 +82,10 @@ Libcrypto.check(ofTwo ? LibcryptoNumbers.BN_mod_exp_mont_word(y.address(), 2, a.
    *
    * @throws IllegalArgumentException if the exponent is negative and the base is no unit
    */
-  Bignum signed(BigInteger base, BigInteger exponent) { return Bignum.of(exponent.signum() < 0 ? ModularInverse.of(base, n).orElseThrow(Operands::noUnit) : base); }
+  Bignum signed(BigInteger base, BigInteger exponent) {
+    return Bignum.of(
+        exponent.signum() < 0 ? ModularInverse.of(base, n).orElseThrow(Operands::noUnit) : base);
+  }
 
   /** {@code a b mod n} for public operands from 0 to n - 1. */
   BigInteger publicProduct(BigInteger a, BigInteger b) {
@@ -85,7 +94,7 @@ Libcrypto.check(ofTwo ? LibcryptoNumbers.BN_mod_exp_mont_word(y.address(), 2, a.
         BignumContext context = BignumContext.ordinary()) {
       enter(product, product, context);
       // With one factor in Montgomery's form the product is not in it.
-multiply(product, product, factor, context);
+      multiply(product, product, factor, context);
       return new BigInteger(1, product.publicOctets(octets));
     } finally {
       Reference.reachabilityFence(this);
@@ -104,7 +113,7 @@ multiply(product, product, factor, context);
         Bignum secondExponent = Bignum.of(y.abs());
         Bignum product = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {
-      
+
       Libcrypto.check(
           LibcryptoNumbers.BN_mod_exp2_mont(
               product.address(),

@@ -26,7 +26,7 @@ final class PublicComb {
     this.shape = shape;
     try (Bignum number = modulus.signed(base, sign);
         BignumContext context = BignumContext.ordinary()) {
-      
+
       this.entries = shape.entries(modulus, number, context);
     }
     List<Bignum> owned = entries;

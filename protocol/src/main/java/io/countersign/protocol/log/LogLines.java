@@ -9,12 +9,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -24,7 +21,7 @@ import java.util.TreeMap;
  * writing what was read gives the same octets.
  */
 final class LogLines {
-  
+
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -39,7 +36,7 @@ final class LogLines {
 
   private static final int ESCAPE_OCTETS = 6;
 
-private LogLines() {}
+  private LogLines() {}
 
   /** The line without its line feed. */
   static byte[] render(LogRecord record) {
@@ -55,10 +52,14 @@ private LogLines() {}
   }
 
   /** Octets of a body as it is written, or more for one that is far from any limit. */
-static int bodyOctets(Map<String, Object> sorted) {
-long most = 2;
-for (Map.Entry<String, Object> field : sorted.entrySet()) { most += atMost(field.getKey()) + atMost(field.getValue()); }
-if (most <= LogLimits.BODY_OCTETS / 4) { return (int) most; }
+  static int bodyOctets(Map<String, Object> sorted) {
+    long most = 2;
+    for (Map.Entry<String, Object> field : sorted.entrySet()) {
+      most += atMost(field.getKey()) + atMost(field.getValue());
+    }
+    if (most <= LogLimits.BODY_OCTETS / 4) {
+      return (int) most;
+    }
 
     StringBuilder out = new StringBuilder(256);
     body(out, sorted);
@@ -66,13 +67,18 @@ if (most <= LogLimits.BODY_OCTETS / 4) { return (int) most; }
   }
 
   /** As if each character were escaped; with quotes, brackets and a separator. */
-private static long atMost(Object value) {
- long octets = 3;
- if (value instanceof List<?> list) { for (Object item : list) { octets += atMost(item); } return octets; }
- return octets + (long) ESCAPE_OCTETS * value.toString().length();
-}
+  private static long atMost(Object value) {
+    long octets = 3;
+    if (value instanceof List<?> list) {
+      for (Object item : list) {
+        octets += atMost(item);
+      }
+      return octets;
+    }
+    return octets + (long) ESCAPE_OCTETS * value.toString().length();
+  }
 
-/**
+  /**
    * @param line without its line feed
    * @throws MalformedLine if it is not the one spelling of a record within {@link LogLimits}
    */

@@ -1,24 +1,37 @@
 package io.countersign.protocol.log;
+
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.util.concurrent.atomic.AtomicReference;
 import java.time.ZoneOffset;
-import java.util.Objects;
-import java.util.Locale;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** A record's time and its one spelling. The last is remembered, for the records of a batch share it. Thread: safe for concurrent use. */
+/**
+ * A record's time and its one spelling. The last is remembered, for the records of a batch share
+ * it. Thread: safe for concurrent use.
+ */
 record Stamp(Instant at, String text) {
- private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
- private static final AtomicReference<Stamp> LAST = new AtomicReference<>(spelled(Instant.EPOCH));
+  private static final DateTimeFormatter FORM =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+  private static final AtomicReference<Stamp> LAST = new AtomicReference<>(spelled(Instant.EPOCH));
 
- static Stamp of(Instant time) {
-  Instant at = time.truncatedTo(ChronoUnit.MILLIS);
-  return LAST.updateAndGet(last -> last.at.equals(at) ? last : spelled(at));
- }
+  static Stamp of(Instant time) {
+    Instant at = time.truncatedTo(ChronoUnit.MILLIS);
+    return LAST.updateAndGet(last -> last.at.equals(at) ? last : spelled(at));
+  }
 
- private static Stamp spelled(Instant at) { return new Stamp(at, FORM.format(at)); }
+  private static Stamp spelled(Instant at) {
+    return new Stamp(at, FORM.format(at));
+  }
 
- /** @throws java.time.DateTimeException if it is no time; other spellings of one are read */
- static Instant parse(String text) { Stamp last = Objects.requireNonNull(LAST.get()); return last.text.equals(text) ? last.at : Instant.parse(text); }
+  /**
+   * @throws java.time.DateTimeException if it is no time; other spellings of one are read
+   */
+  static Instant parse(String text) {
+    Stamp last = Objects.requireNonNull(LAST.get());
+    return last.text.equals(text) ? last.at : Instant.parse(text);
+  }
 }

@@ -147,8 +147,6 @@ public final class Combiner {
         .or(() -> Signature.ifVerifies(em, exponent(), record.modulus().subtract(s), group));
   }
 
-  
-
   private Optional<Culprit> failedProof(
       SessionHeader header, EncodedMessage em, PartialSignature partial, ProofOfCorrectness proof) {
     int hop = PartialSigner.PARALLEL_HOP;

@@ -1,9 +1,11 @@
 package io.countersign.protocol.thresholdrsa;
+
 import java.math.BigInteger;
 
 /**
- * Lehmer's variant of Euclid's algorithm: the leading 62 bits decide some 18 steps at once (Knuth, The Art of Computer
- * Programming, volume 2, 4.5.2, Algorithm L). A step is {@code (u, v) = (v, u - q v)}; subclasses follow the steps.
+ * Lehmer's variant of Euclid's algorithm: the leading 62 bits decide some 18 steps at once (Knuth,
+ * The Art of Computer Programming, volume 2, 4.5.2, Algorithm L). A step is {@code (u, v) = (v, u -
+ * q v)}; subclasses follow the steps.
  *
  * <p>Timing: shows both numbers. Thread: one; runs once.
  */
@@ -25,29 +27,31 @@ abstract sealed class Euclid permits Jacobi, ModularInverse {
   private long c;
   private long d;
 
-  
-
   Euclid(BigInteger larger, BigInteger smaller) {
     length = wordsOf(larger);
     u = words(larger, length);
     v = words(smaller, length);
-    
   }
 
   /** Is told the lowest bits of each step's quotient. */
-abstract void stepped(int quotient);
+  abstract void stepped(int quotient);
 
-/** The steps since the last call were together {@code (u, v) = (a u + b v, c u + d v)}; all four are below 2^31 in size. */
-void combined(long a, long b, long c, long d) {}
+  /**
+   * The steps since the last call were together {@code (u, v) = (a u + b v, c u + d v)}; all four
+   * are below 2^31 in size.
+   */
+  void combined(long a, long b, long c, long d) {}
 
-/** The same for one step, whose quotient may be of any size. */
-void divided(BigInteger quotient) {}
+  /** The same for one step, whose quotient may be of any size. */
+  void divided(BigInteger quotient) {}
 
-/** Takes all steps; whether the two numbers are coprime. */
-final boolean run() {
+  /** Takes all steps; whether the two numbers are coprime. */
+  final boolean run() {
     while (length > 2) {
       if (cofactors()) {
-        combine(u, v, length, a, b, c, d); combined(a, b, c, d); } else if (!divide()) {
+        combine(u, v, length, a, b, c, d);
+        combined(a, b, c, d);
+      } else if (!divide()) {
         return false;
       }
       while (length > 0 && u[length - 1] == 0) {
@@ -57,8 +61,13 @@ final boolean run() {
     long x = value(u);
     long y = value(v);
     while (y != 0) {
-      long quotient = Long.divideUnsigned(x, y); stepped((int) quotient);
-if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) { combined(0, 1, 1, -quotient); } else { divided(new BigInteger(Long.toUnsignedString(quotient))); }
+      long quotient = Long.divideUnsigned(x, y);
+      stepped((int) quotient);
+      if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) {
+        combined(0, 1, 1, -quotient);
+      } else {
+        divided(new BigInteger(Long.toUnsignedString(quotient)));
+      }
       long remainder = x - quotient * y;
       x = y;
       y = remainder;
@@ -77,7 +86,8 @@ if (Long.compareUnsigned(quotient, COFACTOR_MAX) < 0) { combined(0, 1, 1, -quoti
     d = 1;
     while (y > 0) {
       // A guess that is tested below: Java's quick compiler divides longs by a call.
-long quotient = (long) ((double) x / (double) y); if (quotient >= COFACTOR_MAX) {
+      long quotient = (long) ((double) x / (double) y);
+      if (quotient >= COFACTOR_MAX) {
         break;
       }
       long nextC = a - quotient * c;
@@ -86,9 +96,15 @@ long quotient = (long) ((double) x / (double) y); if (quotient >= COFACTOR_MAX) 
         break;
       }
       long remainder = x - quotient * y;
-// It must be the quotient of (x + a) / (y + c) and of (x + b) / (y + d), between which u / v lies.
-if (!isBelow(remainder + nextC, y + c) || !isBelow(remainder + nextD, y + d)) { break; }
-stepped((int) quotient); x = y; y = remainder; a = c;
+      // It must be the quotient of (x + a) / (y + c) and of (x + b) / (y + d), between which u / v
+      // lies.
+      if (!isBelow(remainder + nextC, y + c) || !isBelow(remainder + nextD, y + d)) {
+        break;
+      }
+      stepped((int) quotient);
+      x = y;
+      y = remainder;
+      a = c;
       c = nextC;
       b = d;
       d = nextD;
@@ -96,9 +112,11 @@ stepped((int) quotient); x = y; y = remainder; a = c;
     return b != 0;
   }
 
-  private static boolean isBelow(long remainder, long divisor) { return remainder >= 0 && remainder < divisor; }
+  private static boolean isBelow(long remainder, long divisor) {
+    return remainder >= 0 && remainder < divisor;
+  }
 
-/** The 62 bits from u's highest one on down. */
+  /** The 62 bits from u's highest one on down. */
   private long leading(int[] words, int spare) {
     long high = ((words[length - 1] & WORD) << 32) | (words[length - 2] & WORD);
     long shifted =
@@ -129,7 +147,8 @@ stepped((int) quotient); x = y; y = remainder; a = c;
       return false;
     }
     BigInteger[] division = big(u, length).divideAndRemainder(divisor);
-    stepped(division[0].intValue()); divided(division[0]);
+    stepped(division[0].intValue());
+    divided(division[0]);
     length = wordsOf(divisor);
     u = words(divisor, length);
     v = words(division[1], length);

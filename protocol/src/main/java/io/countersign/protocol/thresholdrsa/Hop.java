@@ -11,12 +11,17 @@ import java.util.Optional;
  * @param device index of the device, from 1
  * @param yIn what the device was given: u for the first hop
  * @param y what it made of it
- * @param proof that it did; absent at the last hop
+ * @param proof that it did; absent at the last two hops, unless it was asked for
  */
 public record Hop(
     int position, int device, BigInteger yIn, BigInteger y, Optional<ProofOfCorrectness> proof) {
-/** Whether the next device needs a proof of the hop at this position: of 1 to t - 2 (CRYPTO.md 3.3). */
-public static boolean needsProof(int position, Threshold threshold) { return position <= threshold.t() - 2; }
+  /**
+   * Whether the next device needs a proof of the hop at this position: of 1 to t - 2 (CRYPTO.md
+   * 3.3).
+   */
+  public static boolean needsProof(int position, Threshold threshold) {
+    return position <= threshold.t() - 2;
+  }
 
   /**
    * Checks position and index.

@@ -89,14 +89,18 @@ final class HopChain {
               proof ->
                   verify(hop, proof)
                       .ifPresent(failed -> culprits.add(new Culprit(hop.device(), failed.check()))),
-              () -> outsideOfGroup(hop).ifPresentOrElse(culprits::add, () -> unproven.add(hop.device())));
+              () ->
+                  outsideOfGroup(hop)
+                      .ifPresentOrElse(culprits::add, () -> unproven.add(hop.device())));
     }
     return new Blame(culprits, unproven);
   }
 
-  private Optional<Culprit> outsideOfGroup(Hop hop) { return group.outside("hop", hop.device(), hop.y()); }
+  private Optional<Culprit> outsideOfGroup(Hop hop) {
+    return group.outside("hop", hop.device(), hop.y());
+  }
 
-private Optional<CheckFailed> verify(Hop hop, ProofOfCorrectness proof) {
+  private Optional<CheckFailed> verify(Hop hop, ProofOfCorrectness proof) {
     CorrectnessStatement statement =
         CorrectnessStatement.ofSession(
             group, record, header, hop.device(), hop.position(), input(hop), hop.y());

@@ -3,16 +3,18 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The Jacobi symbol of public numbers by {@link Euclid}: the symbol (CRYPTO.md Appendix A) follows from the quotients and both
- * numbers modulo 4 (Möller, Efficient computation of the Jacobi symbol, 2019). At 2048 bits it
- * takes 15 us, a sixth of {@link BigInteger#gcd} alone.
+ * The Jacobi symbol of public numbers by {@link Euclid}: the symbol (CRYPTO.md Appendix A) follows
+ * from the quotients and both numbers modulo 4 (Möller, Efficient computation of the Jacobi symbol,
+ * 2019). At 2048 bits it takes 15 us, a sixth of {@link BigInteger#gcd} alone.
  *
  * <p>Timing: shows both numbers.
  */
-public final class Jacobi extends Euclid { private int state;
+public final class Jacobi extends Euclid {
+  private int state;
 
   private Jacobi(BigInteger larger, BigInteger smaller) {
-    super(larger, smaller); state = JacobiState.of(larger.intValue() & 3, smaller.intValue() & 3);
+    super(larger, smaller);
+    state = JacobiState.of(larger.intValue() & 3, smaller.intValue() & 3);
   }
 
   /**
@@ -34,7 +36,12 @@ public final class Jacobi extends Euclid { private int state;
     return new Jacobi(n, a.mod(n)).symbol();
   }
 
-  private int symbol() { return run() ? JacobiState.sign(state) : 0; }
+  private int symbol() {
+    return run() ? JacobiState.sign(state) : 0;
+  }
 
-@Override void stepped(int quotient) { state = JacobiState.after(state, quotient); }
+  @Override
+  void stepped(int quotient) {
+    state = JacobiState.after(state, quotient);
+  }
 }

@@ -26,7 +26,9 @@ final class PrimeSieve {
     int[] residues = residues(start);
     BitSet survivors = new BitSet(length);
     survivors.set(0, length);
-    for (int i = 0; i < residues.length; i++) { int r = SMALL_PRIMES[i]; int residue = residues[i];
+    for (int i = 0; i < residues.length; i++) {
+      int r = SMALL_PRIMES[i];
+      int residue = residues[i];
       int inverseOfTwo = (r + 1) >>> 1;
       // p' = 0 mod r: i = -start / 2.
       long first = (long) (r - residue) * inverseOfTwo % r;
@@ -44,10 +46,23 @@ final class PrimeSieve {
     }
   }
 
-  /** Modulo each small prime; all of them word by word, so that no division waits for the one before. */
-private static int[] residues(BigInteger value) { int[] residues = new int[SMALL_PRIMES.length]; for (int word : bigEndianWords(value)) { append(residues, Integer.toUnsignedLong(word)); } return residues; }
+  /**
+   * Modulo each small prime; all of them word by word, so that no division waits for the one
+   * before.
+   */
+  private static int[] residues(BigInteger value) {
+    int[] residues = new int[SMALL_PRIMES.length];
+    for (int word : bigEndianWords(value)) {
+      append(residues, Integer.toUnsignedLong(word));
+    }
+    return residues;
+  }
 
-private static void append(int[] residues, long word) { for (int i = 0; i < residues.length; i++) { residues[i] = (int) (((long) residues[i] << Integer.SIZE | word) % SMALL_PRIMES[i]); } }
+  private static void append(int[] residues, long word) {
+    for (int i = 0; i < residues.length; i++) {
+      residues[i] = (int) (((long) residues[i] << Integer.SIZE | word) % SMALL_PRIMES[i]);
+    }
+  }
 
   private static int[] bigEndianWords(BigInteger value) {
     int[] words = new int[(value.bitLength() + Integer.SIZE - 1) / Integer.SIZE];

@@ -41,7 +41,8 @@ public final class SerialSigner {
   }
 
   /**
-   * This device's hop, at position {@code earlierHops.size() + 1}, with a proof unless it is one of the last two: what these make is bound by the release check.
+   * This device's hop, at position {@code earlierHops.size() + 1}, with a proof unless it is one of
+   * the last two: what these make is bound by the release check.
    *
    * @param earlierHops the hops before, in order; their identity signatures verified by the caller
    * @throws CheckFailed {@code header:*}, {@code hop:devices}, {@code hop:input}, {@code
@@ -57,32 +58,40 @@ public final class SerialSigner {
   }
 
   /**
- * The proof of a hop before the last, for when the release check failed and somebody is to be blamed.
- *
- * @param earlierHops as they were for {@link #hop}
- * @throws CheckFailed as {@link #hop}
- */
-public ProofOfCorrectness prove(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
- HopChain chain = open(header, em, earlierHops);
- return share.prove(header, chain.size() + 1, chain.output(), raiseProven(header, chain));
-}
+   * The proof of a hop before the last, for when the release check failed and somebody is to be
+   * blamed.
+   *
+   * @param earlierHops as they were for {@link #hop}
+   * @throws CheckFailed as {@link #hop}
+   */
+  public ProofOfCorrectness prove(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
+    HopChain chain = open(header, em, earlierHops);
+    return share.prove(header, chain.size() + 1, chain.output(), raiseProven(header, chain));
+  }
 
-private HopChain open(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
-headerCheck.checkSigner(header, share.device()); // S1
-headerCheck.checkMessage(header, em); HopChain chain = new HopChain(share.group(), record, header, em, earlierHops); chain.checkNext(share.device()); chain.checkMembership(); // S2
-return chain; }
+  private HopChain open(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
+    headerCheck.checkSigner(header, share.device()); // S1
+    headerCheck.checkMessage(header, em);
+    HopChain chain = new HopChain(share.group(), record, header, em, earlierHops);
+    chain.checkNext(share.device());
+    chain.checkMembership(); // S2
+    return chain;
+  }
 
-private Hop middleHop(SessionHeader header, HopChain chain, int position) {
- BigInteger yIn = chain.output(); BigInteger y = raiseProven(header, chain);
- Optional<ProofOfCorrectness> proof = Hop.needsProof(position, record.threshold()) // S4
- ? Optional.of(share.prove(header, position, yIn, y)) : Optional.empty();
- return new Hop(position, share.device(), yIn, y, proof);
-}
+  private Hop middleHop(SessionHeader header, HopChain chain, int position) {
+    BigInteger yIn = chain.output();
+    BigInteger y = raiseProven(header, chain);
+    Optional<ProofOfCorrectness> proof =
+        Hop.needsProof(position, record.threshold()) // S4
+            ? Optional.of(share.prove(header, position, yIn, y))
+            : Optional.empty();
+    return new Hop(position, share.device(), yIn, y, proof);
+  }
 
-private BigInteger raiseProven(SessionHeader header, HopChain chain) {
- chain.checkProofs(); // S2: without this the device is an oracle for b -> b^a.
- return share.raise(chain.output(), header.row(), blinding); // S3
-}
+  private BigInteger raiseProven(SessionHeader header, HopChain chain) {
+    chain.checkProofs(); // S2: without this the device is an oracle for b -> b^a.
+    return share.raise(chain.output(), header.row(), blinding); // S3
+  }
 
   private Hop lastHop(SessionHeader header, EncodedMessage em, HopChain chain, int position) {
     BigInteger yIn = chain.output();

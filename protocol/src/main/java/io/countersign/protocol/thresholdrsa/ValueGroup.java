@@ -1,8 +1,8 @@
 package io.countersign.protocol.thresholdrsa;
-import java.util.Optional;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The group that the values of a key's devices live in: G where both primes are 3 modulo 4
@@ -65,9 +65,16 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
   }
 
   /** The device, if the value that it gave fails {@link #check}. */
-final Optional<Culprit> outside(String what, int device, BigInteger y) { try { check(what, y); return Optional.empty(); } catch (CheckFailed failed) { return Optional.of(new Culprit(device, failed.check())); } }
+  final Optional<Culprit> outside(String what, int device, BigInteger y) {
+    try {
+      check(what, y);
+      return Optional.empty();
+    } catch (CheckFailed failed) {
+      return Optional.of(new Culprit(device, failed.check()));
+    }
+  }
 
-/** Whether y is in the group. */
+  /** Whether y is in the group. */
   public abstract boolean contains(BigInteger y);
 
   /** The product. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Between a coordinator and a device (M16, M15, A2). One attempt: {@link Prepare} / {@link Voted}
  * with every signer, then either {@link SignPartially} / {@link PartiallySigned} with every signer
  * at once or {@link SignHop} / {@link HopSigned} with one after another; {@link Prove} / {@link
- * Proved} only after a combined signature failed, {@link ProveHop} / {@link Proved} after a chain did. Any of them may be repeated: the answer is the
- * same. {@link Refused} answers any of them.
+ * Proved} only after a combined signature failed, {@link ProveHop} / {@link Proved} after a chain
+ * did. Any of them may be repeated: the answer is the same. {@link Refused} answers any of them.
  *
  * <p>{@code request} is always the 32-octet request id, {@code header} the 32-octet session header
  * hash H.
@@ -121,8 +121,16 @@ public sealed interface DeviceProtocol extends WireMessage {
    */
   record Prove(Octets request, int attempt, Octets header) implements DeviceProtocol {}
 
-/** The same for the hop before the last, which is given without its proof; shows the hops before it again. */
-record ProveHop(Octets request, int attempt, Octets header, List<Hop> earlier) implements DeviceProtocol { public ProveHop { earlier = List.copyOf(earlier); } }
+  /**
+   * The same for the hop before the last, which is given without its proof; shows the hops before
+   * it again.
+   */
+  record ProveHop(Octets request, int attempt, Octets header, List<Hop> earlier)
+      implements DeviceProtocol {
+    public ProveHop {
+      earlier = List.copyOf(earlier);
+    }
+  }
 
   /**
    * @param proof c || z (A14)

@@ -27,7 +27,10 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.Prove m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }
-    if (message instanceof DeviceProtocol.ProveHop m) { return new Subject(orEmpty(m.request()), m.attempt()); } if (message instanceof DeviceProtocol.Act m) {
+    if (message instanceof DeviceProtocol.ProveHop m) {
+      return new Subject(orEmpty(m.request()), m.attempt());
+    }
+    if (message instanceof DeviceProtocol.Act m) {
       return new Subject(m.request(), m.attempt());
     }
     if (message instanceof DeviceProtocol.Refused m) {

@@ -199,6 +199,22 @@ class SerialSignerTest {
         .isEqualTo(new Blame(List.of(), List.of(2)));
   }
 
+  @Test
+  void aHopOutsideOfTheGroupNamesItsDeviceWithoutAProof() {
+    Hop wrong = new Hop(2, 1, hops.get(1).yIn(), nonResidue(), Optional.empty());
+
+    assertThat(new Combiner(record).blameHops(header, em, List.of(hops.get(0), wrong)))
+        .isEqualTo(new Blame(List.of(new Culprit(1, "hop:jacobi")), List.of()));
+  }
+
+  @Test
+  void aProofOnDemandRaisesNothingThatIsNotProvedFromTheDocument() {
+    Hop forged = new Hop(1, 3, record.base(em), four(), Optional.of(anyProof()));
+
+    Checks.assertFails("proof:challenge", () -> signer(1).prove(header, em, List.of(forged)));
+    assertThat(engine.basesRaised).isEmpty();
+  }
+
   private void assertRefused(String check, int device, Hop hop, BigInteger y) {
     List<Hop> earlier = new ArrayList<>(hops.subList(0, hop.position() - 1));
     earlier.add(new Hop(hop.position(), hop.device(), hop.yIn(), y, hop.proof()));

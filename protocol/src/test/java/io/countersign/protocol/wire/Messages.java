@@ -53,6 +53,8 @@ final class Messages {
                 REQUEST, 2, HEADER, VOTES, List.of(new Hop(3, Y, filled(96, 8), SIGNATURE))),
             new HopSigned(REQUEST, 2, HEADER, new Hop(1, Y, Octets.EMPTY, SIGNATURE)),
             new Prove(REQUEST, 1, HEADER),
+            new DeviceProtocol.ProveHop(
+                REQUEST, 2, HEADER, List.of(new Hop(3, Y, filled(96, 8), SIGNATURE))),
             new Proved(REQUEST, 1, HEADER, 3, filled(96, 8)),
             new Refused(REQUEST, 1, "amber", Refusal.notAuthorized("quorum", "1 of 2", 1, 2)),
             new DeviceProtocol.Heads(List.of(new HeadStatement("cobalt", 9, HEADER, SIGNATURE))),

@@ -1,0 +1,137 @@
+package io.countersign.deploy.bench;
+
+import io.countersign.deploy.bench.Orders.Order;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * How long signatures of a running local ring take, from the approved request to the verified
+ * signature. Thread: one.
+ */
+public final class LatencyBench {
+  private static final double TAIL_TARGET = 4;
+  private static final double SERIAL_TARGET = 1.25;
+  private static final int ALONE = 60;
+  private static final int FEW = 8;
+  private static final List<Double> LOADS = List.of(0.1, 0.3, 0.5, 0.7, 0.85, 1.0, 1.2);
+
+  private final Ring.KeySet key;
+  private final Orders orders;
+  private final SigningLoad load;
+  private final SecretArithmetic engine;
+  private final Consumer<String> say;
+
+  /** Parameters as of {@link RingBench}. */
+  public LatencyBench(
+      Ring.KeySet key,
+      ApiClient api,
+      Orders orders,
+      SecretArithmetic engine,
+      Consumer<String> say) {
+    this.key = key;
+    this.orders = orders;
+    this.load = new SigningLoad(api, orders);
+    this.engine = engine;
+    this.say = say;
+  }
+
+  private List<Order> approved(double count) throws IOException {
+    return orders.approved(SigningMode.PARALLEL, (int) Math.ceil(count));
+  }
+
+  /**
+   * How much longer signatures take at half of what the ring can do than when it has nothing else.
+   *
+   * @param perSecond its throughput
+   */
+  public Row tail(double perSecond, Duration duration) throws IOException, InterruptedException {
+    Distribution alone = load.closed(approved(ALONE), 1).latency();
+    SigningLoad.Measured half =
+        load.open(approved(perSecond / 2 * duration.toSeconds()), perSecond / 2);
+    return Row.atMost(
+        "99 of 100 latencies at half of that load / an unloaded ring's median",
+        (double) half.latency().p99Millis() / Math.max(1, alone.medianMillis()),
+        TAIL_TARGET,
+        "x",
+        String.format(
+            Locale.ROOT,
+            "%d ms of %d signatures at %.1f per second, median %d ms; unloaded %d ms",
+            half.latency().p99Millis(),
+            half.latency().n(),
+            half.rate(),
+            half.latency().medianMillis(),
+            alone.medianMillis()));
+  }
+
+  /**
+   * A serial signature's latency over that of the arithmetic which must come one by one.
+   *
+   * @param warmUp serial signatures that are made before, at least 1
+   */
+  public Row serial(int warmUp) throws IOException, InterruptedException {
+    SigningLoad.Measured unused = load.closed(orders.approved(SigningMode.SERIAL, warmUp), FEW);
+    Distribution serial;
+    double bare;
+    List<Order> wanted = orders.approved(SigningMode.SERIAL, ALONE);
+    try (BareExponentiation beside = BareExponentiation.begin(engine, key.modulus())) {
+      serial = load.closed(wanted, 1).latency();
+      bare = beside.milliseconds();
+    }
+    int t = key.record().threshold();
+    double allowed =
+        bare
+            * (t
+                + (t - 2) * Primitives.PROOF_TARGET
+                + (t - 1) * (t - 2) / 2.0 * Primitives.VERIFICATION_TARGET);
+    return Row.atMost(
+        "latency of a serial " + t + "-of-" + key.n() + " signature / its arithmetic",
+        serial.medianMillis() / allowed,
+        SERIAL_TARGET,
+        "x",
+        String.format(
+            Locale.ROOT,
+            "median %d ms of %d, approved to verified; %d exponentiations, %d proofs and %d verifications take %.0f ms at their targets",
+            serial.medianMillis(),
+            serial.n(),
+            t,
+            t - 2,
+            (t - 1) * (t - 2) / 2,
+            allowed));
+  }
+
+  /**
+   * Open loops of more and more requests.
+   *
+   * @param perSecond the ring's throughput
+   * @param each how long each lasts
+   */
+  public List<LoadPicture.Point> sweep(double perSecond, Duration each)
+      throws IOException, InterruptedException {
+    List<LoadPicture.Point> points = new ArrayList<>();
+    for (double part : LOADS) {
+      SigningLoad.Measured measured =
+          load.open(approved(part * perSecond * each.toSeconds()), part * perSecond);
+      LoadPicture.Point point =
+          new LoadPicture.Point(
+              part * perSecond, measured.rate(), measured.latency(), measured.busy());
+      say.accept(
+          String.format(
+              Locale.ROOT,
+              "offered %.1f per second: %.1f signed, median %d ms, 99 of 100 within %d ms",
+              point.offered(),
+              point.signed(),
+              point.latency().medianMillis(),
+              point.latency().p99Millis()));
+      points.add(point);
+    }
+    return points;
+  }
+}
