@@ -95,12 +95,23 @@ final class RequestRoutes {
             });
   }
 
-  private List<SignedApproval> approvals(SubmitBody body, SignedRequest signed) {
-    try {
-      return Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant());
-    } catch (EvidenceException e) {
-      throw Problem.refused(e, Optional.of(signed.id()));
-    }
+  /**
+   * A request that was accepted stays so, though an approval that came with it counts no more (I6).
+   */
+  private CompletionStage<HttpResponse> knownOrRefused(
+      SignedRequest signed, EvidenceException why) {
+    return asker
+        .ask(
+            (ActorRef<CoordinatorCommand.Reply> replyTo) ->
+                new CoordinatorCommand.Show(
+                    signed.id(), signed.request().requester(), Duration.ZERO, replyTo))
+        .thenApply(
+            reply -> {
+              if (reply instanceof CoordinatorCommand.NotFound) {
+                throw Problem.refused(why, Optional.of(signed.id()));
+              }
+              return submitted(reply);
+            });
   }
 
   private SignedRequest admitted(SubmitBody body, String requester) {
@@ -124,7 +135,13 @@ final class RequestRoutes {
 
   private CompletionStage<HttpResponse> submit(
       SignedRequest signed, SubmitBody body, Duration waitFor) {
-    List<SignedApproval> approvals = approvals(body, signed);
+    List<SignedApproval> approvals;
+    try {
+      approvals =
+          Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant());
+    } catch (EvidenceException e) {
+      return knownOrRefused(signed, e);
+    }
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->

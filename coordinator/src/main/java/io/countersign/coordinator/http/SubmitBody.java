@@ -2,7 +2,11 @@ package io.countersign.coordinator.http;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +34,23 @@ final class SubmitBody {
   }
 
   @JsonProperty("approvals")
+  @JsonDeserialize(as = Bounded.class)
   void setApprovals(List<String> approvals) {
     this.approvals = List.copyOf(approvals);
+  }
+
+  /** Refuses as it is read: a body full of short texts would take ten times its length. */
+  static final class Bounded extends ArrayList<String> {
+    private static final long serialVersionUID = 1L;
+    private static final int MOST = Threshold.DEVICES_MAX * KeyRecord.MAX_QUORUM;
+
+    @Override
+    public boolean add(String approval) {
+      if (size() >= MOST) {
+        throw new IllegalArgumentException("more than " + MOST + " approvals");
+      }
+      return super.add(approval);
+    }
   }
 
   List<String> approvals() {

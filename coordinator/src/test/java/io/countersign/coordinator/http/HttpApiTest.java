@@ -12,6 +12,7 @@ import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.TestCoordinator;
 import io.countersign.coordinator.journal.FaultyStore;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -20,6 +21,7 @@ import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.Threshold;
 import io.countersign.protocol.wire.Wire;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -153,10 +155,14 @@ class HttpApiTest {
     String with = body(request, DOCUMENT).replace("}", ", \"approvals\": %s}");
 
     assertProblem(post(operator, with.formatted("[\"a.b.c\"]")), 422, "refused");
-    for (String noList : List.of("null", "[null]", "[1]", "\"a.b.c\"")) {
+    String tooMany = "[" + "\"\",".repeat(Threshold.DEVICES_MAX * KeyRecord.MAX_QUORUM) + "\"\"]";
+    for (String noList : List.of(tooMany, "null", "[null]", "[1]", "\"a.b.c\"")) {
       assertProblem(post(operator, with.formatted(noList)), 400, "bad-request");
     }
-    assertProblem(get(operator, "/v1/requests/" + request.id().hex()), 404, "not-found");
+    assertThat(post(operator, with.formatted("[]")).statusCode()).isEqualTo(202);
+    assertThat(post(operator, with.formatted("[\"a.b.c\"]")).statusCode())
+        .as("once it is accepted")
+        .isEqualTo(200);
   }
 
   @Test

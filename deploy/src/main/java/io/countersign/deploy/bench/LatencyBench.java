@@ -63,11 +63,12 @@ public final class LatencyBench {
         "x",
         String.format(
             Locale.ROOT,
-            "%d ms of %d signatures at %.1f per second, median %d ms; unloaded %d ms",
+            "%d ms of %d signatures at %.1f per second, median %d ms, %d turned away; unloaded %d ms",
             half.latency().p99Millis(),
             half.latency().n(),
             half.rate(),
             half.latency().medianMillis(),
+            half.busy(),
             alone.medianMillis()));
   }
 

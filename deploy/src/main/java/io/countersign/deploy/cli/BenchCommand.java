@@ -121,6 +121,13 @@ final class BenchCommand implements Callable<Integer> {
     FastPrimitives.install();
     RingFolder folder = options.existing();
     SecretArithmetic engine = Engines.best();
+    if (engine.name().equals("java")) {
+      // As the launcher compiles this process it would be nine times slower, and every ratio too
+      // good.
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "there is no native exponentiation to compare with: install libcrypto 3 (Debian: apt-get install libssl3)");
+    }
     List<Row> rows = new ArrayList<>();
     try (Session session = Session.open(folder);
         Orders orders = new Orders(folder, session.ring(), session.key(KEY), session.requests())) {

@@ -135,8 +135,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           typed.receptionist {
             write-consistency = local
             pruning-interval = 1 s
-            # Until it knows a node, the post sends to the address in the record.
-            distributed-data { gossip-interval = 4 s, notify-subscribers-interval = 1 s }
+            distributed-data { gossip-interval = 1 s, notify-subscribers-interval = 200 ms }
           }
         }
         coordinated-shutdown {

@@ -126,6 +126,9 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
       List<Vote> shown = votes ? forge(m.votes()) : m.votes();
       List<Hop> earlier = votes ? m.earlier() : forgeHops(m.earlier());
       send(to, new SignHop(m.request(), m.attempt(), m.header(), shown, earlier));
+      if (random.nextBoolean()) {
+        send(to, new DeviceProtocol.ProveHop(m.request(), m.attempt(), m.header(), earlier));
+      }
       return true;
     }
     return false;

@@ -201,8 +201,14 @@ public final class TestEvidence {
 
   private Hop hop(int device) {
     try (KeyShare share = share(device)) {
-      Hop hop = new SerialSigner(record, share, Engines.best(), random).hop(header, message, hops);
-      return new Hop(hop.position(), device, hop.yIn(), bent(device, hop.y()), hop.proof());
+      SerialSigner signer = new SerialSigner(record, share, Engines.best(), random);
+      Hop hop = signer.hop(header, message, hops);
+      // The hop before the last may bring its proof unasked; in a ring of two it is the only one.
+      Optional<ProofOfCorrectness> proof =
+          hop.position() == record.threshold().t() - 1
+              ? Optional.of(signer.prove(header, message, hops))
+              : hop.proof();
+      return new Hop(hop.position(), device, hop.yIn(), bent(device, hop.y()), proof);
     }
   }
 

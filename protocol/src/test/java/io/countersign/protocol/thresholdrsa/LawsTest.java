@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,7 +101,15 @@ class LawsTest {
     List<Hop> hops = new ArrayList<>(session.hops(order.subList(0, 1 + random.nextInt(2))));
     Hop last = hops.remove(hops.size() - 1);
     BigInteger flipped = last.y().flipBit(random.nextInt(2048));
-    hops.add(new Hop(last.position(), last.device(), last.yIn(), flipped, last.proof()));
+    SerialSigner signer =
+        new SerialSigner(
+            TestVectors.MULT_3_5.record(),
+            TestVectors.MULT_3_5.share(last.device(), engine),
+            engine,
+            new SecureRandom());
+    ProofOfCorrectness proof =
+        last.proof().orElseGet(() -> signer.prove(session.header, session.em, hops));
+    hops.add(new Hop(last.position(), last.device(), last.yIn(), flipped, Optional.of(proof)));
 
     CheckFailed failed =
         catchThrowableOfType(CheckFailed.class, () -> session.hop(order.get(hops.size()), hops));

@@ -47,8 +47,18 @@ class SerialVectorsTest {
       if (expected.has("nonce_r")) {
         engine.nextNonces.add(TestVectors.number(expected.get("nonce_r")));
       }
-      Hop hop = signer(vectors, expected.get("device").asInt(), engine).hop(header, em, hops);
-      assertHop(vectors, header, expected, hop);
+      SerialSigner signer = signer(vectors, expected.get("device").asInt(), engine);
+      Hop hop = signer.hop(header, em, hops);
+      Optional<ProofOfCorrectness> proof = hop.proof();
+      if (hop.position() == vectors.record().threshold().t() - 1) {
+        assertThat(proof).as("before it is asked for").isEmpty();
+        proof = Optional.of(signer.prove(header, em, hops));
+      }
+      assertHop(
+          vectors,
+          header,
+          expected,
+          new Hop(hop.position(), hop.device(), hop.yIn(), hop.y(), proof));
       hops.add(hop);
     }
 
