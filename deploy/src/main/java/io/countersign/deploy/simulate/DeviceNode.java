@@ -137,6 +137,7 @@ final class DeviceNode extends Node {
     if (destroyed) {
       throw new IllegalStateException("the shares of " + name() + " were destroyed");
     }
+    witness.arms(name());
     return world().known().vault(name());
   }
 

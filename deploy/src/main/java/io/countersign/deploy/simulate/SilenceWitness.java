@@ -2,9 +2,12 @@ package io.countersign.deploy.simulate;
 
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 
 /**
  * Knows when each device was really last heard by enough heartbeat sources, whatever its processes
@@ -24,21 +27,32 @@ final class SilenceWitness {
   /** A guard looks more often. */
   private static final Duration JUST_NOW = Duration.ofSeconds(1);
 
+  private static final BinaryOperator<Duration> LONGER =
+      BinaryOperator.maxBy(Comparator.naturalOrder());
+
   private final Trace trace;
   private final Timeline timeline;
   private final KnownRing known;
   private final Map<String, Map<String, Duration>> heard = new HashMap<>();
   private final Map<String, Duration> upSince = new HashMap<>();
   private final Map<String, Duration> erasedAfter = new HashMap<>();
-  private final Map<String, Ended> ended = new HashMap<>();
+
+  /** The silences that a device's last beat and those just before it ended. */
+  private final Map<String, List<Ended>> ended = new HashMap<>();
 
   /**
-   * A silence that a beat ended.
-   *
-   * @param lastOfALife whether the process ended before it heard another: its mark may not know of
-   *     it
+   * Since when a device may believe that it heard nothing, as its mark is older than its last
+   * beats.
    */
-  private record Ended(Duration silence, Duration at, boolean lastOfALife) {}
+  private final Map<String, Duration> markedSince = new HashMap<>();
+
+  /**
+   * The first silence that ended in a device's life, until it arms: its sources may yet confirm it.
+   */
+  private final Map<String, Duration> doubted = new HashMap<>();
+
+  /** A silence that a beat ended. */
+  private record Ended(Duration since, Duration at) {}
 
   SilenceWitness(Trace trace, Timeline timeline, KnownRing known) {
     this.trace = trace;
@@ -48,18 +62,33 @@ final class SilenceWitness {
 
   void beats(String device, String source, Duration issued) {
     Duration before = silence(device);
-    heard
-        .computeIfAbsent(device, name -> new HashMap<>())
-        .merge(source, issued, (a, b) -> a.compareTo(b) > 0 ? a : b);
+    heard.computeIfAbsent(device, name -> new HashMap<>()).merge(source, issued, LONGER);
     if (silence(device).compareTo(before) < 0) {
-      ended.put(device, new Ended(before, timeline.now(), /* lastOfALife= */ false));
+      Duration now = timeline.now();
+      List<Ended> lately = ended.computeIfAbsent(device, name -> new ArrayList<>());
+      lately.removeIf(one -> !isJustNow(one));
+      lately.add(new Ended(now.minus(before), now));
+      Duration marked = markedSince.remove(device);
+      if (marked != null) {
+        doubted.merge(device, now.minus(marked), LONGER);
+      }
     }
+  }
+
+  private boolean isJustNow(Ended silence) {
+    return timeline.now().minus(silence.at()).compareTo(JUST_NOW) < 0;
   }
 
   /** A device's process begins. */
   void begins(String device) {
-    ended.computeIfPresent(
-        device, (name, last) -> new Ended(last.silence(), last.at(), /* lastOfALife= */ true));
+    ended.getOrDefault(device, List.of()).stream()
+        .findFirst()
+        .ifPresent(first -> markedSince.put(device, first.since()));
+  }
+
+  /** A device opens its shares: it has taken the beats that it heard. */
+  void arms(String device) {
+    doubted.remove(device);
   }
 
   private HeartbeatPolicy policy(String device) {
@@ -86,30 +115,34 @@ final class SilenceWitness {
 
   /**
    * A device destroys its shares now. What it hears later changes nothing, nor does a beat that
-   * came too late and just before, or was lost with its process.
+   * came too late and just before, was lost with its process, or only told it for how long it was
+   * off.
    */
   void destroys(String device) {
-    Duration silence = silence(device);
-    Ended last = ended.get(device);
-    if (last != null) {
-      Duration since = timeline.now().minus(last.at());
-      if (last.lastOfALife()) {
-        silence = last.silence().plus(since);
-      } else if (since.compareTo(JUST_NOW) < 0) {
-        silence = last.silence();
+    Duration now = timeline.now();
+    Duration silence = LONGER.apply(silence(device), doubted.getOrDefault(device, Duration.ZERO));
+    silence = LONGER.apply(silence, now.minus(markedSince.getOrDefault(device, now)));
+    for (Ended one : ended.getOrDefault(device, List.of())) {
+      if (isJustNow(one)) {
+        silence = LONGER.apply(silence, one.at().minus(one.since()));
       }
     }
     erasedAfter.putIfAbsent(device, silence);
+  }
+
+  /** A device has ended as erased. */
+  void erased(String device) {
+    Duration silence = erasedAfter.computeIfAbsent(device, this::silence);
+    if (silence.compareTo(policy(device).eraseAfter().minus(SLACK).minus(WRONG_CLOCK)) < 0) {
+      trace.broken("I5", device, "is erased after " + silence + " without its heartbeat");
+    }
   }
 
   /** To be called every second or so. */
   void look(DeviceNode device) {
     String name = device.name();
     if (device.isErased()) {
-      Duration silence = erasedAfter.computeIfAbsent(name, n -> silence(n));
-      if (silence.compareTo(policy(name).eraseAfter().minus(SLACK).minus(WRONG_CLOCK)) < 0) {
-        trace.broken("I5", name, "is erased after " + silence + " without its heartbeat");
-      }
+      erased(name);
       return;
     }
     if (!device.isGuarded()) {

@@ -30,6 +30,11 @@ final class Witness {
     silence.begins(device);
   }
 
+  /** A device's guard opens its shares. */
+  void arms(String device) {
+    silence.arms(device);
+  }
+
   /** A device's guard destroys its shares. */
   void destroys(String device) {
     silence.destroys(device);

@@ -48,7 +48,7 @@ class SimulationTest {
    */
   @Test
   void aBeatThatWasLostWithItsProcessSavesNoDevice() {
-    for (long seed : new long[] {1_798_158_255L, 1_798_159_313L}) {
+    for (long seed : new long[] {1_798_158_255L, 1_798_159_313L, 1_798_160_064L, 1_798_160_825L}) {
       List<String> trace = new ArrayList<>();
       assertThat(Simulation.run(seed, trace::add).broken()).isEmpty();
       assertThat(trace).anyMatch(line -> line.contains("ends with ERASED"));
