@@ -14,8 +14,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,8 +22,6 @@ import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 
@@ -63,6 +59,9 @@ final class ApiLine {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(CONNECT)
+        // Nothing of an exchange blocks, and to hand its steps to other threads was most of its
+        // cost.
+        .executor(Runnable::run)
         .sslContext(context)
         .sslParameters(tls.parameters())
         .build();
@@ -90,14 +89,14 @@ final class ApiLine {
     Answer got;
     try {
       got = exchange(http, request);
-    } catch (ExecutionException e) {
+    } catch (IOException e) {
       if (!isUnpinned(e) || !learn()) {
-        throw ApiException.unreachable(base, e.getCause() == null ? e : e.getCause());
+        throw ApiException.unreachable(base, e);
       }
       try {
         got = exchange(http, request);
-      } catch (ExecutionException again) {
-        throw ApiException.unreachable(base, again.getCause() == null ? again : again.getCause());
+      } catch (IOException again) {
+        throw ApiException.unreachable(base, again);
       }
     }
     if (got.status() >= 200 && got.status() < 300) {
@@ -107,13 +106,14 @@ final class ApiLine {
   }
 
   private static Answer exchange(HttpClient http, HttpRequest request)
-      throws InterruptedException, ExecutionException {
-    Duration limit = request.timeout().orElse(ANSWER);
-    return http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
-        .thenApplyAsync(ApiLine::readBody)
-        // The request's own timeout is over when the head of the answer is there.
-        .orTimeout(limit.plus(CONNECT).toMillis(), TimeUnit.MILLISECONDS)
-        .get();
+      throws InterruptedException, IOException {
+    // The request's own timeout is over when the head of the answer is there.
+    long end = System.nanoTime() + request.timeout().orElse(ANSWER).plus(CONNECT).toNanos();
+    HttpResponse<Octets> response =
+        http.send(
+            request,
+            head -> new BoundedBody(MAX_ANSWER, Duration.ofNanos(end - System.nanoTime())));
+    return new Answer(response.statusCode(), response.body());
   }
 
   private static boolean isUnpinned(Throwable failure) {
@@ -148,25 +148,17 @@ final class ApiLine {
           keys.ring().take(found);
         }
       }
-    } catch (ExecutionException | IOException | EvidenceException e) {
+    } catch (IOException | EvidenceException e) {
       return false; // The first failure says it better: this was an attempt to mend it.
     }
     http = http(tls.context());
     return keys.ring().sequence() > before;
   }
 
-  private Answer next(HttpClient any) throws InterruptedException, ExecutionException {
+  private Answer next(HttpClient any) throws InterruptedException, IOException {
     String path = "/v1/records/" + (keys.ring().sequence() + 1);
     return exchange(
         any, HttpRequest.newBuilder(URI.create(base + path)).timeout(ANSWER).GET().build());
-  }
-
-  private static Answer readBody(HttpResponse<InputStream> response) {
-    try (InputStream in = response.body()) {
-      return new Answer(response.statusCode(), Octets.of(in.readNBytes(MAX_ANSWER)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static ApiException problem(int status, byte[] body) {

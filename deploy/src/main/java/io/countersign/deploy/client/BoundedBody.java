@@ -1,0 +1,71 @@
+package io.countersign.deploy.client;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The body of an answer, which fails and ends its connection if it is too long or too late (I8).
+ * Thread: the HTTP client's; never blocks.
+ */
+final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
+  private final int most;
+  private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+  private final CompletableFuture<Octets> body;
+
+  /**
+   * @param most octets
+   */
+  BoundedBody(int most, Duration patience) {
+    this.most = most;
+    this.body = new CompletableFuture<Octets>().orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public CompletionStage<Octets> getBody() {
+    return body;
+  }
+
+  @Override
+  public void onSubscribe(Flow.Subscription subscription) {
+    CompletionStage<Octets> unused =
+        body.whenComplete(
+            (whole, failure) -> {
+              if (failure != null) {
+                subscription.cancel();
+              }
+            });
+    subscription.request(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void onNext(List<ByteBuffer> pieces) {
+    for (ByteBuffer piece : pieces) {
+      if (piece.remaining() > most - received.size()) {
+        onError(new IOException("the answer has more than " + most + " octets"));
+        return;
+      }
+      byte[] octets = new byte[piece.remaining()];
+      piece.get(octets);
+      received.writeBytes(octets);
+    }
+  }
+
+  @Override
+  public void onError(Throwable failure) {
+    body.completeExceptionally(failure);
+  }
+
+  @Override
+  public void onComplete() {
+    body.complete(Octets.of(received.toByteArray()));
+  }
+}
