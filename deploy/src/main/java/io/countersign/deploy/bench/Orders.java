@@ -8,6 +8,7 @@ import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -90,8 +91,8 @@ public final class Orders implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       byte[] content = new byte[DOCUMENT_OCTETS];
       random.nextBytes(content);
-      // No chance octets that begin as DER does, which no key signs.
-      content[0] = 0;
+      content[0] = '.'; // Neither DER nor a JWS begins so, which this key would refuse.
+
       Document document =
           Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
       SignedRequest request =
@@ -127,7 +128,12 @@ public final class Orders implements AutoCloseable {
   /** Whether this is the signature that was ordered. */
   boolean verifies(Order order, Octets signature) {
     return SignatureVerifier.verify(
-        key.modulus(), key.publicExponent(), ALGORITHM, order.content().sha256(), signature);
+        Engines.best().publicPower(),
+        key.modulus(),
+        key.publicExponent(),
+        ALGORITHM,
+        order.content().sha256(),
+        signature);
   }
 
   @Override

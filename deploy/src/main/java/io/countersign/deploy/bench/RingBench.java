@@ -34,6 +34,7 @@ public final class RingBench {
   private static final int RESTS = 3;
   private static final int ROUNDS = 5;
   private static final int BATCH = 250;
+  private static final int LONGEST_BATCH = 1_000;
   private static final int LONGEST_WARM_UP = 4_000;
   private static final double SETTLED = 0.97;
 
@@ -117,6 +118,15 @@ public final class RingBench {
     return made;
   }
 
+  /** The same with so many signatures. */
+  public void warmUp(int count, int inFlight) throws IOException, InterruptedException {
+    for (int made = 0; made < count; made += LONGEST_BATCH) {
+      say.accept("warming up: " + made + " of " + count + " made");
+      SigningLoad.Measured unused =
+          load.closed(approved(Math.min(LONGEST_BATCH, count - made)), inFlight);
+    }
+  }
+
   /** Lets the clients come a few at a time: a ring that was just started is slow to shake hands. */
   public void connect(int clients) throws IOException, InterruptedException {
     for (int come = Math.min(FEW, clients); come <= clients; come += FEW) {
@@ -125,7 +135,7 @@ public final class RingBench {
   }
 
   /** Signs so many documents, which is measured by nobody. */
-  public void sign(int count, int inFlight) throws IOException, InterruptedException {
+  private void sign(int count, int inFlight) throws IOException, InterruptedException {
     SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight);
   }
 

@@ -84,7 +84,7 @@ final class Client implements Callable<Boolean> {
   private void one() throws IOException, InterruptedException {
     byte[] octets = new byte[1 + random.nextInt(MOST_OCTETS)];
     random.nextBytes(octets);
-    octets[0] = 0; // Nothing that begins as DER does, which a key for documents refuses.
+    octets[0] = '.'; // Neither DER nor a JWS begins so, which a key for documents refuses.
     Octets content = Octets.of(octets);
     SignatureAlgorithm algorithm = ALGORITHMS.get(random.nextInt(ALGORITHMS.size()));
     String mode = random.nextBoolean() ? "parallel" : "serial";

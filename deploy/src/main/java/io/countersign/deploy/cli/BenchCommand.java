@@ -164,7 +164,7 @@ final class BenchCommand implements Callable<Integer> {
         int made = bench.warmUp(inFlight);
         Console.say("warm after " + made + " signatures");
       } else if (warmUp > 0) {
-        bench.sign(warmUp, inFlight);
+        bench.warmUp(warmUp, inFlight);
       }
       RingBench.Capacity capacity = bench.capacity(count, inFlight);
       rows.addAll(capacity.rows());

@@ -116,7 +116,7 @@ public final class CoordinatorDrill {
       while (!over) {
         byte[] content = new byte[SIZE];
         random.nextBytes(content);
-        content[0] = 0; // No chance octets that begin as DER does, which no key signs.
+        content[0] = '.'; // Neither DER nor a JWS begins so, which a key for documents refuses.
         sign(content, key, mode);
         // The drill is about losses: a machine that has nothing left for the lost one's next life
         // would be another.
