@@ -27,6 +27,15 @@ class MemoTest {
   }
 
   @Test
+  void forgetsTheOldestAndOnlyWhenFull() {
+    Memo<String, Boolean> two = new Memo<>(2, computed::add);
+
+    Stream.of("Aa", "BB", "Aa", "BB", "c", "BB", "Aa").forEach(two::of);
+
+    assertThat(computed).containsExactly("Aa", "BB", "c", "Aa");
+  }
+
+  @Test
   void whatFailedFailsAgain() {
     assertThat(memo.of("1")).isOne();
     for (int i = 0; i < 2; i++) {
