@@ -14,9 +14,9 @@ import java.util.Optional;
  * waits.
  *
  * <p>Messages are sealed, so they are only counted: what a coordinator sends is a question, what
- * others send an answer. Some get none, or are lost; therefore a line is never busy for longer than
- * {@link #LONGEST}, and counts anew after that, as after so long a silence. Times are nanoseconds
- * of a monotonic clock. Thread: one.
+ * others send an answer. Some get none, or are lost; therefore nothing waits for longer than {@link
+ * #LONGEST}, and a line counts anew when it was busy for {@link #BUSIEST}, or is not and was silent
+ * for {@link #LONGEST}. Times are nanoseconds of a monotonic clock. Thread: one.
  */
 final class Batching {
   /** More than one request and the probes have open at one party. */
@@ -24,6 +24,9 @@ final class Batching {
 
   /** Far below every deadline. */
   static final Duration LONGEST = Duration.ofMillis(200);
+
+  /** A parcel of exponentiations takes longer than its first answers may wait. */
+  static final Duration BUSIEST = Duration.ofSeconds(1);
 
   private final boolean asks;
   private final List<SealedEnvelope> kept = new ArrayList<>();
@@ -33,6 +36,9 @@ final class Batching {
 
   /** When the line became busy; while it is not, when a message was counted last. */
   private long since;
+
+  /** When the first of those was kept. */
+  private long keptSince;
 
   /** Whether the line was free since the first of those was kept: they do not wait again. */
   private boolean due;
@@ -52,6 +58,9 @@ final class Batching {
 
   /** A message for which there is room is to be sent. */
   void keep(SealedEnvelope message, long now) {
+    if (kept.isEmpty()) {
+      keptSince = now;
+    }
     kept.add(message);
     octets += message.length();
     if (!asks) {
@@ -67,9 +76,10 @@ final class Batching {
   /** How long what is kept may still wait, zero if it is due; empty if nothing is kept. */
   Optional<Duration> patience(long now) {
     expire(now);
+    long left = Math.min(LONGEST.toNanos() - (now - keptSince), BUSIEST.toNanos() - (now - since));
     return kept.isEmpty()
         ? Optional.empty()
-        : Optional.of(busy && !due ? LONGEST.minusNanos(now - since) : Duration.ZERO);
+        : Optional.of(Duration.ofNanos(busy && !due ? Math.max(0, left) : 0));
   }
 
   /** What was kept, in its order; it is sent now. */
@@ -100,7 +110,7 @@ final class Batching {
   }
 
   private void expire(long now) {
-    if (now - since >= LONGEST.toNanos()) {
+    if (now - since >= (busy ? BUSIEST : LONGEST).toNanos()) {
       busy = false;
       open = 0;
     }

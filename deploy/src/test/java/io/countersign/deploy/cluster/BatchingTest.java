@@ -48,7 +48,7 @@ class BatchingTest {
     asking.keep(envelope(8, 1), 1);
     asking.keep(envelope(9, 1), 1);
     asking.arrived(Batching.BUSY - 1, 2);
-    assertThat(asking.patience(2)).contains(Batching.LONGEST.minusNanos(2));
+    assertThat(asking.patience(2)).contains(Batching.LONGEST.minusNanos(1));
 
     asking.arrived(1, 3);
 
@@ -70,8 +70,20 @@ class BatchingTest {
   @Test
   void questionsThatWereLostAreForgotten() {
     ask(Batching.BUSY, 0);
-    ask(Batching.BUSY - 1, LATE);
-    ask(Batching.BUSY, 2 * LATE);
+    ask(Batching.BUSY - 1, Batching.BUSIEST.toNanos());
+    ask(Batching.BUSY, Batching.BUSIEST.toNanos() + LATE);
+  }
+
+  @Test
+  void answersThatTakeLongStillLeaveTogether() {
+    answering.arrived(Batching.BUSY, 0);
+    answering.keep(envelope(1, 1), 0);
+    assertThat(answering.patience(LATE)).contains(Duration.ZERO);
+    assertThat(answering.take(LATE)).hasSize(1);
+
+    answering.keep(envelope(2, 1), LATE + 1);
+
+    assertThat(answering.patience(LATE + 1)).contains(Batching.LONGEST);
   }
 
   @Test
