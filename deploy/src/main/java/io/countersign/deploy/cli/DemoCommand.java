@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.deploy.ceremony.RingMaking;
+import io.countersign.deploy.local.Compilers;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.PrivateFiles;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show everything at once: make a throw-away ring of separate processes, sign FILE in"
           + " parallel",
-      "and serially, kill devices while it signs, and leave FILE.sig and FILE.public.pem.",
+      "and serially, sign again with devices killed, and leave FILE.sig and FILE.public.pem.",
       "Example: countersign demo README.md",
       "Exit codes: 0 all of it worked, 1 local error, 2 a step failed."
     },
@@ -69,7 +70,8 @@ final class DemoCommand implements Callable<Integer> {
     Console.say("== 1. a throw-away ring in " + home);
     RingFolder ring = cleaning.made(() -> make(home, plan));
     Supervisor supervisor =
-        new Supervisor(ring, new JavaCommand(true), line -> Console.say("   " + line));
+        new Supervisor(
+            ring, new JavaCommand(true).with(Compilers.brief), line -> Console.say("   " + line));
     try (Session session = Session.open(ring)) {
       Console.say("== 2. " + ring.nodeNames().size() + " processes on loopback");
       DemoProcesses.lines(session.ring()).forEach(line -> Console.say("   " + line));

@@ -20,12 +20,16 @@ import picocli.CommandLine.Mixin;
 final class RingSuperviseCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
 
+  @Mixin private CompilerOptions compiling = new CompilerOptions();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.existing();
     Optional<Supervision> supervision =
         Supervision.take(
-            ring, new JavaCommand(false), line -> Console.say(Instant.now() + " " + line));
+            ring,
+            new JavaCommand(false).with(compiling.compilers()),
+            line -> Console.say(Instant.now() + " " + line));
     if (supervision.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL, "ring " + options.ring() + " has a supervisor already");

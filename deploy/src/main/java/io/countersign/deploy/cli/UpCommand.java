@@ -50,6 +50,8 @@ final class UpCommand implements Callable<Integer> {
   @Mixin private RingShape shape = new RingShape();
   @Mixin private ImportOptions existing = new ImportOptions();
 
+  @Mixin private CompilerOptions compiling = new CompilerOptions();
+
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
@@ -70,6 +72,9 @@ final class UpCommand implements Callable<Integer> {
         started
             ? "starting " + ring.nodeNames().size() + " nodes of ring " + options.ring()
             : "ring " + options.ring() + " is running already");
+    if (!started && spec.commandLine().getParseResult().hasMatchedOption("--compilers")) {
+      Console.say("--compilers is only for a ring that is started: countersign down, then again");
+    }
     try (Session session = Session.open(ring)) {
       RingShape.unguarded(session.ring()).ifPresent(Console::say);
       Readiness readiness = new Readiness(session.api(), Console::say);
@@ -95,7 +100,7 @@ final class UpCommand implements Callable<Integer> {
 
   private boolean start(LocalRing local) throws IOException, InterruptedException {
     try {
-      return local.startSupervisor(options.home(), options.ring());
+      return local.startSupervisor(options.home(), options.ring(), compiling.compilers());
     } catch (SupervisionException e) {
       throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
     }

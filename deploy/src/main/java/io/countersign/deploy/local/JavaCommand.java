@@ -29,6 +29,7 @@ public final class JavaCommand implements NodeCommand {
 
   private final boolean endWithParent;
   private final Surroundings surroundings;
+  private final Compilers compilers;
 
   /** Where a node's process runs: a command before its own, an environment. */
   @FunctionalInterface
@@ -46,15 +47,25 @@ public final class JavaCommand implements NodeCommand {
 
   /** The same in other surroundings than this process has. */
   public JavaCommand(boolean endWithParent, Surroundings surroundings) {
+    this(endWithParent, surroundings, Compilers.quick);
+  }
+
+  private JavaCommand(boolean endWithParent, Surroundings surroundings, Compilers compilers) {
     this.endWithParent = endWithParent;
     this.surroundings = surroundings;
+    this.compilers = compilers;
+  }
+
+  /** The same with other compilers than {@link Compilers#quick}. */
+  public JavaCommand with(Compilers others) {
+    return new JavaCommand(endWithParent, surroundings, others);
   }
 
   @Override
   public Process start(RingFolder.NodeFolder node) throws IOException {
     Role role = node.role().orElse(Role.DEVICE);
     List<String> command = new ArrayList<>(java(heapMegabytes(role)));
-    command.addAll(1, compiling(node.engine()));
+    command.addAll(1, compilers.options(role, inUse(node.engine())));
     command.addAll(collecting(heapMegabytes(role)));
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
@@ -84,19 +95,14 @@ public final class JavaCommand implements NodeCommand {
     return List.of(
         "-Xms" + heapMegabytes / 2 + "m",
         "-XX:MaxTenuringThreshold=1",
+        "-XX:MinHeapFreeRatio=40",
+        "-XX:MaxHeapFreeRatio=70",
         "-XX:+IgnoreUnrecognizedVMOptions",
         "-XX:+UseTransparentHugePages");
   }
 
-  /**
-   * With the quick compiler alone a ring starts a third faster, and a signature costs a third less
-   * CPU for its first thousand (deploy/docs/costs.md). But BigInteger would be nine times slower
-   * (DESIGN.md): not where that is the engine.
-   */
-  private static List<String> compiling(String engine) {
-    return (engine.equals(ANY_ENGINE) ? Engines.best().name() : engine).equals("java")
-        ? List.of()
-        : List.of("-XX:TieredStopAtLevel=1", "-XX:C1InlineStackLimit=20");
+  private static String inUse(String engine) {
+    return engine.equals(ANY_ENGINE) ? Engines.best().name() : engine;
   }
 
   /**
@@ -156,7 +162,7 @@ public final class JavaCommand implements NodeCommand {
   /** The same for one that has ended before the second compiler would pay. */
   public static List<String> brief(int heapMegabytes, List<String> arguments) {
     List<String> command = self(heapMegabytes, arguments);
-    command.addAll(1, compiling(ANY_ENGINE));
+    command.addAll(1, Compilers.quick.options(Role.DEVICE, inUse(ANY_ENGINE)));
     return command;
   }
 

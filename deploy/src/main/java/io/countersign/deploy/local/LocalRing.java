@@ -47,12 +47,20 @@ public final class LocalRing {
    * @throws SupervisionException if none came
    * @throws InterruptedException if the caller was interrupted
    */
-  public boolean startSupervisor(Path home, String ring)
+  public boolean startSupervisor(Path home, String ring, Compilers compilers)
       throws IOException, InterruptedException, SupervisionException {
     return startSupervisor(
         JavaCommand.self(
             SUPERVISOR_HEAP,
-            List.of("ring", "supervise", "--home", home.toString(), "--ring", ring)));
+            List.of(
+                "ring",
+                "supervise",
+                "--home",
+                home.toString(),
+                "--ring",
+                ring,
+                "--compilers",
+                compilers.name())));
   }
 
   /** The same with another command, which must take the {@link Supervision}. */
