@@ -44,7 +44,7 @@ final class Attempts {
       return;
     }
     int attempt = turn.stored().attempts() + 1 + turn.progress().skip();
-    People.store(turn);
+    Quorums.store(turn);
     Planner.Choice chosen = choice.get();
     SessionHeader header = matter.header(attempt, chosen.row(), chosen.signers());
     turn.emit(

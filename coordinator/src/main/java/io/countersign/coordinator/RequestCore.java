@@ -140,7 +140,7 @@ final class RequestCore {
       turn.emit(
           new RequestEvent.Accepted(
               submitted.request().jws().text(), submitted.content().orElse(null), turn.seconds()));
-      People.enclosed(turn, submitted.approvals());
+      Quorums.enclosed(turn, submitted.approvals());
     } else if (turn.isOpen()) {
       take(turn, input);
     }
@@ -190,7 +190,7 @@ final class RequestCore {
       return;
     }
     if (People.awaitsMore(turn, input)) {
-      People.flush(turn);
+      Quorums.flush(turn);
       return;
     }
     Attempts.watch(turn);
@@ -199,7 +199,7 @@ final class RequestCore {
       Attempts.plan(turn);
     }
     if (turn.isOpen()) {
-      People.flush(turn);
+      Quorums.flush(turn);
       People.ask(turn);
     }
   }
