@@ -8,8 +8,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeLog implements Closeable {
   /** Clocks are set back by less than this all the time. */
   private static final Duration CLOCK_STEP = Duration.ofMinutes(1);
-
-  /** Room for one record of a memory and a seal. */
-  private static final int MEMORY_OCTETS = LogLimits.LINE_OCTETS + 1024;
 
   private final LogStore store;
   private final LogOwner owner;
@@ -263,7 +258,7 @@ public final class NodeLog implements Closeable {
   }
 
   private void write(Batch batch) throws LogUnwritable {
-    LogHead sealed = batch.seal();
+    LogHead sealed = batch.seal(owner);
     if (batch.octets > LogLimits.BATCH_OCTETS) {
       throw new IllegalArgumentException(
           "a batch has at most " + LogLimits.BATCH_OCTETS + " octets, got " + batch.octets);
@@ -322,51 +317,6 @@ public final class NodeLog implements Closeable {
   @Override
   public synchronized void close() throws IOException {
     store.close();
-  }
-
-  /** Lines that continue the chain, in memory. */
-  private final class Batch {
-    final List<byte[]> lines = new ArrayList<>();
-    final List<LogRecord> records = new ArrayList<>();
-    final Instant at;
-    int octets;
-    long n;
-    String prev;
-
-    Batch(LogHead after, Instant at) {
-      this.at = at;
-      n = after.n();
-      prev = after.hash();
-    }
-
-    void add(String kind, Optional<String> request, Map<String, Object> body) {
-      LogRecord record = new LogRecord(n + 1, at, prev, kind, request, body);
-      records.add(record);
-      append(record);
-    }
-
-    boolean isNearlyFull() {
-      return records.size() == LogLimits.BATCH_RECORDS
-          || octets > LogLimits.BATCH_OCTETS - MEMORY_OCTETS;
-    }
-
-    LogHead seal() {
-      LogRecord open = new LogRecord(n + 1, at, prev, LogRecord.SEAL, Optional.empty(), Map.of());
-      byte[] signature = owner.signer().sign(Seals.message(owner.identity(), open));
-      Map<String, Object> body = Map.of(Seals.SIGNATURE, Seals.encode(signature));
-      append(new LogRecord(n + 1, at, prev, LogRecord.SEAL, Optional.empty(), body));
-      return new LogHead(n, prev);
-    }
-
-    private void append(LogRecord record) {
-      byte[] line = LogLines.render(record);
-      n = record.n();
-      prev = Seals.hash(line);
-      byte[] ended = Arrays.copyOf(line, line.length + 1);
-      ended[line.length] = '\n';
-      octets += ended.length;
-      lines.add(ended);
-    }
   }
 
   private interface Opening {
