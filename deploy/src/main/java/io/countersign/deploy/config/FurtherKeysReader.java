@@ -47,7 +47,7 @@ public final class FurtherKeysReader {
     String heading = "No keys can be added to ring " + ring.name() + " with " + file;
     Config config = ConfigFactory.empty();
     if (problems.trusted("file of further keys", file)) {
-      config = NodeConfigReader.parse(file, problems);
+      config = Hocon.parse(file, problems);
     }
     problems.throwIfAny(heading);
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);

@@ -1,8 +1,6 @@
 package io.countersign.deploy.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.config.NodeConfig.AgentsPart;
 import io.countersign.deploy.config.NodeConfig.CardFiles;
@@ -18,10 +16,6 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentState;
-import io.countersign.protocol.wire.Refusal;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,11 +28,6 @@ import java.util.Optional;
  * the file is what rules.
  */
 public final class NodeConfigReader {
-  private static final int MOST_OCTETS = 256 * 1024;
-  private static final int LONGEST_REASON = 1000;
-
-  /** The parser's time grows with the square of the levels of one path a.b.c. */
-  private static final int LONGEST_LINE = 16 * 1024;
 
   static final Duration LEAST_DEADLINE = Duration.ofMillis(100);
   static final Duration MOST_DEADLINE = Duration.ofMinutes(1);
@@ -53,7 +42,7 @@ public final class NodeConfigReader {
   public static NodeConfig read(Path file) {
     Problems problems = new Problems();
     if (problems.trusted("configuration", file)) {
-      Config config = parse(file, problems);
+      Config config = Hocon.parse(file, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");
         NodeConfig read = read(new Fields(config, "", base, problems), problems);
@@ -79,7 +68,7 @@ public final class NodeConfigReader {
     Problems problems = new Problems();
     String heading = "Requests cannot be made with " + file;
     if (problems.trusted("configuration", file)) {
-      Config config = parse(file, problems);
+      Config config = Hocon.parse(file, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");
         ClientConfig read = client(new Fields(config, "", base, problems), base, problems);
@@ -136,45 +125,6 @@ public final class NodeConfigReader {
     TlsFiles files = new TlsFiles(tls.path("keystore"), tls.path("passphrase-file"));
     tls.close();
     return files;
-  }
-
-  /**
-   * A file that people write: one file says all, and each value stands where it belongs. Text that
-   * stands for other text could make gigabytes of a few lines.
-   */
-  static Config parse(Path file, Problems problems) {
-    try {
-      byte[] octets = octets(file);
-      String text = new String(octets, StandardCharsets.UTF_8);
-      if (octets.length > MOST_OCTETS) {
-        problems.add("it has more than " + MOST_OCTETS + " octets");
-      } else if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
-        problems.add("one of its lines has more than " + LONGEST_LINE + " characters");
-      } else if (text.contains("${")) {
-        problems.add("it refers to other values with ${...}: write the values themselves");
-      } else {
-        return ConfigFactory.parseString(
-            text,
-            ConfigParseOptions.defaults()
-                .setOriginDescription(file.toString())
-                .setIncluder(new NoIncludes()));
-      }
-    } catch (com.typesafe.config.ConfigException e) {
-      problems.add(
-          "it is not HOCON: " + Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
-    } catch (StackOverflowError e) { // The parser calls itself once for each level.
-      problems.add("it is no configuration: it is nested thousands of levels deep");
-    } catch (IOException e) {
-      problems.add("it cannot be read: " + e);
-    }
-    return ConfigFactory.empty();
-  }
-
-  /** The file, or one octet more than may be. */
-  private static byte[] octets(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return in.readNBytes(MOST_OCTETS + 1);
-    }
   }
 
   private static NodeConfig read(Fields fields, Problems problems) {

@@ -46,7 +46,7 @@ public final class RingFileReader {
     String heading = "No ring can be made with " + file;
     Config config = com.typesafe.config.ConfigFactory.empty();
     if (problems.trusted("ring file", file)) {
-      config = NodeConfigReader.parse(file, problems);
+      config = Hocon.parse(file, problems);
     }
     problems.throwIfAny(heading);
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);

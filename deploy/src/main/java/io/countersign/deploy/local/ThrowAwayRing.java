@@ -15,7 +15,6 @@ import io.countersign.protocol.engine.ScryptCost;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
-import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -28,19 +27,13 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.SecureRandom;
-import java.security.spec.RSAPublicKeySpec;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +60,7 @@ public final class ThrowAwayRing implements AutoCloseable {
   /** What a node logs, in its run folder. */
   private static final String SAID = "node.log";
 
-  private static final String AGENTS = "agents";
+  static final String AGENTS = "agents";
 
   /** No process takes longer to open its devices. */
   private static final Duration OPENING = Duration.ofHours(1);
@@ -75,21 +68,15 @@ public final class ThrowAwayRing implements AutoCloseable {
   private final RingFolder folder;
   private final RingPlan plan;
   private final Dealing dealing;
-  private final Records records;
+  private final ThrowAwayRecords records;
   private final Octets pin;
   private final Map<String, Endpoint> addresses;
-
-  /** Signs record number 0 for devices that have these guards. */
-  @FunctionalInterface
-  private interface Records {
-    Jws with(List<GuardPolicy> guards);
-  }
 
   private ThrowAwayRing(
       RingFolder folder,
       RingPlan plan,
       Dealing dealing,
-      Records records,
+      ThrowAwayRecords records,
       Octets pin,
       Map<String, Endpoint> addresses) {
     this.folder = folder;
@@ -141,7 +128,7 @@ public final class ThrowAwayRing implements AutoCloseable {
                   primes.find(RingRecord.SWA, BITS, random), plan.threshold(), Set.of(Family.ADD));
       boolean made = false;
       try {
-        Records records = records(plan, parties, dealing, engine, random, now);
+        ThrowAwayRecords records = ThrowAwayRecords.of(plan, parties, dealing, engine, random, now);
         Jws record = records.with(guarding.policies(plan.devices()));
         for (String node : roles.keySet()) {
           PrivateFiles.create(folder.node(node).path().resolve("ring.jws"), record.text());
@@ -158,53 +145,6 @@ public final class ThrowAwayRing implements AutoCloseable {
       }
     } finally {
       parties.values().forEach(MadeParty::close);
-    }
-  }
-
-  private static Records records(
-      RingPlan plan,
-      Map<String, MadeParty> parties,
-      Dealing dealing,
-      SecretArithmetic engine,
-      SecureRandom random,
-      Instant now) {
-    List<RingRecord.PartyEntry> devices = new ArrayList<>();
-    Map<String, String> serials = new LinkedHashMap<>();
-    List<RingRecord.AgentEntry> agents = new ArrayList<>();
-    for (String device : plan.devices()) {
-      MadeParty keys = of(parties, device);
-      devices.add(keys.entry());
-      serials.put(device, keys.identity().publicKey().serial());
-      for (String agent : plan.agents(device)) {
-        agents.add(
-            new RingRecord.AgentEntry(
-                agent,
-                device,
-                AGENTS,
-                nobodysCard(random),
-                now.getEpochSecond(),
-                true,
-                List.of(RingRecord.SWA)));
-      }
-    }
-    RecordMaker maker = new RecordMaker(plan, devices, serials, dealing, engine, random);
-    List<RingRecord.PartyEntry> all = parties.values().stream().map(MadeParty::entry).toList();
-    List<RingRecord.KeyEntry> keys = List.of(maker.key(RingRecord.SWA, "admin", dealing, false));
-    return guards -> maker.ring(all, agents, keys, guards, now);
-  }
-
-  /** A number that nobody can factor in the place of a user key: its agent is revoked anyway. */
-  private static String nobodysCard(SecureRandom random) {
-    BigInteger modulus = new BigInteger(BITS, random).setBit(BITS - 1).setBit(0);
-    try {
-      return HexFormat.of()
-          .formatHex(
-              KeyFactory.getInstance("RSA")
-                  .generatePublic(
-                      new RSAPublicKeySpec(modulus, BigInteger.valueOf(Dealer.PUBLIC_EXPONENT)))
-                  .getEncoded());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has RSA", e);
     }
   }
 

@@ -1,0 +1,61 @@
+package io.countersign.deploy.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import io.countersign.protocol.wire.Refusal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads a file of settings, bounded in length and depth (I8). */
+final class Hocon {
+  private static final int MOST_OCTETS = 256 * 1024;
+  private static final int LONGEST_REASON = 1000;
+
+  /** The parser's time grows with the square of the levels of one path a.b.c. */
+  private static final int LONGEST_LINE = 16 * 1024;
+
+  private Hocon() {}
+
+  /**
+   * A file that people write: one file says all, and each value stands where it belongs. Text that
+   * stands for other text could make gigabytes of a few lines.
+   */
+  static Config parse(Path file, Problems problems) {
+    try {
+      byte[] octets = octets(file);
+      String text = new String(octets, StandardCharsets.UTF_8);
+      if (octets.length > MOST_OCTETS) {
+        problems.add("it has more than " + MOST_OCTETS + " octets");
+      } else if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
+        problems.add("one of its lines has more than " + LONGEST_LINE + " characters");
+      } else if (text.contains("${")) {
+        problems.add("it refers to other values with ${...}: write the values themselves");
+      } else {
+        return ConfigFactory.parseString(
+            text,
+            ConfigParseOptions.defaults()
+                .setOriginDescription(file.toString())
+                .setIncluder(new NoIncludes()));
+      }
+    } catch (com.typesafe.config.ConfigException e) {
+      problems.add(
+          "it is not HOCON: " + Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
+    } catch (StackOverflowError e) { // The parser calls itself once for each level.
+      problems.add("it is no configuration: it is nested thousands of levels deep");
+    } catch (IOException e) {
+      problems.add("it cannot be read: " + e);
+    }
+    return ConfigFactory.empty();
+  }
+
+  /** The file, or one octet more than may be. */
+  private static byte[] octets(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.readNBytes(MOST_OCTETS + 1);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.countersign.deploy.local;
+
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.thresholdrsa.Dealer;
+import io.countersign.protocol.thresholdrsa.Dealing;
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.SecureRandom;
+import java.security.spec.RSAPublicKeySpec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The records of a {@link ThrowAwayRing}: one for each copy of a device. */
+@FunctionalInterface
+interface ThrowAwayRecords {
+  /** Signs record number 0 for devices that have these guards. */
+  Jws with(List<GuardPolicy> guards);
+
+  /** Of a ring whose people are revoked, and whose only key is dealt. */
+  static ThrowAwayRecords of(
+      RingPlan plan,
+      Map<String, MadeParty> parties,
+      Dealing dealing,
+      SecretArithmetic engine,
+      SecureRandom random,
+      Instant now) {
+    List<RingRecord.PartyEntry> devices = new ArrayList<>();
+    Map<String, String> serials = new LinkedHashMap<>();
+    List<RingRecord.AgentEntry> agents = new ArrayList<>();
+    for (String device : plan.devices()) {
+      MadeParty keys = Objects.requireNonNull(parties.get(device));
+      devices.add(keys.entry());
+      serials.put(device, keys.identity().publicKey().serial());
+      for (String agent : plan.agents(device)) {
+        agents.add(
+            new RingRecord.AgentEntry(
+                agent,
+                device,
+                ThrowAwayRing.AGENTS,
+                nobodysCard(random),
+                now.getEpochSecond(),
+                true,
+                List.of(RingRecord.SWA)));
+      }
+    }
+    RecordMaker maker = new RecordMaker(plan, devices, serials, dealing, engine, random);
+    List<RingRecord.PartyEntry> all = parties.values().stream().map(MadeParty::entry).toList();
+    List<RingRecord.KeyEntry> keys = List.of(maker.key(RingRecord.SWA, "admin", dealing, false));
+    return guards -> maker.ring(all, agents, keys, guards, now);
+  }
+
+  /** A number that nobody can factor in the place of a user key: its agent is revoked anyway. */
+  private static String nobodysCard(SecureRandom random) {
+    BigInteger modulus =
+        new BigInteger(ThrowAwayRing.BITS, random).setBit(ThrowAwayRing.BITS - 1).setBit(0);
+    try {
+      return HexFormat.of()
+          .formatHex(
+              KeyFactory.getInstance("RSA")
+                  .generatePublic(
+                      new RSAPublicKeySpec(modulus, BigInteger.valueOf(Dealer.PUBLIC_EXPONENT)))
+                  .getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has RSA", e);
+    }
+  }
+}
