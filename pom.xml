@@ -29,6 +29,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <!-- Tests end before most of what the optimizing compiler does would pay; BigInteger still gets there. -->
+    <argLine>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=400000</argLine>
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
     <jackson.version>2.21.8</jackson.version>
