@@ -19,7 +19,8 @@ import java.time.Duration;
  * @param approvalFlush how long a complete quorum may wait for others before it is stored
  * @param attemptsBeforeLongPauses failed attempts of a request after which the pauses between them
  *     grow beyond retryMax, up to ten minutes; it is never given up
- * @param attemptsAtOnce attempts that run at the same time, over all requests
+ * @param attemptsAtOnce attempts that run at the same time, over all requests; a serial one and one
+ *     of a long document count twice
  * @param openRequests open requests after which new ones are refused
  * @param openContentOctets octets of documents held for open requests
  * @param endedKept ended requests kept in memory for quick answers
@@ -88,7 +89,7 @@ public record CoordinatorLimits(
         Duration.ofSeconds(30),
         Duration.ofMillis(250),
         64,
-        32,
+        64,
         10_000,
         48L * 1024 * 1024,
         256,

@@ -3,6 +3,7 @@ package io.countersign.coordinator;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
 final class RequestSteps {
   private static final Duration WAKE_MIN = Duration.ofMillis(5);
   private static final Duration WAKE_MAX = Duration.ofMinutes(10);
+  private static final int LIGHT_OCTETS = 64 * 1024;
 
   private final RequestEntity.Parts parts;
   private final ActorRef<RequestEntity.Message> request;
@@ -78,7 +80,19 @@ final class RequestSteps {
 
   private Slots.Claim claim(SigningRequest asked) {
     int priority = parts.core().limits().scheduling().priority(asked.key());
-    return new Slots.Claim(asked.requester(), priority, 1);
+    return new Slots.Claim(asked.requester(), priority, isLight(asked) ? 1 : 2);
+  }
+
+  /** Each signer gets a copy of the document, and a hop takes several exponentiations. */
+  private boolean isLight(SigningRequest asked) {
+    return asked.size() <= LIGHT_OCTETS
+        && !asked.mode().equals(SigningMode.SERIAL.label())
+        && parts
+            .core()
+            .ring()
+            .key(asked.key())
+            .flatMap(key -> key.sharing(SigningMode.PARALLEL))
+            .isPresent();
   }
 
   Progress progress() {

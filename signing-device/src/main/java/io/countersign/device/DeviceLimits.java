@@ -51,7 +51,7 @@ public record DeviceLimits(
       new DeviceLimits(
           256,
           16 * 1024 * 1024,
-          32,
+          64,
           Duration.ofMillis(250),
           20_000,
           40_000,

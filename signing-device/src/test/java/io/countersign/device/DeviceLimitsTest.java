@@ -14,7 +14,7 @@ class DeviceLimitsTest {
             new DeviceLimits(
                 256,
                 16_777_216,
-                32,
+                64,
                 Duration.ofMillis(250),
                 20_000,
                 40_000,
