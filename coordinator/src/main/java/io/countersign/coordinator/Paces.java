@@ -117,7 +117,9 @@ record Paces(Map<Kind, Pace> usual, Map<String, Instant> avoided, double credit)
         Pace before = known.get(one.kind());
         Pace pace = before == null ? new Pace(1, millis, millis / 2) : before.with(millis);
         known.put(one.kind(), pace);
-        if (pace.answers() >= ENOUGH && pace.mean() > muchFor(one.kind(), known)) {
+        if (pace.answers() >= ENOUGH
+            && pace.mean() > LEAST.toMillis()
+            && pace.mean() > muchFor(one.kind(), known)) {
           slow.put(one.kind().device(), one.at().plus(LAGGING));
           known.remove(one.kind()); // Then it begins anew.
         }
@@ -138,8 +140,6 @@ record Paces(Map<Kind, Pace> usual, Map<String, Instant> avoided, double credit)
             .mapToDouble(other -> other.getValue().mean())
             .sorted()
             .toArray();
-    return others.length == 0
-        ? Double.MAX_VALUE
-        : Math.max((double) LEAST.toMillis(), TIMES_OTHERS * others[others.length / 2]);
+    return others.length == 0 ? Double.MAX_VALUE : TIMES_OTHERS * others[others.length / 2];
   }
 }

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Bodies {
   private static final int PARTS = 4;
+
+  /** Longer ones are read and judged on another thread than that of the transport. */
+  private static final int SHORT_OCTETS = 16 * 1024;
 
   private final ActorSystem<?> system;
   private final HttpSetup.Limits limits;
@@ -85,6 +89,10 @@ final class Bodies {
   private CompletionStage<HttpEntity.Strict> whole(HttpRequest request) {
     if (request.entity().getContentLengthOption().orElse(0) > limits.bodyOctets()) {
       throw tooLarge();
+    }
+    if (request.entity() instanceof HttpEntity.Strict strict
+        && strict.getData().length() <= SHORT_OCTETS) {
+      return CompletableFuture.completedFuture(strict);
     }
     boolean counted = !request.entity().isStrict();
     String requester = counted ? Client.name(request, ring) : "";
