@@ -109,11 +109,15 @@ final class ApiLine {
       throws InterruptedException, IOException {
     // The request's own timeout is over when the head of the answer is there.
     long end = System.nanoTime() + request.timeout().orElse(ANSWER).plus(CONNECT).toNanos();
-    HttpResponse<Octets> response =
-        http.send(
-            request,
-            head -> new BoundedBody(MAX_ANSWER, Duration.ofNanos(end - System.nanoTime())));
-    return new Answer(response.statusCode(), response.body());
+    try {
+      HttpResponse<Octets> response =
+          http.send(
+              request,
+              head -> new BoundedBody(MAX_ANSWER, Duration.ofNanos(end - System.nanoTime())));
+      return new Answer(response.statusCode(), response.body());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the head of the answer cannot be read", e);
+    }
   }
 
   private static boolean isUnpinned(Throwable failure) {
