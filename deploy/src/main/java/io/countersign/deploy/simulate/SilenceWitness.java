@@ -51,6 +51,9 @@ final class SilenceWitness {
    */
   private final Map<String, Duration> doubted = new HashMap<>();
 
+  /** When each source was first heard since then. */
+  private final Map<String, Map<String, Duration>> told = new HashMap<>();
+
   /** A silence that a beat ended. */
   private record Ended(Duration since, Duration at) {}
 
@@ -71,8 +74,22 @@ final class SilenceWitness {
       Duration marked = markedSince.remove(device);
       if (marked != null) {
         doubted.merge(device, now.minus(marked), LONGER);
+        told.remove(device);
       }
     }
+    told.computeIfAbsent(device, name -> new HashMap<>()).putIfAbsent(source, timeline.now());
+  }
+
+  /** The silence in doubt; none once enough sources could have confirmed it a while ago. */
+  private Duration inDoubt(String device) {
+    Duration longAgo = timeline.now().minus(SLACK);
+    long sources =
+        told.getOrDefault(device, Map.of()).values().stream()
+            .filter(at -> at.compareTo(longAgo) < 0)
+            .count();
+    return sources < policy(device).need()
+        ? doubted.getOrDefault(device, Duration.ZERO)
+        : Duration.ZERO;
   }
 
   private boolean isJustNow(Ended silence) {
@@ -120,7 +137,7 @@ final class SilenceWitness {
    */
   void destroys(String device) {
     Duration now = timeline.now();
-    Duration silence = LONGER.apply(silence(device), doubted.getOrDefault(device, Duration.ZERO));
+    Duration silence = LONGER.apply(silence(device), inDoubt(device));
     silence = LONGER.apply(silence, now.minus(markedSince.getOrDefault(device, now)));
     for (Ended one : ended.getOrDefault(device, List.of())) {
       if (isJustNow(one)) {

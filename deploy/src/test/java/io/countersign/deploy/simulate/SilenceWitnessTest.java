@@ -75,7 +75,7 @@ class SilenceWitnessTest {
   void aDeviceThatHearsItsSourcesAndNeverArmsMustNotErase() {
     beats(1_000, 1, 2);
     witness.begins(DEVICE);
-    for (long millis = 2_000; millis <= 20_000; millis += 2_000) {
+    for (long millis = 6_000; millis <= 20_000; millis += 2_000) {
       beats(millis, 1, 2);
     }
 
