@@ -15,6 +15,7 @@ final class NativeShake implements AutoCloseable {
     Libcrypto.check(
         LibcryptoCiphers.EVP_DigestUpdate(context, octets.address(), octets.length()),
         "EVP_DigestUpdate");
+    VectorRegisters.overwrite();
   }
 
   void update(byte[] octets) {
@@ -26,6 +27,7 @@ final class NativeShake implements AutoCloseable {
     Libcrypto.check(
         LibcryptoCiphers.EVP_DigestFinalXOF(context, to.address(), to.length()),
         "EVP_DigestFinalXOF");
+    VectorRegisters.overwrite();
   }
 
   @Override

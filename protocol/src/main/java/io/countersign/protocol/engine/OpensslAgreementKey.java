@@ -20,6 +20,7 @@ final class OpensslAgreementKey extends AgreementKey {
             "EC_KEY_new_by_curve_name");
     // libcrypto keeps its copy where the scalar was: in secure memory.
     int set = LibcryptoCurves.EC_KEY_set_private_key(key, scalar.address());
+    VectorRegisters.overwrite();
     if (set != 1) {
       LibcryptoCurves.EC_KEY_free(key);
     }

@@ -35,6 +35,7 @@ final class OpensslIdentitySigner implements IdentitySigner {
               "EC_KEY_new_by_curve_name");
       Libcrypto.check(
           LibcryptoCurves.EC_KEY_set_private_key(key, d.address()), "EC_KEY_set_private_key");
+      VectorRegisters.overwrite();
     }
   }
 

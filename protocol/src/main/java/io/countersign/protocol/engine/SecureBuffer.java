@@ -27,7 +27,7 @@ final class SecureBuffer implements AutoCloseable {
   /** A copy of octets that came from outside; the caller wipes his. */
   static SecureBuffer of(byte[] octets) {
     SecureBuffer buffer = new SecureBuffer(Math.max(1, octets.length));
-    new Pointer(buffer.address).write(0, octets, 0, octets.length);
+    buffer.copy(ByteBuffer.wrap(octets), 0);
     return buffer;
   }
 
@@ -78,8 +78,15 @@ final class SecureBuffer implements AutoCloseable {
 
   /** Copies all of another buffer here, past the heap. */
   void copy(SecureBuffer from, int offset) {
-    at(offset + from.length);
-    view().slice(offset, from.length).put(from.view());
+    copy(from.view(), offset);
+  }
+
+  /** Octet by octet: a copy in bulk would stay in the {@link VectorRegisters}. */
+  private void copy(ByteBuffer from, int offset) {
+    ByteBuffer to = view().slice(offset, from.capacity());
+    for (int i = 0; i < from.capacity(); i++) {
+      to.put(i, from.get(i));
+    }
   }
 
   /** All of it, to be read and written past the heap; not to be used once this is closed. */
@@ -98,6 +105,7 @@ final class SecureBuffer implements AutoCloseable {
     if (address != 0) {
       LibcryptoNumbers.CRYPTO_secure_clear_free(address, length, 0, 0);
       address = 0;
+      VectorRegisters.overwrite();
     }
   }
 }
