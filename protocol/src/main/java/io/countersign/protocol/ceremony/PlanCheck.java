@@ -2,18 +2,12 @@ package io.countersign.protocol.ceremony;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
-import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.SatelliteOperators;
-import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SigningMode;
-import io.countersign.protocol.thresholdrsa.Threshold;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,13 +26,9 @@ import java.util.regex.Pattern;
  */
 final class PlanCheck {
   private static final Pattern NONCE = Pattern.compile("[0-9a-f]{32}");
-  private static final Set<Integer> BITS = Set.of(2048, 3072, 4096);
 
   /** The last second of the year 9999, where X.509 ends. */
   private static final long TIME_MAX = 253402300799L;
-
-  /** RS256: the algorithm of the ring's records and of certificates. */
-  private static final SignatureAlgorithm RECORDS = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
   /** Who speaks as the table, and who is certified as the swa key. */
   private static final Set<String> RESERVED = Set.of(Plan.TABLE, RingRecord.SWA);
@@ -161,11 +151,12 @@ final class PlanCheck {
   }
 
   void keys(List<PlanKey> keys) {
+    PlanKeyCheck each = new PlanKeyCheck(roles, agents, problems::add);
     Set<String> names = new HashSet<>();
     for (PlanKey key : keys) {
       name("key", key.name());
       require(names.add(key.name()), "key " + key.name() + " twice");
-      key(key);
+      each.key(key);
       require(
           !before.keys().contains(key.name()) || key.name().equals(RingRecord.SWA),
           "the ring has a key " + Name.printable(key.name()) + " already");
@@ -191,103 +182,6 @@ final class PlanCheck {
           "agent %s may approve for '%s', of which his device %s has no share"
               .formatted(agent.name(), Name.printable(name), Name.printable(agent.device())));
     }
-  }
-
-  private void key(PlanKey key) {
-    String named = "key " + Name.printable(key.name()) + ": ";
-    require(
-        KeyRecord.PURPOSES.contains(key.purpose()),
-        named + "unknown purpose '" + Name.printable(key.purpose()) + "'");
-    require(BITS.contains(key.bits()), named + key.bits() + " bits, want one of 2048, 3072, 4096");
-    require(!key.algorithms().isEmpty(), named + "no signing mode");
-    existing(named, key);
-    require(
-        key.lead().isEmpty() || roles.get(key.lead()) == Role.DEVICE,
-        named + "lead is '" + Name.printable(key.lead()) + "', want the name of a device");
-    try {
-      new Threshold(key.threshold(), key.devices().size());
-      family(named, key);
-    } catch (IllegalArgumentException e) {
-      problems.add(named + e.getMessage());
-    }
-    try {
-      key.algorithms().forEach((mode, labels) -> mode(named, mode, labels));
-      swa(named, key);
-    } catch (IllegalArgumentException e) {
-      problems.add(named + e.getMessage());
-    }
-    require(new HashSet<>(key.devices()).size() == key.devices().size(), named + "a device twice");
-    require(
-        key.quorums().keySet().equals(Set.copyOf(key.devices())),
-        named + "quorums must name exactly its devices");
-    key.devices().forEach(device -> quorum(named, key, device));
-  }
-
-  /** Rows of shares exist for few devices only (CRYPTO.md 1.6). */
-  private void family(String named, PlanKey key) {
-    boolean few = key.devices().size() <= PerfectHashFamily.DEVICES_MAX;
-    String most = " works with at most " + PerfectHashFamily.DEVICES_MAX + " devices: ";
-    require(
-        Set.of("", Family.ADD.label(), Family.POLY.label()).contains(key.family()),
-        named + "family '" + Name.printable(key.family()) + "', want add or poly");
-    require(
-        few || !key.family().equals(Family.ADD.label()),
-        named + "family add" + most + "leave the family out, or have poly");
-    require(
-        few || !key.algorithms().containsKey(SigningMode.SERIAL.label()),
-        named + "mode serial" + most + "leave it out, or have fewer devices");
-  }
-
-  /** Whoever kept a copy of the swa key would rule the ring alone. */
-  private void existing(String named, PlanKey key) {
-    require(
-        !key.existed() || !key.name().equals(RingRecord.SWA),
-        named + "it must be new, a key that existed cannot be imported as " + RingRecord.SWA);
-    require(
-        !key.existed() || !key.existing().file().isEmpty(),
-        named + "a passphrase and no key to import: name its file");
-  }
-
-  private void mode(String named, String mode, List<String> labels) {
-    SigningMode.fromLabel(mode);
-    require(!labels.isEmpty(), named + "mode " + mode + " allows no algorithm");
-    labels.forEach(SignatureAlgorithm::fromLabel);
-  }
-
-  private void swa(String named, PlanKey key) {
-    if (key.name().equals(RingRecord.SWA)) {
-      require(key.purpose().equals("admin"), named + "its purpose must be admin");
-      require(
-          key.algorithms().keySet().equals(Set.of(SigningMode.PARALLEL.label())),
-          named + "it signs in mode parallel, and in no other");
-      require(
-          key.algorithms().values().stream().allMatch(labels -> labels.contains(RECORDS.label())),
-          named + "it must be allowed " + RECORDS.label() + ", with which records are signed");
-    }
-  }
-
-  /** M24: never one person alone, and never more people than there are. */
-  private void quorum(String named, PlanKey key, String device) {
-    require(
-        roles.get(device) == Role.DEVICE,
-        named + "'" + Name.printable(device) + "' is no device of the plan");
-    long entitled =
-        agents.stream()
-            .filter(agent -> agent.device().equals(device) && agent.keys().contains(key.name()))
-            .count();
-    int need = key.quorums().getOrDefault(device, 0);
-    require(
-        need >= KeyRecord.MIN_QUORUM,
-        "%s%s asks %d agents, never below %d: one person alone could sign"
-            .formatted(named, Name.printable(device), need, KeyRecord.MIN_QUORUM));
-    require(
-        need <= KeyRecord.MAX_QUORUM,
-        "%s%s asks %d agents, at most %d: it reads no more approvals with one request"
-            .formatted(named, Name.printable(device), need, KeyRecord.MAX_QUORUM));
-    require(
-        need <= entitled,
-        "%s%s asks %d agents and has %d who may approve for it: register more there, or ask fewer"
-            .formatted(named, Name.printable(device), need, entitled));
   }
 
   void guard(PlanGuard guard) {

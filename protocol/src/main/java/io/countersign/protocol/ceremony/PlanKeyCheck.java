@@ -1,0 +1,141 @@
+package io.countersign.protocol.ceremony;
+
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Family;
+import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The part of {@link PlanCheck} that looks at one key: size, modes, devices and quorums. */
+final class PlanKeyCheck {
+  private static final Set<Integer> BITS = Set.of(2048, 3072, 4096);
+
+  /** RS256: the algorithm of the ring's records and of certificates. */
+  private static final SignatureAlgorithm RECORDS = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+
+  private final Map<String, Role> roles;
+  private final List<Plan.Agent> agents;
+  private final Consumer<String> problems;
+
+  /**
+   * @param roles of the plan's parties, by name
+   * @param problems is told each that is found
+   */
+  PlanKeyCheck(Map<String, Role> roles, List<Plan.Agent> agents, Consumer<String> problems) {
+    this.roles = roles;
+    this.agents = agents;
+    this.problems = problems;
+  }
+
+  void key(PlanKey key) {
+    String named = "key " + Name.printable(key.name()) + ": ";
+    require(
+        KeyRecord.PURPOSES.contains(key.purpose()),
+        named + "unknown purpose '" + Name.printable(key.purpose()) + "'");
+    require(BITS.contains(key.bits()), named + key.bits() + " bits, want one of 2048, 3072, 4096");
+    require(!key.algorithms().isEmpty(), named + "no signing mode");
+    existing(named, key);
+    require(
+        key.lead().isEmpty() || roles.get(key.lead()) == Role.DEVICE,
+        named + "lead is '" + Name.printable(key.lead()) + "', want the name of a device");
+    try {
+      new Threshold(key.threshold(), key.devices().size());
+      family(named, key);
+    } catch (IllegalArgumentException e) {
+      problems.accept(named + e.getMessage());
+    }
+    try {
+      key.algorithms().forEach((mode, labels) -> mode(named, mode, labels));
+      swa(named, key);
+    } catch (IllegalArgumentException e) {
+      problems.accept(named + e.getMessage());
+    }
+    require(new HashSet<>(key.devices()).size() == key.devices().size(), named + "a device twice");
+    require(
+        key.quorums().keySet().equals(Set.copyOf(key.devices())),
+        named + "quorums must name exactly its devices");
+    key.devices().forEach(device -> quorum(named, key, device));
+  }
+
+  /** Rows of shares exist for few devices only (CRYPTO.md 1.6). */
+  private void family(String named, PlanKey key) {
+    boolean few = key.devices().size() <= PerfectHashFamily.DEVICES_MAX;
+    String most = " works with at most " + PerfectHashFamily.DEVICES_MAX + " devices: ";
+    require(
+        Set.of("", Family.ADD.label(), Family.POLY.label()).contains(key.family()),
+        named + "family '" + Name.printable(key.family()) + "', want add or poly");
+    require(
+        few || !key.family().equals(Family.ADD.label()),
+        named + "family add" + most + "leave the family out, or have poly");
+    require(
+        few || !key.algorithms().containsKey(SigningMode.SERIAL.label()),
+        named + "mode serial" + most + "leave it out, or have fewer devices");
+  }
+
+  /** Whoever kept a copy of the swa key would rule the ring alone. */
+  private void existing(String named, PlanKey key) {
+    require(
+        !key.existed() || !key.name().equals(RingRecord.SWA),
+        named + "it must be new, a key that existed cannot be imported as " + RingRecord.SWA);
+    require(
+        !key.existed() || !key.existing().file().isEmpty(),
+        named + "a passphrase and no key to import: name its file");
+  }
+
+  private void mode(String named, String mode, List<String> labels) {
+    SigningMode.fromLabel(mode);
+    require(!labels.isEmpty(), named + "mode " + mode + " allows no algorithm");
+    labels.forEach(SignatureAlgorithm::fromLabel);
+  }
+
+  private void swa(String named, PlanKey key) {
+    if (key.name().equals(RingRecord.SWA)) {
+      require(key.purpose().equals("admin"), named + "its purpose must be admin");
+      require(
+          key.algorithms().keySet().equals(Set.of(SigningMode.PARALLEL.label())),
+          named + "it signs in mode parallel, and in no other");
+      require(
+          key.algorithms().values().stream().allMatch(labels -> labels.contains(RECORDS.label())),
+          named + "it must be allowed " + RECORDS.label() + ", with which records are signed");
+    }
+  }
+
+  /** M24: never one person alone, and never more people than there are. */
+  private void quorum(String named, PlanKey key, String device) {
+    require(
+        roles.get(device) == Role.DEVICE,
+        named + "'" + Name.printable(device) + "' is no device of the plan");
+    long entitled =
+        agents.stream()
+            .filter(agent -> agent.device().equals(device) && agent.keys().contains(key.name()))
+            .count();
+    int need = key.quorums().getOrDefault(device, 0);
+    require(
+        need >= KeyRecord.MIN_QUORUM,
+        "%s%s asks %d agents, never below %d: one person alone could sign"
+            .formatted(named, Name.printable(device), need, KeyRecord.MIN_QUORUM));
+    require(
+        need <= KeyRecord.MAX_QUORUM,
+        "%s%s asks %d agents, at most %d: it reads no more approvals with one request"
+            .formatted(named, Name.printable(device), need, KeyRecord.MAX_QUORUM));
+    require(
+        need <= entitled,
+        "%s%s asks %d agents and has %d who may approve for it: register more there, or ask fewer"
+            .formatted(named, Name.printable(device), need, entitled));
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      problems.accept(otherwise);
+    }
+  }
+}
