@@ -12,7 +12,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads datagrams as one device (M27, I8): says which are authentic beats of a listed source for
@@ -25,107 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class BeatOpener implements AutoCloseable {
   private final String device;
   private final Predicate<String> revoked;
-  private final Map<String, Peer> bySerial = new HashMap<>();
-
-  /** What is kept of one source. */
-  private static final class Peer implements AutoCloseable {
-    private final Ring.Party party;
-    private final DerivedKey pair;
-    private Octets life = Octets.EMPTY;
-    private @Nullable DerivedKey chain;
-    private long position;
-    private long last = Long.MIN_VALUE;
-    private long lastHead = Long.MIN_VALUE;
-
-    /** Under which messages of a life are sealed; of the life that was authentic last. */
-    private @Nullable DerivedKey sealing;
-
-    private Octets sealingLife = Octets.EMPTY;
-
-    /** Of a life that begins, until one of its beats is accepted. */
-    private @Nullable Begun begun;
-
-    private Peer(Ring.Party party, DerivedKey pair) {
-      this.party = party;
-      this.pair = pair;
-    }
-
-    /**
-     * Takes the state of the next position over; if it is another life's, once its beat counts: a
-     * beat of a life that is over must not cost the one that goes on its place.
-     */
-    private void expect(Octets ofLife, long counter, long next, DerivedKey state) {
-      if (chain == null || ofLife.equals(life)) {
-        forget();
-        life = ofLife;
-        chain = state;
-        position = next;
-      } else {
-        forgetBegun();
-        begun = new Begun(ofLife, counter, next, state);
-      }
-    }
-
-    /** The last beat that counts. */
-    private void accepted(long counter) {
-      last = Math.max(last, counter);
-      Begun now = begun;
-      if (now != null && now.counter() == counter) {
-        forget();
-        life = now.life();
-        chain = now.chain();
-        position = now.position();
-        begun = null;
-      }
-    }
-
-    /** Takes a key over whose life has said something authentic. */
-    private void sealedUnder(Octets ofLife, DerivedKey key) {
-      forgetSealing();
-      sealingLife = ofLife;
-      sealing = key;
-    }
-
-    private void forgetSealing() {
-      if (sealing != null) {
-        sealing.close();
-      }
-    }
-
-    private void forget() {
-      if (chain != null) {
-        chain.close();
-      }
-    }
-
-    private void forgetBegun() {
-      if (begun != null) {
-        begun.chain().close();
-        begun = null;
-      }
-    }
-
-    @Override
-    public void close() {
-      pair.close();
-      forgetSealing();
-      forget();
-      forgetBegun();
-    }
-  }
-
-  /**
-   * The sequence of a life of which no beat was accepted yet. Secrets: the state.
-   *
-   * @param counter of the beat that it was taken from
-   * @param position which comes next
-   */
-  private record Begun(Octets life, long counter, long position, DerivedKey chain) {
-    @Override
-    public String toString() {
-      return "Begun[redacted]";
-    }
-  }
+  private final Map<String, BeatPeer> bySerial = new HashMap<>();
 
   /**
    * @param device name of this device
@@ -149,7 +48,7 @@ public final class BeatOpener implements AutoCloseable {
    * @param pair the secret of source and device; from here on it is closed by {@link #close}
    */
   public void add(Ring.Party source, DerivedKey pair) {
-    Peer before = bySerial.put(source.serial(), new Peer(source, pair));
+    BeatPeer before = bySerial.put(source.serial(), new BeatPeer(source, pair));
     if (before != null) {
       before.close();
     }
@@ -161,7 +60,7 @@ public final class BeatOpener implements AutoCloseable {
    * @param counters last counter accepted, by source
    */
   public void accepted(Map<String, Long> counters) {
-    for (Peer peer : bySerial.values()) {
+    for (BeatPeer peer : bySerial.values()) {
       Long counter = counters.get(peer.party.name());
       if (counter != null) {
         peer.accepted(counter);
@@ -176,7 +75,7 @@ public final class BeatOpener implements AutoCloseable {
    *     beat:replay}, {@code beat:seal}, {@code beat:signature} or {@code beat:sequence}
    */
   public Beat open(byte[] datagram) throws BeatRefused {
-    Peer peer = sender(datagram);
+    BeatPeer peer = sender(datagram);
     Octets life = life(datagram);
     long counter = counter(datagram);
     if (datagram[1] == Beat.Kind.SIGNED.code() && datagram.length == BeatForm.SIGNED) {
@@ -200,7 +99,7 @@ public final class BeatOpener implements AutoCloseable {
    * @throws BeatRefused as {@link #open}; the same datagram is read once
    */
   public HeadStatement head(byte[] datagram) throws BeatRefused {
-    Peer peer = sender(datagram);
+    BeatPeer peer = sender(datagram);
     long counter = counter(datagram);
     if (counter <= peer.lastHead) {
       throw new BeatRefused("beat:replay", "a head of " + peer.party.name() + " came again");
@@ -211,12 +110,12 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /** Of whom it claims to be, from its open header alone. */
-  private Peer sender(byte[] datagram) throws BeatRefused {
+  private BeatPeer sender(byte[] datagram) throws BeatRefused {
     if (datagram.length < BeatForm.HEADER || datagram[0] != BeatForm.VERSION) {
       throw new BeatRefused("beat:form", datagram.length + " octets that are no beat of version 1");
     }
     String serial = HexFormat.of().formatHex(datagram, 2, 2 + BeatForm.SERIAL);
-    Peer peer = bySerial.get(serial);
+    BeatPeer peer = bySerial.get(serial);
     if (peer == null) {
       throw new BeatRefused("beat:source", "serial " + serial);
     }
@@ -240,7 +139,7 @@ public final class BeatOpener implements AutoCloseable {
     return ByteBuffer.wrap(datagram).getLong(BeatForm.HEADER - Long.BYTES);
   }
 
-  private byte[] unsealed(Peer peer, Octets life, long counter, byte[] datagram)
+  private byte[] unsealed(BeatPeer peer, Octets life, long counter, byte[] datagram)
       throws BeatRefused {
     String source = peer.party.name();
     byte[] header = Arrays.copyOf(datagram, BeatForm.HEADER);
@@ -264,7 +163,8 @@ public final class BeatOpener implements AutoCloseable {
         () -> new BeatRefused("beat:seal", "is not sealed by " + source + " for " + device));
   }
 
-  private Beat signed(Peer peer, Octets life, long counter, byte[] datagram) throws BeatRefused {
+  private Beat signed(BeatPeer peer, Octets life, long counter, byte[] datagram)
+      throws BeatRefused {
     String source = peer.party.name();
     byte[] header = Arrays.copyOf(datagram, BeatForm.HEADER);
     byte[] plain = unsealed(peer, life, counter, datagram);
@@ -276,7 +176,8 @@ public final class BeatOpener implements AutoCloseable {
     return beat(peer, Beat.Kind.SIGNED, life, counter, body);
   }
 
-  private Beat sequence(Peer peer, Octets life, long counter, byte[] datagram) throws BeatRefused {
+  private Beat sequence(BeatPeer peer, Octets life, long counter, byte[] datagram)
+      throws BeatRefused {
     requirePass(peer, life, datagram);
     boolean known = life.equals(peer.life);
     long position = ByteBuffer.wrap(datagram).getLong(BeatForm.HEADER);
@@ -304,7 +205,7 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /** At a cost that nobody can raise: what is walked afterwards was made by the source. */
-  private void requirePass(Peer peer, Octets life, byte[] datagram) throws BeatRefused {
+  private void requirePass(BeatPeer peer, Octets life, byte[] datagram) throws BeatRefused {
     int end = datagram.length - BeatForm.PASS;
     byte[] pass = Arrays.copyOfRange(datagram, end, datagram.length);
     try (DerivedKey key = BeatForm.passKey(peer.pair, life, peer.party.name(), device)) {
@@ -318,7 +219,7 @@ public final class BeatOpener implements AutoCloseable {
    * The state at a position: from where the peer is if that is in its segment and not past it. The
    * caller closes it.
    */
-  private DerivedKey chainAt(Peer peer, Octets life, long position) {
+  private DerivedKey chainAt(BeatPeer peer, Octets life, long position) {
     long segment = position - position % Chain.SEGMENT;
     DerivedKey known = peer.chain;
     if (known != null && life.equals(peer.life) && peer.position > segment) {
@@ -329,7 +230,7 @@ public final class BeatOpener implements AutoCloseable {
     }
   }
 
-  private static Beat beat(Peer peer, Beat.Kind kind, Octets life, long counter, byte[] body) {
+  private static Beat beat(BeatPeer peer, Beat.Kind kind, Octets life, long counter, byte[] body) {
     ByteBuffer in = ByteBuffer.wrap(body);
     long epoch = in.getLong();
     long issued = in.getLong();
@@ -341,7 +242,7 @@ public final class BeatOpener implements AutoCloseable {
   /** Erases the secrets. Idempotent. */
   @Override
   public void close() {
-    bySerial.values().forEach(Peer::close);
+    bySerial.values().forEach(BeatPeer::close);
     bySerial.clear();
   }
 
