@@ -264,24 +264,10 @@ public final class AgentNode {
     if (setup.people().contains(ask.agent())) {
       return Behaviors.same(); // He decides himself; who asks learns that from our state.
     }
-    Refusal refusal = notHere(ask);
+    Refusal refusal = Refusals.notHere(setup, ask);
     record(refusals.note("refused", refusal.check(), ask.request(), refusal.detail()));
     boolean lasting = refusal.code() == Refusal.Code.BAD_REQUEST;
     return send(from, Refusals.declined(ask, lasting, refusal));
-  }
-
-  private Refusal notHere(AgentProtocol.AskApproval ask) {
-    boolean registered =
-        setup.ring().agentsAt(setup.name()).stream().anyMatch(a -> a.name().equals(ask.agent()));
-    return registered
-        ? Refusal.of(
-            Refusal.Code.NOT_READY,
-            "card",
-            "the card of " + ask.agent() + " is not in " + setup.name())
-        : Refusal.of(
-            Refusal.Code.BAD_REQUEST,
-            "ask:agent",
-            setup.name() + " hosts no agent of the name asked for");
   }
 
   private AgentProtocol.AgentState state(long id) {

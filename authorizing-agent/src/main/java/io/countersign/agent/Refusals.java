@@ -29,6 +29,21 @@ final class Refusals {
 
   private Refusals() {}
 
+  /** Why a node has nobody who could answer. */
+  static Refusal notHere(AgentSetup setup, AskApproval ask) {
+    boolean registered =
+        setup.ring().agentsAt(setup.name()).stream().anyMatch(a -> a.name().equals(ask.agent()));
+    return registered
+        ? Refusal.of(
+            Refusal.Code.NOT_READY,
+            "card",
+            "the card of " + ask.agent() + " is not in " + setup.name())
+        : Refusal.of(
+            Refusal.Code.BAD_REQUEST,
+            "ask:agent",
+            setup.name() + " hosts no agent of the name asked for");
+  }
+
   static Declined of(AskApproval ask, EvidenceException failed) {
     Code code = CODES.getOrDefault(failed.check(), Code.BAD_REQUEST);
     String detail = String.valueOf(failed.getMessage());
