@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Decides when the messages for one party leave, after Nagle (RFC 896). While few questions are
@@ -19,8 +20,11 @@ import java.util.Optional;
  * for {@link #LONGEST}. Times are nanoseconds of a monotonic clock. Thread: one.
  */
 final class Batching {
-  /** More than one request and the probes have open at one party. */
-  static final int BUSY = 5;
+  /** More than meet by chance at half of a ring's load, where to wait would only delay them. */
+  static final int BUSY = 12;
+
+  /** Enough for {@link #BUSIEST} after that: more than one request and the probes have open. */
+  static final int STILL_BUSY = 5;
 
   /** Far below every deadline. */
   static final Duration LONGEST = Duration.ofMillis(200);
@@ -36,6 +40,9 @@ final class Batching {
 
   /** When the line became busy; while it is not, when a message was counted last. */
   private long since;
+
+  /** When {@link #BUSY} questions were open last. */
+  private OptionalLong crowded = OptionalLong.empty();
 
   /** When the first of those was kept. */
   private long keptSince;
@@ -100,13 +107,20 @@ final class Batching {
     if (!busy) {
       since = now;
     }
+    if (open >= BUSY) {
+      crowded = OptionalLong.of(now);
+    }
     if (open == 0) {
       busy = false;
-    } else if (!busy && open >= BUSY) {
+    } else if (!busy && open >= STILL_BUSY && wasCrowded(now)) {
       busy = true;
 
       due = !kept.isEmpty();
     }
+  }
+
+  private boolean wasCrowded(long now) {
+    return crowded.isPresent() && now - crowded.getAsLong() < BUSIEST.toNanos();
   }
 
   private void expire(long now) {

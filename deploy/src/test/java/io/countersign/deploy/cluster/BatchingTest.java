@@ -75,6 +75,20 @@ class BatchingTest {
   }
 
   @Test
+  void fewerQuestionsMakeALineBusyOnlyJustAfterManyDid() {
+    long later = Batching.BUSIEST.toNanos();
+    ask(Batching.BUSY, 0);
+    asking.arrived(Batching.BUSY, 0);
+    ask(Batching.STILL_BUSY, later - 1);
+    asking.keep(envelope(1, 1), later - 1);
+    assertThat(asking.patience(later - 1)).contains(Batching.LONGEST);
+
+    asking.arrived(Batching.STILL_BUSY, later);
+    assertThat(asking.take(later)).hasSize(1);
+    ask(Batching.BUSY - 1, later);
+  }
+
+  @Test
   void answersThatTakeLongStillLeaveTogether() {
     answering.arrived(Batching.BUSY, 0);
     answering.keep(envelope(1, 1), 0);
