@@ -17,6 +17,7 @@ import ch.qos.logback.core.spi.ContextAware;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.LifeCycle;
 import ch.qos.logback.core.util.FileSize;
+import java.util.Properties;
 
 /**
  * What a process says for its operator; the signed log is another thing. Set up by program, for to
@@ -36,15 +37,26 @@ public final class Logging extends ContextAwareBase implements Configurator {
   private static final int FILES_KEPT = 3;
   private static final String FILE_SIZE = "4MB";
 
+  private final Properties settings;
+
+  /** As the system's properties say. */
+  public Logging() {
+    this(System.getProperties());
+  }
+
+  Logging(Properties settings) {
+    this.settings = settings;
+  }
+
   @Override
   public ExecutionStatus configure(LoggerContext loggers) {
-    if (System.getProperty("logback.configurationFile") != null) {
+    if (settings.getProperty("logback.configurationFile") != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
-    String folder = System.getProperty("countersign.run");
+    String folder = settings.getProperty("countersign.run");
     if (folder == null) {
-      root.setLevel(Level.toLevel(System.getProperty("countersign.log"), Level.WARN));
+      root.setLevel(Level.toLevel(settings.getProperty("countersign.log"), Level.WARN));
       root.addAppender(console());
     } else {
       root.setLevel(Level.INFO);
@@ -79,7 +91,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   private Encoder<ILoggingEvent> encoder(String pattern) {
-    if ("json".equals(System.getProperty("countersign.log.form"))) {
+    if ("json".equals(settings.getProperty("countersign.log.form"))) {
       JsonEncoder json = new JsonEncoder();
       json.setWithFormattedMessage(true);
       json.setWithArguments(false);

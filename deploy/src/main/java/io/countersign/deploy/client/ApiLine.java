@@ -83,7 +83,7 @@ final class ApiLine {
   /** The body of a record, both ways. */
   record RecordBody(String record) {}
 
-  private record Answer(int status, Octets body) {}
+  record Answer(int status, Octets body) {}
 
   private byte[] send(HttpRequest request) throws InterruptedException {
     Answer got;
@@ -105,7 +105,7 @@ final class ApiLine {
     throw problem(got.status(), got.body().toByteArray());
   }
 
-  private static Answer exchange(HttpClient http, HttpRequest request)
+  static Answer exchange(HttpClient http, HttpRequest request)
       throws InterruptedException, IOException {
     // The request's own timeout is over when the head of the answer is there.
     long end = System.nanoTime() + request.timeout().orElse(ANSWER).plus(CONNECT).toNanos();

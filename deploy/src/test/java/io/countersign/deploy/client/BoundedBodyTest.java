@@ -23,6 +23,17 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class BoundedBodyTest {
   private static Octets answered(int length, String body, Duration patience) throws Exception {
+    return answered(
+        Integer.toString(length),
+        body,
+        (client, request) -> client.send(request, head -> new BoundedBody(4, patience)).body());
+  }
+
+  private interface Exchange {
+    Octets of(HttpClient client, HttpRequest request) throws Exception;
+  }
+
+  private static Octets answered(String length, String body, Exchange exchange) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       HttpClient client =
           HttpClient.newBuilder()
@@ -31,8 +42,7 @@ class BoundedBodyTest {
               .build();
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.getLocalPort())).build();
-      FutureTask<Octets> answer =
-          new FutureTask<>(() -> client.send(request, head -> new BoundedBody(4, patience)).body());
+      FutureTask<Octets> answer = new FutureTask<>(() -> exchange.of(client, request));
       new Thread(answer).start();
       try (Socket line = server.accept()) {
         line.setSoTimeout(30_000);
@@ -40,11 +50,21 @@ class BoundedBodyTest {
         String head =
             "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n";
         line.getOutputStream().write((head + body).getBytes(StandardCharsets.US_ASCII));
-        // Which ends when the client hangs up.
-        line.getInputStream().transferTo(OutputStream.nullOutputStream());
+        if (!body.isEmpty()) {
+          // Which ends when the client hangs up.
+          line.getInputStream().transferTo(OutputStream.nullOutputStream());
+        }
         return answer.get();
       }
     }
+  }
+
+  @Test
+  void aHeadThatIsNoneFailsAsTheNetworkDoes() {
+    assertThatThrownBy(
+            () ->
+                answered("many", "", (client, request) -> ApiLine.exchange(client, request).body()))
+        .hasCauseInstanceOf(IOException.class);
   }
 
   @Test
