@@ -2,6 +2,7 @@ package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.time.Duration;
@@ -80,19 +81,16 @@ final class RequestSteps {
 
   private Slots.Claim claim(SigningRequest asked) {
     int priority = parts.core().limits().scheduling().priority(asked.key());
-    return new Slots.Claim(asked.requester(), priority, isLight(asked) ? 1 : 2);
+    return new Slots.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
   }
 
   /** Each signer gets a copy of the document, and a hop takes several exponentiations. */
-  private boolean isLight(SigningRequest asked) {
-    return asked.size() <= LIGHT_OCTETS
-        && !asked.mode().equals(SigningMode.SERIAL.label())
-        && parts
-            .core()
-            .ring()
-            .key(asked.key())
-            .flatMap(key -> key.sharing(SigningMode.PARALLEL))
-            .isPresent();
+  static int weight(SigningRequest asked, Ring ring) {
+    boolean light =
+        asked.size() <= LIGHT_OCTETS
+            && !asked.mode().equals(SigningMode.SERIAL.label())
+            && ring.key(asked.key()).flatMap(key -> key.sharing(SigningMode.PARALLEL)).isPresent();
+    return light ? 1 : 2;
   }
 
   Progress progress() {
