@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -55,7 +56,7 @@ final class Attempts {
             header.epoch(),
             chosen.row(),
             chosen.signers(),
-            chosen.order(),
+            AttemptPlan.order(chosen.signers(), turn.matter().id()),
             header.hash().octets(),
             turn.seconds()));
     turn.progress(turn.progress().planned());

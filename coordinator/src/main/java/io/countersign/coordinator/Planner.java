@@ -12,8 +12,8 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
- * Chooses which t devices sign, in which row of the perfect hash family and in which order; where
- * that cannot be, says by name what is missing. Pure.
+ * Chooses which t devices sign and in which row of the perfect hash family; where that cannot be,
+ * says by name what is missing. Pure.
  */
 final class Planner {
   private static final int FAR = 8;
@@ -40,12 +40,10 @@ final class Planner {
    * A choice of signers.
    *
    * @param signers ascending
-   * @param order the same, as a serial chain visits them
    */
-  record Choice(List<Integer> signers, int row, List<Integer> order) {
+  record Choice(List<Integer> signers, int row) {
     Choice {
       signers = List.copyOf(signers);
-      order = List.copyOf(order);
     }
   }
 
@@ -59,13 +57,16 @@ final class Planner {
    * @return empty if fewer than t devices will do
    */
   Optional<Choice> choose(PerfectHashFamily family, int turn, Set<String> near) {
-    List<Integer> order =
-        best(Candidate::quorate, turn, near, Set.of()).stream().map(Candidate::index).toList();
-    if (order.size() < threshold) {
+    List<Integer> signers =
+        best(Candidate::quorate, turn, near, Set.of()).stream()
+            .map(Candidate::index)
+            .sorted()
+            .toList();
+    if (signers.size() < threshold) {
       return Optional.empty();
     }
-    List<Integer> signers = order.stream().sorted().toList();
-    return Optional.of(new Choice(signers, family.rowsSeparating(signers).get(0), order));
+
+    return Optional.of(new Choice(signers, family.rowsSeparating(signers).get(0)));
   }
 
   /**

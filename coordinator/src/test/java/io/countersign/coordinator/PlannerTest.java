@@ -2,6 +2,8 @@ package io.countersign.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.ArrayList;
@@ -22,7 +24,8 @@ class PlannerTest {
       Planner.Choice choice = planner(c -> c).choose(FAMILY, turn, Set.of()).orElseThrow();
 
       assertThat(choice.signers()).hasSize(3).isSorted().doesNotHaveDuplicates();
-      assertThat(choice.order()).containsExactlyInAnyOrderElementsOf(choice.signers());
+      assertThat(AttemptPlan.order(choice.signers(), Octets.EMPTY.sha256()))
+          .containsExactlyInAnyOrderElementsOf(choice.signers());
       assertThat(FAMILY.separates(choice.row(), choice.signers())).isTrue();
     }
   }

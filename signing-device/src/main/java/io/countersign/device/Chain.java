@@ -2,6 +2,8 @@ package io.countersign.device;
 
 import io.countersign.device.AttemptCheck.Known;
 import io.countersign.device.DeviceRecord.HopStarted;
+import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Hop;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -37,6 +39,21 @@ final class Chain {
     this.votes = votes;
     this.hops = hops;
     this.computations = computations;
+  }
+
+  /** After a vote: of more than two signers all but the last will verify the first hop's proof. */
+  static Step expect(Step step, Sessions sessions, PrepareChecks.Checked voted) {
+    DeviceProtocol.Plan plan = voted.plan();
+    int t = plan.signers().size();
+    SignedRequest request = voted.request();
+    if (!plan.mode().equals(SigningMode.SERIAL.label())
+        || t <= 2
+        || AttemptPlan.order(plan.signers(), request.id()).get(t - 1) == voted.index()) {
+      return step;
+    }
+    return step.effect(
+        new Effect.ExpectProof(
+            sessions.header(voted.key(), request.request(), request.id(), plan)));
   }
 
   /**

@@ -1,16 +1,13 @@
 package io.countersign.device;
 
-import io.countersign.device.AttemptCheck.Known;
 import io.countersign.device.DeviceRecord.HopAnswered;
 import io.countersign.device.DeviceRecord.Proved;
-import io.countersign.device.DeviceRecord.Released;
 import io.countersign.device.DeviceRecord.Voted;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
-import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Heads;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
@@ -56,12 +53,12 @@ final class DeviceCore {
   private final Ring.Party self;
   private final UnaryOperator<Octets> identity;
   private final DeviceLimits limits;
+  private final Sessions sessions;
   private final LedgerRoom room;
   private final PrepareChecks prepareChecks;
   private final QuorumCheck quorum;
   private final AttemptCheck attempts;
-  private final VoteCheck votes;
-  private final Computations computations;
+  private final Partials partials;
   private final Chain chain;
 
   /**
@@ -74,7 +71,7 @@ final class DeviceCore {
       Holdings holdings,
       UnaryOperator<Octets> identity,
       DeviceLimits limits) {
-    Sessions sessions = new Sessions(ring);
+    this.sessions = new Sessions(ring);
     this.ring = ring;
     this.self = self;
     this.identity = identity;
@@ -83,8 +80,9 @@ final class DeviceCore {
     this.prepareChecks = new PrepareChecks(ring, self, holdings, limits);
     this.quorum = new QuorumCheck(ring, self, limits.approvals());
     this.attempts = new AttemptCheck(ring, holdings);
-    this.votes = new VoteCheck(sessions);
-    this.computations = new Computations(self.name(), limits);
+    VoteCheck votes = new VoteCheck(sessions);
+    Computations computations = new Computations(self.name(), limits);
+    this.partials = new Partials(attempts, votes, computations);
     this.chain = new Chain(attempts, votes, new HopGate(sessions), computations);
   }
 
@@ -154,13 +152,13 @@ final class DeviceCore {
       return vote(step, from, prepare, received.now());
     }
     if (message instanceof SignPartially sign) {
-      return release(step, from, sign, received.now());
+      return partials.release(step, from, sign, received.now());
     }
     if (message instanceof SignHop sign) {
       return chain.hop(step, from, sign, received.now());
     }
     if (message instanceof Prove prove) {
-      return prove(step, from, prove, received.now());
+      return partials.prove(step, from, prove, received.now());
     }
     if (message instanceof ProveHop prove) {
       return chain.prove(step, from, prove, received.now());
@@ -215,40 +213,11 @@ final class DeviceCore {
             signature,
             ringRecord,
             now);
-    return step.with(step.state().with(roomy))
-        .act(vote)
-        .send(from, Answers.voted(prepare.request(), Attempt.of(vote)));
-  }
-
-  /** The partial signature, once all t votes are there. A repeat computes the same octets again. */
-  private Step release(Step step, String from, SignPartially sign, Instant now) {
-    AttemptLedger ledger = step.state().ledger();
-    Known known =
-        attempts.require(
-            ledger, sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
-    votes.check(known.key(), known.attempt(), sign.votes());
-    Job job =
-        new Job.Partial(known.request(), known.number(), known.record().keyId(), known.header());
-    Released act =
-        new Released(known.request(), known.number(), known.attempt().header(), sign.votes());
-    return computations.begin(
-        step, from, job, known.attempt().released() ? Optional.empty() : Optional.of(act));
-  }
-
-  /** The proof of a partial signature that was released (CRYPTO.md 3.5). */
-  private Step prove(Step step, String from, Prove prove, Instant now) {
-    AttemptLedger ledger = step.state().ledger();
-    Known known =
-        attempts.require(
-            ledger, prove.request(), prove.attempt(), prove.header(), SigningMode.PARALLEL, now);
-    if (!known.attempt().released()) {
-      throw new Refusing(
-          Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
-    }
-
-    Job job =
-        new Job.Proof(known.request(), known.number(), known.record().keyId(), known.header());
-    return computations.prove(step, from, job, known.attempt());
+    Step voted =
+        step.with(step.state().with(roomy))
+            .act(vote)
+            .send(from, Answers.voted(prepare.request(), Attempt.of(vote)));
+    return Chain.expect(voted, sessions, checked);
   }
 
   /** A result goes to all who asked for it, after what it needs is in the log. */

@@ -2,6 +2,7 @@ package io.countersign.device;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
 
 /**
@@ -17,6 +18,11 @@ sealed interface Effect {
 
   /** Compute with a share. */
   record Compute(Job job) implements Effect {}
+
+  /**
+   * A proof will be verified in this attempt: work ahead if there is time, without the share (A2).
+   */
+  record ExpectProof(SessionHeader header) implements Effect {}
 
   /**
    * Tell how the device is; what the core cannot know is filled in by who carries it out.

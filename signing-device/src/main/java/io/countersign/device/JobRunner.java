@@ -7,6 +7,7 @@ import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class JobRunner {
   private int computing;
 
   private boolean preparing;
+  private final AtomicBoolean workingAhead = new AtomicBoolean();
 
   /** Whether no proof can be prepared, until one was made. */
   private boolean prepared;
@@ -49,6 +51,22 @@ final class JobRunner {
             new Happened(
                 new Input.Computed(
                     job.id(), outcome(job, outcome, failure), setup.clock().instant())));
+  }
+
+  /** Beside the votes and the hops before; not under load, where it would only add to the work. */
+  void workAhead(Effect.ExpectProof expected) {
+    if (computing == 0
+        && setup.limits().preparesProofs()
+        && workingAhead.compareAndSet(false, true)) {
+      compute.execute(
+          () -> {
+            try {
+              work.expect(expected.header());
+            } finally {
+              workingAhead.set(false);
+            }
+          });
+    }
   }
 
   private Job.Outcome outcome(Job job, Job.@Nullable Outcome outcome, @Nullable Throwable failure) {

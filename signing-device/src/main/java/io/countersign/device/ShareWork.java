@@ -12,6 +12,7 @@ import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.PartialSigner;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SerialSigner;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -61,6 +62,13 @@ final class ShareWork {
                 && vault.held().stream()
                     .filter(held -> held.record().family().mode() == SigningMode.SERIAL)
                     .anyMatch(held -> held.share().prepareProof(held.record(), vault.engine())));
+  }
+
+  /** As {@link SerialSigner#expect}; nothing where the key has gone. */
+  void expect(SessionHeader header) {
+    vault
+        .held(header.keyId())
+        .ifPresent(held -> serialSigner(held).expect(held.record().encode(header)));
   }
 
   private Outcome shut() {

@@ -239,6 +239,8 @@ public final class SigningDevice {
       front.tell(new DeviceFront.Answer(send.to(), send.message()));
     } else if (effect instanceof Effect.Compute compute) {
       jobs.start(compute.job());
+    } else if (effect instanceof Effect.ExpectProof expected) {
+      jobs.workAhead(expected);
     } else if (effect instanceof Effect.Report report) {
       front.tell(new DeviceFront.Answer(report.to(), report(report)));
     } else if (effect instanceof Effect.TellHead tell) {

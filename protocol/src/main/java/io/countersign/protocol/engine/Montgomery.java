@@ -18,6 +18,7 @@ final class Montgomery {
   private final long modulus;
   private final long prepared;
   private final FixedBases fixedBases = new FixedBases(this);
+  private final ExpectedBase expectedBase = new ExpectedBase(this);
 
   Montgomery(BigInteger n) {
     this.n = n;
@@ -134,6 +135,11 @@ final class Montgomery {
   /** Bases of this modulus that are raised over and over. */
   FixedBases fixedBases() {
     return fixedBases;
+  }
+
+  /** The base of this modulus that will be raised once, soon. */
+  ExpectedBase expectedBase() {
+    return expectedBase;
   }
 
   /** N. */

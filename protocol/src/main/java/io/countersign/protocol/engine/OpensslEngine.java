@@ -124,7 +124,19 @@ final class OpensslEngine implements SecretArithmetic {
     public BigInteger product(
         BigInteger a, BigInteger x, BigInteger b, BigInteger y, BigInteger modulus) {
       Operands.checkModulus(modulus);
-      return keptOrNew(modulus).publicProduct(a.mod(modulus), x, b.mod(modulus), y);
+      Montgomery n = keptOrNew(modulus);
+      BigInteger first = a.mod(modulus);
+      BigInteger second = b.mod(modulus);
+      return n.expectedBase()
+          .pow(first, x)
+          .map(raised -> n.publicProduct(raised, n.publicPower(second, y)))
+          .orElseGet(() -> n.publicProduct(first, x, second, y));
+    }
+
+    @Override
+    public void expect(BigInteger base, BigInteger modulus) {
+      Operands.checkModulus(modulus);
+      prepared(modulus).expectedBase().prepare(base.mod(modulus));
     }
 
     @Override

@@ -7,15 +7,16 @@ import java.util.List;
 
 /**
  * Prepared powers of one base for public exponents: a further power costs a fifth of one without
- * them. Their native memory is freed when no one holds this object any more. Timing: shows the
- * exponent. Thread: safe for concurrent use.
+ * them. Their native memory is freed when it is closed or no one holds this object any more.
+ * Timing: shows the exponent. Thread: safe for concurrent use until closed.
  */
-final class PublicComb {
+final class PublicComb implements AutoCloseable {
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final Montgomery modulus;
   private final CombShape shape;
   private final List<Bignum> entries;
+  private final Cleaner.Cleanable freeing;
 
   /**
    * @param sign of all exponents
@@ -30,7 +31,7 @@ final class PublicComb {
       this.entries = shape.entries(modulus, number, context);
     }
     List<Bignum> owned = entries;
-    CLEANER.register(this, () -> owned.forEach(Bignum::close));
+    this.freeing = CLEANER.register(this, () -> owned.forEach(Bignum::close));
   }
 
   /** The power of an exponent's size, which the shape holds. */
@@ -63,5 +64,10 @@ final class PublicComb {
       place |= exponent.testBit(shape.position(tooth, table, bit)) ? 1 << tooth : 0;
     }
     return place;
+  }
+
+  @Override
+  public void close() {
+    freeing.clean();
   }
 }

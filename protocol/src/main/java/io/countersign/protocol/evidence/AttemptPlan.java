@@ -7,6 +7,8 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SessionId;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -24,6 +26,20 @@ public record AttemptPlan(
     int attempt, SigningMode mode, KeyId keyId, int epoch, int row, List<Integer> signers) {
   public AttemptPlan {
     signers = List.copyOf(signers);
+  }
+
+  /**
+   * The order in which a serial chain visits signers. Requests begin at different ones, since the
+   * first hop is the dearest. Devices use it to work ahead, and accept any other (CRYPTO.md 3.3).
+   *
+   * @param signers ascending
+   * @param requestId SHA-256 of the request's payload
+   */
+  public static List<Integer> order(List<Integer> signers, Octets requestId) {
+    List<Integer> order = new ArrayList<>(signers);
+    byte[] id = requestId.toByteArray();
+    Collections.rotate(order, Byte.toUnsignedInt(id[id.length - 1]));
+    return List.copyOf(order);
   }
 
   /**

@@ -15,7 +15,7 @@ final class HopChain {
   private final ValueGroup group;
   private final PublicRecord record;
   private final SessionHeader header;
-  private final EncodedMessage em;
+  private final BigInteger u;
   private final List<Hop> hops;
 
   /**
@@ -34,7 +34,7 @@ final class HopChain {
     this.group = group;
     this.record = record;
     this.header = header;
-    this.em = em;
+    this.u = record.base(em, group);
     this.hops = List.copyOf(hops);
     checkDevices();
     checkInputs();
@@ -44,9 +44,14 @@ final class HopChain {
     return hops.size();
   }
 
+  /** u, from the own encoding of the document. */
+  BigInteger base() {
+    return u;
+  }
+
   /** What the next device is given: u, or what the last one made. */
   BigInteger output() {
-    return hops.isEmpty() ? record.base(em) : hops.get(hops.size() - 1).y();
+    return hops.isEmpty() ? u : hops.get(hops.size() - 1).y();
   }
 
   /** S1: the next device has not taken part yet; so a finished chain, too, is refused. */
@@ -118,7 +123,7 @@ final class HopChain {
 
   /** What a hop must have been given; for the first the own u, whatever the hop says. */
   private BigInteger input(Hop hop) {
-    return hop.position() == 1 ? record.base(em) : hops.get(hop.position() - 2).y();
+    return hop.position() == 1 ? u : hops.get(hop.position() - 2).y();
   }
 
   private void checkDevices() {

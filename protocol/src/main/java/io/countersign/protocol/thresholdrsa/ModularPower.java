@@ -26,6 +26,12 @@ public interface ModularPower {
     return pow(a, x, modulus).multiply(pow(b, y, modulus)).mod(modulus);
   }
 
+  /**
+   * Says that a {@link #product} with this first base and a proof's response will soon be wanted.
+   * Most of its work may be done now. No result depends on it.
+   */
+  default void expect(BigInteger base, BigInteger modulus) {}
+
   /** As {@link #pow}, for a base that is raised over and over with one modulus, as a key's v. */
   default BigInteger powFixed(BigInteger base, BigInteger exponent, BigInteger modulus) {
     return pow(base, exponent, modulus);

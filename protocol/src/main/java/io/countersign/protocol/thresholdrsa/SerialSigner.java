@@ -54,7 +54,7 @@ public final class SerialSigner {
     int position = chain.size() + 1;
     return position < record.threshold().t()
         ? middleHop(header, chain, position)
-        : lastHop(header, em, chain, position);
+        : lastHop(header, chain, position);
   }
 
   /**
@@ -67,6 +67,15 @@ public final class SerialSigner {
   public ProofOfCorrectness prove(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
     HopChain chain = open(header, em, earlierHops);
     return share.prove(header, chain.size() + 1, chain.output(), raiseProven(header, chain));
+  }
+
+  /**
+   * Does in advance most of what it takes to verify the first hop's proof, as every signer but the
+   * last will. Public values only: the share is not used, and nothing depends on whether this was
+   * called.
+   */
+  public void expect(EncodedMessage em) {
+    share.group().expect(share.base(em));
   }
 
   private HopChain open(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
@@ -93,12 +102,12 @@ public final class SerialSigner {
     return share.raise(chain.output(), header.row(), blinding); // S3
   }
 
-  private Hop lastHop(SessionHeader header, EncodedMessage em, HopChain chain, int position) {
+  private Hop lastHop(SessionHeader header, HopChain chain, int position) {
     BigInteger yIn = chain.output();
     BigInteger y = share.raise(yIn, header.row(), true); // S3; A5: others chose this base.
     // S4: b -> b^(ae) is a permutation of G, so this holds for the right yIn only.
     BigInteger e = BigInteger.valueOf(record.publicExponent());
-    if (!share.group().pow(y, e).equals(record.base(em))) {
+    if (!share.group().pow(y, e).equals(chain.base())) {
       throw release(chain);
     }
     return new Hop(position, share.device(), yIn, y, Optional.empty());

@@ -97,6 +97,11 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
     return reduce(power.powFixed(a, exponent, modulus));
   }
 
+  /** As {@link ModularPower#expect}. */
+  final void expect(BigInteger a) {
+    power.expect(a, modulus);
+  }
+
   /** {@code a^x b^y} in one pass; a and b must be units where x or y is negative. */
   final BigInteger product(BigInteger a, BigInteger x, BigInteger b, BigInteger y) {
     return reduce(power.product(a, x, b, y, modulus));

@@ -155,6 +155,28 @@ class DifferentialTest {
   }
 
   @Test
+  void noProductDependsOnWhatWasExpected() {
+    BigInteger modulus = number(512).setBit(511).setBit(0);
+    BigInteger b = unit(modulus);
+    BigInteger y = number(256).negate();
+    BigInteger tooLong = BigInteger.ONE.shiftLeft(512 + 384);
+    List<BigInteger> exponents = new ArrayList<>(exponentsOf(modulus));
+    exponents.addAll(List.of(tooLong, tooLong.subtract(BigInteger.ONE), tooLong.shiftLeft(99), y));
+    for (BigInteger a : basesOf(modulus)) {
+      for (BigInteger x : exponents) {
+        for (BigInteger expected : List.of(a, b)) {
+          assertSame(
+              "N=" + modulus + " a=" + a + " x=" + x + " expected=" + expected,
+              engine -> {
+                engine.publicPower().expect(expected, modulus);
+                return engine.publicPower().product(a, x, b, y, modulus).toString();
+              });
+        }
+      }
+    }
+  }
+
+  @Test
   void productsOfTwoPowersAgree() {
     for (int bits : new int[] {8, 64, 512, 1024}) {
       BigInteger odd = number(bits).setBit(bits - 1).setBit(0);

@@ -1,0 +1,54 @@
+package io.countersign.device;
+
+import io.countersign.device.AttemptCheck.Known;
+import io.countersign.device.DeviceRecord.Released;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol.Prove;
+import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.time.Instant;
+import java.util.Optional;
+
+/** A device's part in a parallel attempt after its vote, as {@link Chain} is in a serial one. */
+final class Partials {
+  private final AttemptCheck attempts;
+  private final VoteCheck votes;
+  private final Computations computations;
+
+  Partials(AttemptCheck attempts, VoteCheck votes, Computations computations) {
+    this.attempts = attempts;
+    this.votes = votes;
+    this.computations = computations;
+  }
+
+  /** The partial signature, once all t votes are there. A repeat computes the same octets again. */
+  Step release(Step step, String from, SignPartially sign, Instant now) {
+    AttemptLedger ledger = step.state().ledger();
+    Known known =
+        attempts.require(
+            ledger, sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
+    votes.check(known.key(), known.attempt(), sign.votes());
+    Job job =
+        new Job.Partial(known.request(), known.number(), known.record().keyId(), known.header());
+    Released act =
+        new Released(known.request(), known.number(), known.attempt().header(), sign.votes());
+    return computations.begin(
+        step, from, job, known.attempt().released() ? Optional.empty() : Optional.of(act));
+  }
+
+  /** The proof of a partial signature that was released (CRYPTO.md 3.5). */
+  Step prove(Step step, String from, Prove prove, Instant now) {
+    AttemptLedger ledger = step.state().ledger();
+    Known known =
+        attempts.require(
+            ledger, prove.request(), prove.attempt(), prove.header(), SigningMode.PARALLEL, now);
+    if (!known.attempt().released()) {
+      throw new Refusing(
+          Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
+    }
+
+    Job job =
+        new Job.Proof(known.request(), known.number(), known.record().keyId(), known.header());
+    return computations.prove(step, from, job, known.attempt());
+  }
+}
