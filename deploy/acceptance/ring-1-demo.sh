@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Issue 2, item 1: the demo, with a file of an awkward name; two devices killed while it signs, a third killed, nothing left behind.
+# Issue 2, item 1: the demo, with a file of an awkward name; two devices killed as it is asked to sign, a third killed, nothing left behind.
 . "$(dirname "$0")/lib.sh"
 
 # Blanks, quotes, a dollar, an umlaut, a mark that turns the direction of text; and no locale in the environment.

@@ -9,10 +9,10 @@ import java.util.OptionalLong;
 
 /**
  * Decides when the messages for one party leave, after Nagle (RFC 896). While few questions are
- * open between the two, at once. With {@link #BUSY} of them the line is busy until all are
- * answered: who asks keeps his next questions until then, who answers keeps the answers. So under
- * load each wakes, syncs its log and writes to the network once for many, and without load nothing
- * waits.
+ * open between the two, at once. With {@link #BUSY} of them, or {@link #STILL_BUSY} soon after, the
+ * line is busy until all are answered: who asks keeps his next questions until then, who answers
+ * keeps the answers. So under load each wakes, syncs its log and writes to the network once for
+ * many, and without load nothing waits.
  *
  * <p>Messages are sealed, so they are only counted: what a coordinator sends is a question, what
  * others send an answer. Some get none, or are lost; therefore nothing waits for longer than {@link

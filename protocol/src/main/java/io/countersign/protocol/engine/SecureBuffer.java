@@ -81,7 +81,10 @@ final class SecureBuffer implements AutoCloseable {
     copy(from.view(), offset);
   }
 
-  /** Octet by octet: a copy in bulk would stay in the {@link VectorRegisters}. */
+  /**
+   * Octet by octet: a copy in bulk would stay in the {@link VectorRegisters}. Best effort, for a
+   * compiler may make one of it.
+   */
   private void copy(ByteBuffer from, int offset) {
     ByteBuffer to = view().slice(offset, from.capacity());
     for (int i = 0; i < from.capacity(); i++) {
