@@ -56,7 +56,7 @@ final class Attempts {
             header.epoch(),
             chosen.row(),
             chosen.signers(),
-            AttemptPlan.order(chosen.signers(), turn.matter().id()),
+            AttemptPlan.order(chosen.signers(), matter.id(), attempt),
             header.hash().octets(),
             turn.seconds()));
     turn.progress(turn.progress().planned());

@@ -24,7 +24,7 @@ class PlannerTest {
       Planner.Choice choice = planner(c -> c).choose(FAMILY, turn, Set.of()).orElseThrow();
 
       assertThat(choice.signers()).hasSize(3).isSorted().doesNotHaveDuplicates();
-      assertThat(AttemptPlan.order(choice.signers(), Octets.EMPTY.sha256()))
+      assertThat(AttemptPlan.order(choice.signers(), Octets.EMPTY.sha256(), 1))
           .containsExactlyInAnyOrderElementsOf(choice.signers());
       assertThat(FAMILY.separates(choice.row(), choice.signers())).isTrue();
     }

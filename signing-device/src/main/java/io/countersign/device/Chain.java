@@ -48,7 +48,8 @@ final class Chain {
     SignedRequest request = voted.request();
     if (!plan.mode().equals(SigningMode.SERIAL.label())
         || t <= 2
-        || AttemptPlan.order(plan.signers(), request.id()).get(t - 1) == voted.index()) {
+        || AttemptPlan.order(plan.signers(), request.id(), plan.attempt()).get(t - 1)
+            == voted.index()) {
       return step;
     }
     return step.effect(

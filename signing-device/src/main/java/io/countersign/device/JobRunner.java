@@ -7,7 +7,6 @@ import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,9 @@ final class JobRunner {
   private int computing;
 
   private boolean preparing;
-  private final AtomicBoolean workingAhead = new AtomicBoolean();
+
+  /** Whether it worked ahead since the last job or tick: the next would throw that away. */
+  private boolean workedAhead;
 
   /** Whether no proof can be prepared, until one was made. */
   private boolean prepared;
@@ -55,17 +56,9 @@ final class JobRunner {
 
   /** Beside the votes and the hops before; not under load, where it would only add to the work. */
   void workAhead(Effect.ExpectProof expected) {
-    if (computing == 0
-        && setup.limits().preparesProofs()
-        && workingAhead.compareAndSet(false, true)) {
-      compute.execute(
-          () -> {
-            try {
-              work.expect(expected.header());
-            } finally {
-              workingAhead.set(false);
-            }
-          });
+    if (computing == 0 && setup.limits().preparesProofs() && !workedAhead) {
+      workedAhead = true;
+      compute.execute(() -> work.expect(expected.header()));
     }
   }
 
@@ -88,11 +81,13 @@ final class JobRunner {
   /** A job is over, and what came of it was dealt with. */
   void ended() {
     computing--;
+    workedAhead = false;
     prepareWhileIdle();
   }
 
   /** Time went on. */
   void tick() {
+    workedAhead = false;
     prepared = false; // There may be another share.
     prepareWhileIdle();
   }

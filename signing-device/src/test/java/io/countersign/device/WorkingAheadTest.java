@@ -24,7 +24,7 @@ class WorkingAheadTest {
   @Test
   void allOfAChainButTheLastExpectAProof() {
     TestAttempt attempt = TestAttempt.serial(1, 1, 2, 4);
-    List<Integer> order = AttemptPlan.order(attempt.plan().signers(), attempt.request().id());
+    List<Integer> order = AttemptPlan.order(attempt.plan().signers(), attempt.request().id(), 1);
 
     for (int early : order.subList(0, 2)) {
       assertThat(ofVote(attempt, early))
@@ -43,12 +43,20 @@ class WorkingAheadTest {
   }
 
   @Test
+  void theNextAttemptBeginsElsewhere() {
+    Octets request = Octets.EMPTY.sha256();
+
+    assertThat(AttemptPlan.order(List.of(1, 2, 4), request, 2).get(0))
+        .isNotEqualTo(AttemptPlan.order(List.of(1, 2, 4), request, 1).get(0));
+  }
+
+  @Test
   void everySignerIsTheFirstOfSomeRequests() {
     assertThat(
             IntStream.range(0, 3)
                 .mapToObj(
                     i ->
-                        AttemptPlan.order(List.of(1, 2, 4), Octets.of(new byte[] {(byte) i}))
+                        AttemptPlan.order(List.of(1, 2, 4), Octets.of(new byte[] {(byte) i}), 1)
                             .get(0)))
         .containsExactlyInAnyOrder(1, 2, 4);
   }

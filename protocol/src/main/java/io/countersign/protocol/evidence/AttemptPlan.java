@@ -29,16 +29,17 @@ public record AttemptPlan(
   }
 
   /**
-   * The order in which a serial chain visits signers. Requests begin at different ones, since the
-   * first hop is the dearest. Devices use it to work ahead, and accept any other (CRYPTO.md 3.3).
+   * The order in which a serial chain visits signers. Requests, and the attempts of one, begin at
+   * different ones, since the first hop is the dearest. Devices use it to work ahead, and accept
+   * any other (CRYPTO.md 3.3).
    *
    * @param signers ascending
    * @param requestId SHA-256 of the request's payload
    */
-  public static List<Integer> order(List<Integer> signers, Octets requestId) {
+  public static List<Integer> order(List<Integer> signers, Octets requestId, int attempt) {
     List<Integer> order = new ArrayList<>(signers);
     byte[] id = requestId.toByteArray();
-    Collections.rotate(order, Byte.toUnsignedInt(id[id.length - 1]));
+    Collections.rotate(order, Byte.toUnsignedInt(id[id.length - 1]) + attempt);
     return List.copyOf(order);
   }
 
