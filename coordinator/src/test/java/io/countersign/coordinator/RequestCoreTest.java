@@ -1012,7 +1012,8 @@ class RequestCoreTest {
     @Test
     void line32RestsWhoHidesTheProofOfHisHopAndNotHisAccuser() {
       RequestBench bench = RequestBench.chaining();
-      bench.devices.get("device-1").lie();
+      List<Integer> order = bench.plan().order();
+      bench.devices.get("device-" + order.get(0)).lie();
       bench.answerAll();
       bench.answerAll();
       bench.agree(3);
@@ -1022,8 +1023,8 @@ class RequestCoreTest {
 
       assertThat(bench.view().culprits()).isEmpty();
       assertThat(bench.lastEvent(RequestEvent.AttemptFailed.class).reason())
-          .isEqualTo("device-1 gave no proof");
-      assertThat(bench.plan().signers()).containsExactly(2, 3);
+          .isEqualTo("device-" + order.get(0) + " gave no proof");
+      assertThat(bench.plan().signers()).containsExactly(order.get(1), 3);
     }
 
     @Test
