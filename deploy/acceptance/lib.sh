@@ -98,3 +98,6 @@ ring_java() {
   done
   java -Xmx128m -XX:+UseSerialGC "-Dcountersign.archive=$root/deploy/target/countersign.jsa" -cp "${path#:}:$(test_classpath)" "$@"
 }
+
+# has_line PATTERN: as grep -q, but reads to the end, so that whoever writes into the pipe does not fail.
+has_line() { [ "$(grep -c "$@")" -gt 0 ]; }

@@ -86,7 +86,7 @@ grep -q '"kind":"node-guard-erased"' "$nodes/amber/log/"*.jsonl || fail "no reco
 posted() { grep '"device":"amber","event":"missing-beats","severity":"critical"' "$work/posted" | grep -q "\"action\":\"$1\""; }
 posted alarm && posted erase || fail "the web hook heard: $(cat "$work/posted")"
 kill "$hook"
-"$countersign" status --format json | tr -d ' \n' | grep -q '"alarms":\[{"event":"missing-beats","severity":"critical"' || fail "status shows no alarm"
+"$countersign" status --format json | tr -d ' \n' | has_line '"alarms":\[{"event":"missing-beats","severity":"critical"' || fail "status shows no alarm"
 say "its web hook heard that it was disarmed and that it was erased; status shows the others' alarms"
 
 expect 78 timeout 60 "$countersign" node run --conf "$nodes/amber/node.conf" >"$work/out" 2>&1

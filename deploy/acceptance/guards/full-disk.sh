@@ -22,7 +22,7 @@ for round in 1 2; do
   halts=$(count cobalt 'cobalt does nothing: its log cannot be written (No space left on device)')
   says_why() { "$countersign" status >"$work/status" && grep -qE "^  cobalt +halted: its log cannot be written \(No space left on device\)$" "$work/status"; }
   until_true 60 says_why
-  "$countersign" status --format json | tr -d ' \n' | grep -o '"name":"cobalt"[^}]*' | grep -q '"state":"halted"' || fail "status --format json does not say that cobalt is halted"
+  "$countersign" status --format json | tr -d ' \n' | grep -o '"name":"cobalt"[^}]*' | has_line '"state":"halted"' || fail "status --format json does not say that cobalt is halted"
   rm "$log/filler"
   room=$SECONDS
   expect 0 "$countersign" sign "$work/full-$round-$n" --wait 120 >/dev/null 2>&1

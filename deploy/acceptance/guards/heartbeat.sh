@@ -11,7 +11,7 @@ say "all disarmed $(since "$begin") ms after the kill was asked for (limit 6000)
 printf 'waiting' >"$work/waiting"
 expect 5 "$countersign" sign "$work/waiting" --wait 3 2>/dev/null
 [ ! -e "$work/waiting.sig" ] || fail "signed without a heartbeat"
-! "$countersign" status --format json | grep -q '"main/' || fail "a disarmed device says that it could use a share"
+! "$countersign" status --format json | has_line '"main/' || fail "a disarmed device says that it could use a share"
 say "disarmed devices sign nothing: exit 5"
 
 before=$(count amber 'is armed with')

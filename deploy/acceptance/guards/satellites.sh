@@ -43,7 +43,7 @@ again basalt cobalt
 expect 0 "$countersign" node kill sat-1 >/dev/null
 expect 0 "$countersign" node start sat-1 >/dev/null
 until_true 30 "$countersign" satellite list --satellite sat-1
-"$countersign" satellite list --satellite sat-1 | grep -q 'amber is off' || fail "sat-1 forgot what it was told"
+"$countersign" satellite list --satellite sat-1 | has_line 'amber is off' || fail "sat-1 forgot what it was told"
 say "a satellite that was killed says off as before"
 expect 0 "$countersign" audit verify "$nodes/sat-1" >/dev/null
 
