@@ -84,13 +84,9 @@ public enum ContentKind {
     }
     String part = text.substring(0, dot);
     String header = unescape(decode(NOT_BASE64.matcher(part).replaceAll("")));
-    // A word such as "example" decodes to '{' too: it has to begin as JSON does, or be base64 alone
-    // and have what even a forgiving reader needs of a header.
-    boolean loose =
-        BASE64_FORM.matcher(part).matches()
-            && header.startsWith("{")
-            && (header.contains("}") || header.contains("alg"));
-    if (!loose && !JSON_OBJECT.matcher(header).lookingAt()) {
+    // Among other characters it has to begin as JSON does: a word such as "export" decodes to '{'.
+    boolean strict = BASE64_FORM.matcher(part).matches();
+    if (strict ? !header.startsWith("{") : !JSON_OBJECT.matcher(header).lookingAt()) {
       return DOCUMENT;
     }
     return header.contains("\"countersign-") ? ADMIN : JWS;

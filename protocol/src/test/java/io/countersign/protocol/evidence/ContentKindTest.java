@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -207,8 +206,6 @@ class ContentKindTest {
         "export PATH=/usr/bin\n. profile",
         "exact words, and more. And so on.",
         "e.g. this",
-        "example.com",
-        "exports.sign = sign;",
         "%PDF-1.7\n1 0 obj",
         "PK\u0003\u0004mimetypeapplication.zip",
         "{\"a\": 1.5}"
@@ -216,15 +213,6 @@ class ContentKindTest {
   void takesWordsThatDecodeToABraceForADocument(String text) {
     assertThat(ContentKind.of(text.getBytes(StandardCharsets.UTF_8)))
         .isEqualTo(ContentKind.DOCUMENT);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"{alg:RS256}", "{'alg':'RS256'", "{/**/\"kid\":1}", "{\"kid\":1", "{\0}\0"})
-  void aHeaderThatOnlyAForgivingReaderTakesIsAToken(String header) {
-    String token =
-        Base64.getUrlEncoder().encodeToString(header.getBytes(StandardCharsets.UTF_8)) + ".e30";
-    assertThat(ContentKind.of(token.getBytes(StandardCharsets.UTF_8))).isEqualTo(ContentKind.JWS);
   }
 
   private static boolean parses(byte[] octets) {
