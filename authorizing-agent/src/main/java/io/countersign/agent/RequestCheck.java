@@ -2,16 +2,16 @@ package io.countersign.agent;
 
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Approval;
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
-import io.countersign.protocol.wire.Wire;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * believed. Immutable.
  */
 final class RequestCheck {
-  private static final String DOCUMENT = ContentKind.DOCUMENT.purpose();
-
   private final Ring ring;
   private final Ring.Agent agent;
   private final Ring.Party device;
@@ -83,8 +81,8 @@ final class RequestCheck {
     signed.requireRequesterIn(ring);
     signed.requireValidAt(now);
     SigningRequest request = signed.request();
-    KeyRecord key = key(request);
-    requireKeyAllows(request, key);
+    Ring.KeySet key = key(request);
+    requireKeyAllows(request, key.record());
     requireDocument(signed, key, ask.content());
     long issued = now.getEpochSecond();
     long expires = Math.min(request.notAfter(), listed().notAfter());
@@ -107,7 +105,7 @@ final class RequestCheck {
     return ring.agent(agent.name()).orElseThrow();
   }
 
-  private KeyRecord key(SigningRequest request) {
+  private Ring.KeySet key(SigningRequest request) {
     Ring.KeySet key =
         ring.key(request.key())
             .orElseThrow(
@@ -115,14 +113,10 @@ final class RequestCheck {
                     new EvidenceException(
                         "request:key", "ring " + ring.name() + " has no key " + request.key()));
     check(!key.deleted(), "request:key", "key " + key.name() + " was deleted"); // M26
-    return key.record();
+    return key;
   }
 
   private void requireKeyAllows(SigningRequest request, KeyRecord key) {
-    check(
-        request.purpose().equals(key.purpose()),
-        "request:purpose",
-        "purpose " + request.purpose() + ", key " + key.name() + " is for " + key.purpose());
     check(
         key.quorums().containsKey(device.name()),
         "request:device",
@@ -144,43 +138,24 @@ final class RequestCheck {
         "key " + key.name() + " does not allow " + request.alg() + " in mode " + request.mode());
   }
 
-  private void requireDocument(SignedRequest signed, KeyRecord key, @Nullable Octets content) {
-    if (signed.request().form().equals(SigningRequest.FORM_DIGEST)) {
-      check(
-          key.digestOnly() && key.purpose().equals(DOCUMENT),
-          "request:digest-only",
-          "key " + key.name() + " signs nothing that its agents have not seen");
-      check(
-          signed.request().size() > Wire.MAX_CONTENT,
-          "request:digest-only",
-          "a document of "
-              + signed.request().size()
-              + " octets is signed with its content only; a digest alone is for documents of more"
-              + " than "
-              + Wire.MAX_CONTENT);
-      check(content == null, "request:content", "a digest alone was asked for, content was sent");
-      return;
+  private void requireDocument(SignedRequest signed, Ring.KeySet key, @Nullable Octets content) {
+    Optional<SigningRule.Violation> violation = SigningRule.check(key, signed, content);
+    if (violation.isPresent()) {
+      throw new EvidenceException(checkName(violation.get().reason()), violation.get().detail());
     }
-    if (content == null) {
-      throw new EvidenceException("request:content", "the document was not sent along");
+    if (SigningRule.isRingRecord(signed.request()) && content != null) {
+      // I3: of the ring's records only the next one.
+      AdminDocument.read(signed.request(), content.toByteArray(), ring);
     }
-    byte[] octets = content.toByteArray();
-    signed.requireContent(octets);
-    // DESIGN "Decided now" 7: a key signs only what its purpose names.
-    ContentKind kind = ContentKind.of(octets);
-    check(
-        kind.purpose().equals(key.purpose()),
-        "content:kind",
-        "the document parses as "
-            + kind.purpose()
-            + ", key "
-            + key.name()
-            + " is for "
-            + key.purpose());
-    if (kind == ContentKind.ADMIN) {
-      AdminDocument.read(
-          signed.request(), octets, ring); // I3: of the ring's records only the next one.
-    }
+  }
+
+  private static String checkName(SigningRule.Reason reason) {
+    return switch (reason) {
+      case PURPOSE -> "request:purpose";
+      case FORM -> "request:content";
+      case DIGEST -> "request:digest-only";
+      case KIND -> "content:kind";
+    };
   }
 
   private static void check(boolean holds, String check, String detail) {

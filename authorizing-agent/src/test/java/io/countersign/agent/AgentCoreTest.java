@@ -263,11 +263,11 @@ class AgentCoreTest {
   }
 
   @Test
-  void refusesTheDigestOfADocumentThatCouldHaveTravelled() {
+  void approvesADigestWhoseSizeIsUnknown() {
     Draft digest = new Draft();
     digest.form = "digest";
-    digest.size = Wire.MAX_CONTENT;
-    assertThat(refused(asked(ask(digest.sign(), null))).check()).isEqualTo("request:digest-only");
+    digest.size = SigningRequest.SIZE_UNKNOWN;
+    signs(asked(ask(digest.sign(), null)));
   }
 
   @Test
@@ -283,7 +283,9 @@ class AgentCoreTest {
   @Test
   void refusesContentOfAnotherKindThanTheKeysPurpose() {
     byte[] evidence = Asking.request(9).jws().text().getBytes(StandardCharsets.US_ASCII);
-    Refusal asDocument = refused(asked(ask(new Draft().content(evidence).sign(), evidence)));
+    byte[] token = "eyJhbGciOiJSUzI1NiJ9.e30".getBytes(StandardCharsets.US_ASCII);
+    Ring restricted = withMain(key -> Keys.withDigestOnly(key, false));
+    Refusal asDocument = refusedOf(restricted, ask(new Draft().content(token).sign(), token));
     assertThat(asDocument.check()).isEqualTo("content:kind");
     assertThat(asDocument.code()).isEqualTo(Refusal.Code.NOT_AUTHORIZED);
     Draft admin = new Draft();

@@ -19,6 +19,8 @@ final class Attempts {
   private static final int FAILURES_WITHOUT_PAUSE = 2;
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
+  private static final String KEY_CHANGED = "the key's record changed since it was planned";
+
   private Attempts() {}
 
   /**
@@ -89,10 +91,19 @@ final class Attempts {
   static void resume(Turn turn) {
     RequestEvent.AttemptPlanned plan = turn.stored().last().orElseThrow();
     if (!header(turn).hash().octets().equals(plan.header())) {
-      fail(turn, "the key's record changed since it was planned", List.of(), List.of());
+      fail(turn, KEY_CHANGED, List.of(), List.of());
       return;
     }
     begin(turn);
+  }
+
+  /** Ends an attempt whose header binds an earlier record of the key: no device signs under it. */
+  static void failIfKeyRevised(Turn turn) {
+    if (turn.stored().running()
+        && turn.matter().key().record().version() > 1
+        && !header(turn).hash().octets().equals(plan(turn.stored()).header())) {
+      fail(turn, KEY_CHANGED, List.of(), List.of());
+    }
   }
 
   private static void begin(Turn turn) {

@@ -2,18 +2,16 @@ package io.countersign.coordinator;
 
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.thresholdrsa.SigningMode;
-import io.countersign.protocol.wire.Wire;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +29,8 @@ final class Matter {
   private final PublicRecord record;
   private volatile @Nullable Known known;
   private volatile @Nullable AdminDocument admin;
+  private volatile @Nullable Matter revised;
+  private volatile boolean allowedByRevision;
 
   /** A header and what it was made for. */
   private record Known(int attempt, int row, List<Integer> signers, SessionHeader header) {}
@@ -47,28 +47,56 @@ final class Matter {
   }
 
   /**
-   * Everything about a request that the ring's record decides.
+   * Resolves the key and mode of a request. It also runs when the journal is replayed, under a
+   * later ring record, so it does not apply the rule for content: see {@link #admitted}.
    *
-   * @throws EvidenceException {@code request:key}, {@code request:purpose}, {@code header:alg} if
-   *     the key cannot sign it; {@code request:form} if content is missing, too much or too long,
-   *     or a digest alone is not allowed; {@code request:digest} if it is another document; {@code
-   *     request:kind} if the document is of a kind that the key must not sign
+   * @throws EvidenceException {@code request:key}, {@code header:alg} if the key cannot sign it
    */
   static Matter of(SignedRequest signed, Optional<Octets> content, Ring ring) {
-    SigningRequest request = signed.request();
-    Ring.KeySet key = keyOf(request, content, ring);
-    if (!key.record().purpose().equals(request.purpose())) {
-      throw new EvidenceException(
-          "request:purpose",
-          "key "
-              + key.name()
-              + " is for "
-              + key.record().purpose()
-              + ", not for "
-              + request.purpose());
+    Ring.KeySet key = keyOf(signed.request(), content, ring);
+    return new Matter(signed, content, key, modeOf(signed.request(), key));
+  }
+
+  /**
+   * As {@link #of}, for a new request, which {@link SigningRule} must allow.
+   *
+   * @throws EvidenceException also {@code request:purpose}; {@code request:form} if content is
+   *     missing, unexpected or too long, or a digest alone is not allowed; {@code request:digest}
+   *     if it is another document; {@code request:kind} if the key must not sign such content
+   */
+  static Matter admitted(SignedRequest signed, Optional<Octets> content, Ring ring) {
+    Matter matter = of(signed, content, ring);
+    Optional<SigningRule.Violation> violation = matter.violation();
+    if (violation.isPresent()) {
+      String check =
+          switch (violation.get().reason()) {
+            case PURPOSE -> "request:purpose";
+            case FORM, DIGEST -> "request:form";
+            case KIND -> "request:kind";
+          };
+      throw new EvidenceException(check, violation.get().detail());
     }
-    requireForm(signed, content, key.record());
-    return new Matter(signed, content, key, modeOf(request, key));
+    return matter;
+  }
+
+  private Optional<SigningRule.Violation> violation() {
+    return SigningRule.check(key, request, content.orElse(null));
+  }
+
+  /**
+   * The same request under the latest revision of its key; this object if there is no newer one.
+   */
+  Matter revised(Ring ring) {
+    Ring.KeySet latest = ring.key(key.name()).orElse(key);
+    if (latest.recordId().equals(key.recordId()) || !latest.modulus().equals(key.modulus())) {
+      return this;
+    }
+    Matter last = revised;
+    if (last == null || !last.key.recordId().equals(latest.recordId())) {
+      last = new Matter(request, content, latest, mode);
+      revised = last;
+    }
+    return last;
   }
 
   /**
@@ -76,7 +104,7 @@ final class Matter {
    * successor has the same name (M26).
    */
   private static Ring.KeySet keyOf(SigningRequest request, Optional<Octets> content, Ring ring) {
-    if (request.purpose().equals(ContentKind.ADMIN.purpose()) && content.isPresent()) {
+    if (SigningRule.isRingRecord(request) && content.isPresent()) {
       String signer = AdminDocument.signer(content.get().toByteArray()).orElse("");
       for (Ring.KeySet former : ring.retiredKeys()) {
         if (former.name().equals(request.key()) && Ring.serial(former.publicKey()).equals(signer)) {
@@ -131,68 +159,9 @@ final class Matter {
             + key.record().algorithms());
   }
 
-  private static void requireForm(
-      SignedRequest signed, Optional<Octets> content, KeyRecord record) {
-    SigningRequest request = signed.request();
-    boolean enclosed = request.form().equals(SigningRequest.FORM_CONTENT);
-    if (enclosed != content.isPresent()) {
-      throw new EvidenceException(
-          "request:form",
-          enclosed
-              ? "the request says that its document is enclosed, and it is not"
-              : "the request says that only its digest is given, and a document is enclosed");
-    }
-    if (!enclosed && !record.digestOnly()) {
-      throw new EvidenceException(
-          "request:form", "key " + record.name() + " signs no digest without its document");
-    }
-    if (content.isEmpty()) {
-      if (request.size() <= Wire.MAX_CONTENT) {
-        // Devices and agents refuse it too; here its sender hears so at once.
-        throw new EvidenceException(
-            "request:form",
-            "a document of "
-                + request.size()
-                + " octets is signed with its content only; a digest alone is for documents of more"
-                + " than "
-                + Wire.MAX_CONTENT);
-      }
-      return;
-    }
-    byte[] octets = content.get().toByteArray();
-    if (octets.length > Wire.MAX_CONTENT) {
-      throw new EvidenceException(
-          "request:form",
-          "the document has "
-              + octets.length
-              + " octets, at most "
-              + Wire.MAX_CONTENT
-              + " may be enclosed: send its digest alone");
-    }
-    signed.requireContent(octets);
-    ContentKind found = ContentKind.of(octets);
-    if (found == ContentKind.UNREADABLE) {
-      throw new EvidenceException(
-          "request:kind",
-          "the document begins as DER or BER does and cannot be read as that: no key signs it, for"
-              + " another reader may read more into it; put it into an archive");
-    }
-    String kind = found.purpose();
-    if (!kind.equals(record.purpose())) {
-      throw new EvidenceException(
-          "request:kind",
-          "the document is for a key of purpose "
-              + kind
-              + ", key "
-              + record.name()
-              + " is for "
-              + record.purpose());
-    }
-  }
-
   /**
    * Why nobody will sign this any more, though it is valid: the requester was revoked, the key was
-   * deleted, or it is a record of the ring whose turn is over (I3).
+   * deleted or no longer has the purpose, or it is a record of the ring whose turn is over (I3).
    */
   Optional<String> whyOver(Ring ring) {
     SigningRequest asked = request.request();
@@ -202,7 +171,15 @@ final class Matter {
     if (ring.key(key.name()).filter(Ring.KeySet::deleted).isPresent()) {
       return Optional.of("key " + key.name() + " was deleted"); // M26
     }
-    if (!asked.purpose().equals(ContentKind.ADMIN.purpose()) || content.isEmpty()) {
+    if (key.record().version() > 1 && !allowedByRevision) {
+      Optional<SigningRule.Violation> violation = violation();
+      if (violation.isPresent()) {
+        return Optional.of(
+            "the purposes of key " + key.name() + " were changed: " + violation.get().detail());
+      }
+      allowedByRevision = true;
+    }
+    if (!SigningRule.isRingRecord(asked) || content.isEmpty()) {
       return Optional.empty();
     }
     AdminDocument read = admin;
@@ -226,7 +203,7 @@ final class Matter {
   /** The ring's next record with its signature, if it is one (I3). */
   Optional<String> ringRecord(Octets signature) {
     return content
-        .filter(document -> request().purpose().equals(ContentKind.ADMIN.purpose()))
+        .filter(document -> SigningRule.isRingRecord(request()))
         .map(document -> AdminDocument.signed(document.toByteArray(), signature.toByteArray()));
   }
 
@@ -235,9 +212,7 @@ final class Matter {
    * ring's record that was signed, which may have to be brought again.
    */
   Matter after(RequestEvent ending) {
-    boolean record =
-        ending instanceof RequestEvent.Signed
-            && request().purpose().equals(ContentKind.ADMIN.purpose());
+    boolean record = ending instanceof RequestEvent.Signed && SigningRule.isRingRecord(request());
     return record ? this : new Matter(request, Optional.empty(), key, mode);
   }
 

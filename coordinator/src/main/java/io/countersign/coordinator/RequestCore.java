@@ -78,6 +78,8 @@ import java.util.Optional;
  *                    than usual, no other t are ready
  *  48    asking      the same, other t are ready        voting        AttemptFailed, next plan without it
  *  49    (nothing)   submitted with approvals           as 4 to 5     Accepted, ApprovalsGathered; who lacks is asked
+ *  50    any open    its key was revised during an      voting/wait   AttemptFailed, next plan; Failed if the key
+ *                    attempt                                          no longer allows it
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -135,7 +137,8 @@ final class RequestCore {
 
   /** Takes one step. */
   Step step(Stored stored, Progress progress, RequestInput input, Moment moment) {
-    Turn turn = new Turn(ring, limits, stored, progress, moment);
+    Turn turn = new Turn(ring, limits, stored.revised(ring), progress, moment);
+    Attempts.failIfKeyRevised(turn);
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
       turn.emit(
           new RequestEvent.Accepted(

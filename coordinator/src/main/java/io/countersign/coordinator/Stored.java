@@ -75,6 +75,16 @@ record Stored(
     return matter.orElseThrow();
   }
 
+  /** An open request under the latest revision of its key; this object if there is no newer one. */
+  Stored revised(Ring ring) {
+    Optional<Matter> latest = isOpen() ? matter.map(about -> about.revised(ring)) : matter;
+    return latest.equals(matter)
+        ? this
+        : new Stored(
+            latest, accepted, approvals, declined, withdrawn, attempts, last, running, excluded,
+            ending);
+  }
+
   /** The state after one more event. */
   Stored apply(RequestEvent event, Ring ring) {
     if (event instanceof RequestEvent.Accepted e) {

@@ -4,6 +4,7 @@ import io.countersign.device.DeviceRecord.Act;
 import io.countersign.device.DeviceRecord.Voted;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
@@ -137,8 +138,9 @@ final class AttemptLedger {
                           Octets.EMPTY));
       int added = open.attempt(voted.attempt()).isPresent() ? 0 : 1;
       SigningRequest asked = voted.signed().request();
+      long record = binding(voted.ringRecord(), asked);
       return put(open.with(Attempt.of(voted)), added)
-          .with(promise.voted(voted.ringRecord(), asked.dochash(), open.id(), asked.notAfter()));
+          .with(promise.voted(record, asked.dochash(), open.id(), asked.notAfter()));
     }
     boolean gives = act instanceof DeviceRecord.Released || act instanceof DeviceRecord.HopStarted;
     return request(act.request())
@@ -153,7 +155,13 @@ final class AttemptLedger {
   }
 
   private RecordPromise promised(OpenRequest open, Attempt attempt) {
-    return promise.given(attempt.ringRecord(), open.request().dochash(), open.id());
+    long record = binding(attempt.ringRecord(), open.request());
+    return promise.given(record, open.request().dochash(), open.id());
+  }
+
+  /** A log can name a record for a key other than the admin key; that binds the device to none. */
+  private static long binding(long ringRecord, SigningRequest request) {
+    return SigningRule.isRingRecord(request) ? ringRecord : 0;
   }
 
   AttemptLedger with(RecordPromise bound) {

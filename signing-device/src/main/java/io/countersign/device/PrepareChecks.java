@@ -1,10 +1,10 @@
 package io.countersign.device;
 
 import io.countersign.protocol.evidence.AdminDocument;
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -15,6 +15,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +57,10 @@ final class PrepareChecks {
     request.requireValidAt(now);
     Ring.KeySet key = key(request.request());
     int index = index(key);
-    checkPurpose(request.request(), key);
-    ContentRule.check(key.record(), request, prepare.content());
+    Optional<SigningRule.Violation> violation = SigningRule.check(key, request, prepare.content());
+    if (violation.isPresent()) {
+      throw refusal(violation.get());
+    }
     PublicRecord record = family(request.request(), key, prepare.plan());
     HeaderHash header = header(request, key, index, record, prepare);
     return new Checked(request, key, index, prepare.plan(), header);
@@ -70,8 +73,7 @@ final class PrepareChecks {
    * @throws Refusing, EvidenceException or CheckFailed, whichever check fails first
    */
   long ringRecord(Checked checked, @Nullable Octets content) {
-    boolean admin = checked.key().record().purpose().equals(ContentKind.ADMIN.purpose());
-    if (!admin || content == null) {
+    if (!SigningRule.isRingRecord(checked.request().request()) || content == null) {
       return 0;
     }
     AdminDocument document =
@@ -133,18 +135,14 @@ final class PrepareChecks {
                     self.name() + " holds no share of key " + key.name()));
   }
 
-  private static void checkPurpose(SigningRequest request, Ring.KeySet key) {
-    if (!request.purpose().equals(key.record().purpose())) {
-      throw new Refusing(
-          Code.NOT_AUTHORIZED,
-          "request:purpose",
-          "the request's purpose is "
-              + request.purpose()
-              + ", key "
-              + key.name()
-              + " is for "
-              + key.record().purpose());
-    }
+  private static Refusing refusal(SigningRule.Violation violation) {
+    String detail = violation.detail();
+    return switch (violation.reason()) {
+      case PURPOSE -> new Refusing(Code.NOT_AUTHORIZED, "request:purpose", detail);
+      case FORM -> new Refusing(Code.BAD_REQUEST, "content:missing", detail);
+      case DIGEST -> new Refusing(Code.NOT_AUTHORIZED, "content:digest-only", detail);
+      case KIND -> new Refusing(Code.NOT_AUTHORIZED, "content:kind", detail);
+    };
   }
 
   /** Mode, algorithm (A8) and family; then that this device can use its share of it. */

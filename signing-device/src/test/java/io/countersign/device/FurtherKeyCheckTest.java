@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.FurtherKey;
+import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -55,6 +57,30 @@ class FurtherKeyCheckTest {
     assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
         .isInstanceOf(Refusing.class)
         .hasMessageContaining("was deleted");
+  }
+
+  @Test
+  void aSecondAdminKeyBindsItToNoRecord() {
+    Ring ring = Bench.TEST_RING.freshRing();
+    TestPurposes.addSecondAdminKey(Bench.TEST_RING, ring, "second");
+    RingRecord next = RingChange.of(ring).revoke(TestRing.VISITOR).record(Bench.NOW);
+    byte[] document = RingChange.unsigned(ring, next).octets();
+    SignedRequest request =
+        TestPurposes.request(Bench.TEST_RING, "second", "admin", "record", document, Bench.NOW);
+    Ring.KeySet key = ring.key("second").orElseThrow();
+    PublicRecord shared = key.sharing(SigningMode.PARALLEL).orElseThrow();
+    List<Integer> signers = List.of(1, 2, 4);
+    int row = Bench.plan(Bench.request("any"), SigningMode.PARALLEL, 1, 1, 2, 4).row();
+    Plan plan = new Plan(1, "parallel", shared.keyId().octets(), 0, row, signers);
+    Octets header =
+        new Sessions(ring).header(key, request.request(), request.id(), plan).hash().octets();
+    Prepare prepare =
+        new Prepare(
+            request.id(), request.jws().text(), Octets.of(document), plan, header, List.of());
+
+    assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
+        .isInstanceOf(Refusing.class)
+        .hasMessageStartingWith("request:purpose");
   }
 
   private static long ringRecord(boolean atRest, Prepare prepare) {

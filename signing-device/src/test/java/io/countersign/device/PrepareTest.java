@@ -181,16 +181,14 @@ class PrepareTest {
     }
 
     @Test
-    void refusesToSignACertificateWithADocumentKey() throws CertificateEncodingException {
+    void signsTheContentsOfACertificateWithADocumentKey() throws CertificateEncodingException {
       byte[] tbs = Bench.party(2).tls().getTBSCertificate();
       SignedRequest certificate = Bench.TEST_RING.request(tbs, Bench.PKCS1, "any", Bench.NOW);
       List<String> approvals = Bench.approvals(certificate, 1);
 
-      assertRefuses(
-          device,
-          Bench.prepare(certificate, plan, Octets.of(tbs), approvals),
-          Code.NOT_AUTHORIZED,
-          "content:kind");
+      Prepare prepare = Bench.prepare(certificate, plan, Octets.of(tbs), approvals);
+
+      assertThat(device.ask(prepare, Voted.class).attempt()).isEqualTo(1);
     }
 
     @Test
@@ -232,7 +230,7 @@ class PrepareTest {
     }
 
     @Test
-    void refusesTheDigestOfADocumentThatCouldHaveTravelled() {
+    void signsADigestWhoseSizeIsUnknown() {
       SigningRequest r = requestFor("main", "document", Bench.DOCUMENT, "digest").request();
       SignedRequest digest =
           Bench.sign(
@@ -243,7 +241,7 @@ class PrepareTest {
                   r.alg(),
                   r.mode(),
                   r.digest(),
-                  Wire.MAX_CONTENT,
+                  SigningRequest.SIZE_UNKNOWN,
                   r.name(),
                   r.form(),
                   r.requester(),
@@ -251,11 +249,9 @@ class PrepareTest {
                   r.notAfter(),
                   r.nonce()));
 
-      assertRefuses(
-          device,
-          Bench.prepare(digest, plan, null, Bench.approvals(digest, 1)),
-          Code.NOT_AUTHORIZED,
-          "content:digest-only");
+      Prepare prepare = Bench.prepare(digest, plan, null, Bench.approvals(digest, 1));
+
+      assertThat(device.ask(prepare, Voted.class).attempt()).isEqualTo(1);
     }
 
     private SignedRequest requestFor(String key, String purpose, byte[] document, String form) {

@@ -4,6 +4,7 @@ import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
@@ -45,13 +46,15 @@ public final class RoomScript {
               .formatted(
                   key.name(),
                   key.bits(),
-                  key.purpose(),
+                  key.purposes(),
                   key.threshold(),
                   String.join(", ", key.devices()),
                   String.join(" and ", key.algorithms().keySet()),
                   quorums(key),
                   "; dealt by " + plan.leadOf(key),
-                  key.digestOnly() ? "; MAY SIGN A DIGEST THAT NOBODY CAN READ" : "",
+                  key.digestOnly() && key.purposes().contains(Purposes.DOCUMENT)
+                      ? "; SIGNS ANY BYTES, ALSO BY DIGEST"
+                      : "",
                   key.existed() ? existed(key) : ""));
     }
     for (Plan.Seat device : plan.seats(Role.DEVICE)) {

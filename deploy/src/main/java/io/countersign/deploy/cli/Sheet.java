@@ -92,7 +92,7 @@ record Sheet(
   List<String> lines() {
     return List.of(
         "request   " + id,
-        "document  " + name + ", " + size + " octets",
+        "document  " + name + ", " + length(),
         "digest    " + digest,
         "in words  " + words,
         "key       " + key + " (" + purpose + "), " + algorithm,
@@ -101,10 +101,14 @@ record Sheet(
         "you       " + (decision.equals(OPEN) ? "have not decided" : decision));
   }
 
+  private String length() {
+    return size == SigningRequest.SIZE_UNKNOWN ? "size unknown" : size + " octets";
+  }
+
   /** In one line of a list. */
   String line() {
-    return "%s  %-8s  %s, %d octets, key %s, asked by %s, until %s, %s"
+    return "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
         .formatted(
-            id, decision, name, size, key, requester, Instant.ofEpochSecond(notAfter), state);
+            id, decision, name, length(), key, requester, Instant.ofEpochSecond(notAfter), state);
   }
 }

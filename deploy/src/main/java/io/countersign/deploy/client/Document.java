@@ -1,5 +1,6 @@
 package io.countersign.deploy.client;
 
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * A document read once as a stream, of any length: its digests, and its octets as long as they are
  * few enough to travel.
  *
- * @param size octets
+ * @param size bytes, or {@link SigningRequest#SIZE_UNKNOWN}
  * @param digests by the name of the hash function
  * @param content the octets, if there are at most {@link Wire#MAX_CONTENT}
  */
@@ -28,6 +29,21 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
 
   public Document {
     digests = Map.copyOf(digests);
+  }
+
+  /**
+   * A document of which only the digest is known. Only a key that signs any bytes accepts it.
+   *
+   * @throws IllegalArgumentException if the digest has not the length of the algorithm's hash
+   */
+  public static Document ofDigest(SignatureAlgorithm algorithm, Octets digest) {
+    if (digest.length() != algorithm.digestLength()) {
+      throw new IllegalArgumentException(
+          "a %s digest has %d bytes, got %d"
+              .formatted(algorithm.hashAlgorithm(), algorithm.digestLength(), digest.length()));
+    }
+    return new Document(
+        SigningRequest.SIZE_UNKNOWN, Map.of(algorithm.hashAlgorithm(), digest), Optional.empty());
   }
 
   /**

@@ -4,9 +4,11 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -58,6 +60,7 @@ public final class Requests {
    *
    * @param name of the document, as people see it
    * @param validity how long the request is to be valid
+   * @param purpose the purpose that the request names
    */
   public record Wish(
       Document document,
@@ -65,7 +68,26 @@ public final class Requests {
       Ring.KeySet key,
       SignatureAlgorithm algorithm,
       String mode,
-      Duration validity) {
+      Duration validity,
+      String purpose) {
+    /** A wish for the purpose of the key that fits the document. */
+    public Wish(
+        Document document,
+        String name,
+        Ring.KeySet key,
+        SignatureAlgorithm algorithm,
+        String mode,
+        Duration validity) {
+      this(
+          document,
+          name,
+          key,
+          algorithm,
+          mode,
+          validity,
+          SigningRule.purposeFor(key.record(), document.content()));
+    }
+
     /** A wish whose request is valid for a day. */
     public Wish(
         Document document,
@@ -89,7 +111,7 @@ public final class Requests {
           FileChannel.open(
               folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         lock.lock(); // Given up with the channel.
-        Optional<SignedRequest> kept = kept(file);
+        Optional<SignedRequest> kept = kept(file).filter(request -> isFor(wish, request.request()));
         if (kept.isPresent()) {
           return kept.get();
         }
@@ -143,23 +165,37 @@ public final class Requests {
     byte[] nonce = new byte[NONCE_OCTETS];
     random.nextBytes(nonce);
     long now = clock.instant().getEpochSecond();
-    boolean travels = wish.document().content().isPresent() || !wish.key().record().digestOnly();
     SigningRequest request =
         new SigningRequest(
             SigningRequest.VERSION,
             wish.key().name(),
-            wish.key().record().purpose(),
+            wish.purpose(),
             wish.algorithm().label(),
             wish.mode(),
             wish.document().digest(wish.algorithm()).hex(),
             wish.document().size(),
             printable(wish.name()),
-            travels ? SigningRequest.FORM_CONTENT : SigningRequest.FORM_DIGEST,
+            form(wish),
             requester,
             now,
             now + wish.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
     return SignedRequest.sign(request, identity.publicKey().serial(), identity::sign);
+  }
+
+  /**
+   * Whether a kept request still fits: the key's purposes or the way of asking may have changed.
+   */
+  private static boolean isFor(Wish wish, SigningRequest kept) {
+    return kept.form().equals(form(wish))
+        && (kept.purpose().equals(wish.purpose())
+            || (kept.purpose().equals(Purposes.DOCUMENT) && wish.key().record().signsAnything()));
+  }
+
+  private static String form(Wish wish) {
+    return wish.document().content().isPresent()
+        ? SigningRequest.FORM_CONTENT
+        : SigningRequest.FORM_DIGEST;
   }
 
   /** Named by everything that makes two wishes one. */

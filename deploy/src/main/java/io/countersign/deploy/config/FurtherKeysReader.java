@@ -26,6 +26,8 @@ public final class FurtherKeysReader {
   /** For the ceremony; the keys last as long as the ring. */
   private static final Duration VALIDITY = Duration.ofDays(30);
 
+  private static final int LATEST_VERSION = 2;
+
   private final Ring ring;
   private final Problems problems = new Problems();
 
@@ -55,9 +57,12 @@ public final class FurtherKeysReader {
     String name = fields.text("ring");
     String lead = fields.text("lead");
     List<String> devices = ring.inForce(Role.DEVICE).stream().map(Ring.Party::name).toList();
-    KeyFields keyFields = new KeyFields(devices, problems);
+    KeyFields keyFields = new KeyFields(version, devices, problems);
     List<PlanKey> keys = fields.objects("keys").stream().map(keyFields::read).toList();
     fields.close();
+    if (version < 1 || version > LATEST_VERSION) {
+      problems.add("version " + version + ", this program knows 1 to " + LATEST_VERSION);
+    }
     if (!name.equals(ring.name())) {
       problems.add("ring: the file is for another ring than " + ring.name());
     }
@@ -82,12 +87,23 @@ public final class FurtherKeysReader {
     PlanGuard none = PlanGuard.NONE;
     if (problems.isEmpty()) {
       Plan.problems(
-              version, name, nonce, from, to, lead, seats, entitled, keys, none, List.of(), before)
+              Plan.VERSION,
+              name,
+              nonce,
+              from,
+              to,
+              lead,
+              seats,
+              entitled,
+              keys,
+              none,
+              List.of(),
+              before)
           .forEach(problems::add);
     }
     problems.throwIfAny(heading);
     return new Plan(
-        version, name, nonce, from, to, lead, seats, entitled, keys, none, List.of(), before);
+        Plan.VERSION, name, nonce, from, to, lead, seats, entitled, keys, none, List.of(), before);
   }
 
   /** Whether somebody may not approve for a key of which his device has a share (M30). */

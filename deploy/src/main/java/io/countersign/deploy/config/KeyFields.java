@@ -2,8 +2,12 @@ package io.countersign.deploy.config;
 
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,21 +18,28 @@ final class KeyFields {
   private static final List<String> ALGORITHMS =
       Arrays.stream(SignatureAlgorithm.values()).map(SignatureAlgorithm::label).toList();
 
+  private final int version;
   private final List<String> devices;
   private final Problems problems;
   private final AgentRights rights = new AgentRights();
 
+  KeyFields(List<String> devices, Problems problems) {
+    this(1, devices, problems);
+  }
+
   /**
+   * @param version of the file
    * @param devices that have a share of a key that names none
    */
-  KeyFields(List<String> devices, Problems problems) {
+  KeyFields(int version, List<String> devices, Problems problems) {
+    this.version = version;
     this.devices = devices;
     this.problems = problems;
   }
 
   PlanKey read(Fields fields) {
     String name = fields.text("name");
-    String purpose = fields.text("purpose");
+    Purposes purposes = purposes(name, fields);
     int bits = fields.number("bits");
     int threshold = fields.number("threshold");
     List<String> modes =
@@ -40,8 +51,11 @@ final class KeyFields {
     if (fields.has("agents")) {
       rights.name(name, fields.texts("agents"));
     }
-    // A digest alone says nothing to the people who approve it.
-    boolean digestOnly = fields.flag("digest-only", false);
+    boolean document = purposes.contains(Purposes.DOCUMENT);
+    boolean digestOnly = fields.flag("digest-only", document);
+    if (digestOnly && !document && version > 1) {
+      problem(name, "digest-only is for the purpose document; a typed purpose needs the content");
+    }
     PlanKey.Existing existing =
         new PlanKey.Existing(path(fields, "import"), path(fields, "import-passphrase-file"));
     String lead = fields.has("lead") ? fields.text("lead") : "";
@@ -57,7 +71,7 @@ final class KeyFields {
     modes.forEach(mode -> algorithms.put(mode, allowed));
     return new PlanKey(
         name,
-        purpose,
+        purposes.field(),
         bits,
         threshold,
         algorithms,
@@ -67,6 +81,37 @@ final class KeyFields {
         digestOnly,
         lead,
         existing);
+  }
+
+  private Purposes purposes(String key, Fields fields) {
+    List<String> typed = new ArrayList<>();
+    boolean list = fields.has("purposes");
+    if (list) {
+      typed.addAll(fields.texts("purposes"));
+    }
+    if (!list || fields.has("purpose")) {
+      typed.add(fields.text("purpose"));
+    }
+    if (list && fields.has("purpose")) {
+      problem(key, "it has both purpose and purposes: keep one");
+    }
+    try {
+      Purposes purposes = Purposes.of(typed);
+      if (version < 2 && (list || purposes.names().size() > 1)) {
+        problem(key, "a list of purposes needs 'version = 2' at the top of the file");
+      }
+      if (purposes.contains(Purposes.ADMIN) && !key.equals(RingRecord.SWA)) {
+        problem(key, "only the key swa can have the purpose admin");
+      }
+      return purposes;
+    } catch (IllegalArgumentException e) {
+      problem(key, String.valueOf(e.getMessage()));
+      return Purposes.ofField(Purposes.DOCUMENT);
+    }
+  }
+
+  private void problem(String key, String text) {
+    problems.add("key " + Name.printable(key) + ": " + text);
   }
 
   /** A whole path, for the lead reads the file wherever it runs; empty if there is none. */

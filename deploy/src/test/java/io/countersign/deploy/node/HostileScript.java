@@ -50,7 +50,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.cert.CertificateEncodingException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -267,14 +266,6 @@ final class HostileScript implements Runnable {
     SignedRequest forSwa = tools.request("swa", document, now - 5, now + 3600);
     Plan swa = tools.plan("swa", SigningMode.PARALLEL, 1, plan.signers());
     refused("a document under the swa key", device, prepare(forSwa, document, swa, mine));
-    try {
-      byte[] certificate = ring.parties().iterator().next().tls().getTBSCertificate();
-      SignedRequest forged = tools.request(MAIN, certificate, now - 5, now + 3600);
-      refused(
-          "a certificate under a document key", device, prepare(forged, certificate, plan, mine));
-    } catch (CertificateEncodingException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /**
@@ -607,7 +598,7 @@ final class HostileScript implements Runnable {
   private static String altered(SignedRequest request, SignedRequest other) {
     String payload = new String(request.jws().payload().toByteArray(), StandardCharsets.UTF_8);
     String changed = payload.replace(request.request().digest(), other.request().digest());
-    String[] parts = request.jws().text().split("\\.");
+    String[] parts = request.jws().text().split("\\.", -1);
     return parts[0]
         + "."
         + Base64.getUrlEncoder()

@@ -159,7 +159,7 @@ public final class Deal {
                         members.of(name).hello().identity()))
             .toList();
     return new KeyRecord(
-        KeyRecord.VERSION,
+        key.purposes().recordVersion(),
         key.name(),
         1,
         key.purpose(),

@@ -1,5 +1,6 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import io.countersign.protocol.thresholdrsa.SigningMode;
@@ -14,8 +15,7 @@ import java.util.stream.Stream;
 /**
  * A key to be dealt.
  *
- * @param purpose {@code admin} for the swa key, else as in {@link
- *     io.countersign.protocol.evidence.KeyRecord#PURPOSES}
+ * @param purpose as {@link Purposes#field}; {@code admin} for the swa key
  * @param bits of N: 2048, 3072 or 4096
  * @param threshold t of the devices
  * @param algorithms mode ({@code parallel}, {@code serial}) to the labels that are allowed; a mode
@@ -121,6 +121,14 @@ public record PlanKey(
         digestOnly,
         lead,
         Existing.NONE);
+  }
+
+  /**
+   * @throws IllegalArgumentException if {@link #purpose} is not valid, which a {@link Plan}
+   *     excludes
+   */
+  public Purposes purposes() {
+    return Purposes.ofField(purpose);
   }
 
   public Threshold tOfN() {

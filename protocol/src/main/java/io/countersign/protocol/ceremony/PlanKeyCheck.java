@@ -38,9 +38,11 @@ final class PlanKeyCheck {
 
   void key(PlanKey key) {
     String named = "key " + Name.printable(key.name()) + ": ";
-    require(
-        KeyRecord.PURPOSES.contains(key.purpose()),
-        named + "unknown purpose '" + Name.printable(key.purpose()) + "'");
+    try {
+      key.purposes();
+    } catch (IllegalArgumentException e) {
+      problems.accept(named + e.getMessage());
+    }
     require(BITS.contains(key.bits()), named + key.bits() + " bits, want one of 2048, 3072, 4096");
     require(!key.algorithms().isEmpty(), named + "no signing mode");
     existing(named, key);

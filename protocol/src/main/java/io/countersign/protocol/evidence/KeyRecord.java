@@ -16,10 +16,11 @@ import java.util.Set;
  * every session id binds, and with it every vote, proof and partial signature binds purpose, policy
  * and people. Signed by the {@code swa} key, the {@code swa} key's own record by itself.
  *
- * @param v version, 1
+ * @param v format version: 1, or 2 where {@link Purposes#recordVersion} needs it; the fields are
+ *     the same
  * @param name name of the key set
  * @param version counts changes of this record from 1
- * @param purpose {@code document}, {@code admin}, ...
+ * @param purpose the key's purposes, as {@link Purposes#field}
  * @param threshold t
  * @param families {@code add}, {@code plain} or {@code poly}, and/or {@code mult}, to the hex keyId
  *     of their public record, all over one N
@@ -27,9 +28,8 @@ import java.util.Set;
  *     mode that is missing is not allowed
  * @param devices ascending by index, from 1, without gaps
  * @param quorums device name to the number of agents needed there, at least 2 (M24)
- * @param digestOnly whether a digest alone may be signed, without the content, where the request
- *     says that the document is too large to travel. Nobody but the requester sees then what is
- *     signed, and he can lie about the size: a key that has this signs whatever its requesters want
+ * @param digestOnly whether a key of purpose {@code document} signs any bytes, also by their digest
+ *     alone; otherwise it signs only content that its devices inspect
  * @param imported whether the key existed whole before it was dealt: whoever kept a copy of it
  *     signs without the ring, and no record shows that (issue 4, "Existing keys")
  */
@@ -47,6 +47,7 @@ public record KeyRecord(
     boolean imported) {
   public static final String TYPE = "countersign-key+jws";
   public static final int VERSION = 1;
+  private static final int LATEST_VERSION = 2;
   public static final int MAX_CHARS = 256 * 1024;
 
   /** Fewest agents that any device asks (M24): no single person's card is enough. */
@@ -55,9 +56,8 @@ public record KeyRecord(
   /** Most agents that a device can ask: so many approvals are read with one request. */
   public static final int MAX_QUORUM = 32;
 
-  /** Purposes that exist (DESIGN.md "Decided now" 7). */
-  public static final Set<String> PURPOSES =
-      Set.of("document", "admin", "x509", "crl", "cms", "jws", "timestamp");
+  /** The names of all purposes. */
+  public static final Set<String> PURPOSES = Set.copyOf(Purposes.KNOWN);
 
   /**
    * A device of this key. The index belongs to the key, not to the ring.
@@ -73,10 +73,12 @@ public record KeyRecord(
     algorithms = Map.copyOf(algorithms);
     devices = List.copyOf(devices);
     quorums = Map.copyOf(quorums);
-    check(v == VERSION, "version " + v + ", this program knows " + VERSION);
+    check(
+        v >= VERSION && v <= LATEST_VERSION,
+        "version " + v + ", this program knows " + VERSION + " to " + LATEST_VERSION);
     Name.require("key", name);
     check(version >= 1, "record version must be at least 1, got " + version);
-    check(PURPOSES.contains(purpose), "unknown purpose '" + Name.printable(purpose) + "'");
+    checkPurposes(v, purpose);
     int n = devices.size();
     check(threshold >= 2 && threshold <= n, "need 2 <= t <= n, got t=" + threshold + " n=" + n);
     check(!families.isEmpty(), "no sharing family");
@@ -98,6 +100,24 @@ public record KeyRecord(
     check(
         imported || !families.containsKey(Family.PLAIN.label()),
         "family plain is for imported keys alone");
+  }
+
+  public Purposes purposes() {
+    return Purposes.ofField(purpose);
+  }
+
+  /** Whether the key signs any bytes of any size, whatever other purposes it has. */
+  public boolean signsAnything() {
+    return digestOnly && purposes().contains(Purposes.DOCUMENT);
+  }
+
+  private static void checkPurposes(int v, String purpose) {
+    try {
+      int needed = Purposes.ofField(purpose).recordVersion();
+      check(v == needed, "version " + v + ", but purpose " + purpose + " has version " + needed);
+    } catch (IllegalArgumentException e) {
+      throw new EvidenceException("key-record", String.valueOf(e.getMessage()));
+    }
   }
 
   /**

@@ -62,7 +62,8 @@ final class KeySets {
 
   /**
    * Those of a later record (M26): what has stayed is not checked again, what is new has the
-   * signature of the party that asked for it, and those of the devices that hold its shares.
+   * signature of the party that asked for it, and those of the devices that hold its shares. A
+   * {@link KeyRevision} has the signature of the key itself.
    *
    * @param before the record before, of which {@link RingSuccession} says what may change
    * @throws EvidenceException as {@link #first}, and {@code key-record:held}
@@ -80,6 +81,8 @@ final class KeySets {
       boolean stays = i < known.size() && entry.isSame(before.record.keys().get(i));
       if (stays) {
         sets.put(known.get(i).as(entry.deleted()));
+      } else if (i < known.size() && !known.get(i).name().equals(RingRecord.SWA)) {
+        sets.put(KeyRevision.apply(known.get(i), entry.record()));
       } else {
         Jws jws = parse(entry);
         sets.requireSignedByParty(jws);
@@ -165,7 +168,7 @@ final class KeySets {
     return Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
   }
 
-  private static KeyRecord read(Jws jws) {
+  static KeyRecord read(Jws jws) {
     return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
   }
 

@@ -150,6 +150,22 @@ public final class RingChange {
   }
 
   /**
+   * Gives a key other purposes. Its shares and public key stay.
+   *
+   * @param signature the key's own signature of {@link KeyRevision#unsigned}
+   * @throws EvidenceException {@code ring-record:change} if there is no such key
+   */
+  public RingChange reviseKey(KeyRevision revision, Octets signature) {
+    String name = revision.record().name();
+    int at = names.indexOf(name);
+    require(at >= 0, "there is no key " + name + " in ring " + ring.name());
+    RingRecord.KeyEntry old = keys.get(at);
+    String record = revision.unsigned().with(signature.toByteArray()).text();
+    keys.set(at, new RingRecord.KeyEntry(record, old.families(), old.holders(), old.deleted()));
+    return this;
+  }
+
+  /**
    * A key signs nothing from now on, for good, and its devices destroy their shares (M26). What it
    * signed can still be verified.
    *
@@ -162,6 +178,15 @@ public final class RingChange {
     require(!keys.get(at).deleted(), name + " is deleted already");
     keys.set(at, keys.get(at).deletedNow());
     return this;
+  }
+
+  /** Whether the next record would be the same as the current one. */
+  public boolean changesNothing() {
+    RingRecord last = ring.record();
+    return parties.equals(last.parties())
+        && agents.equals(last.agents())
+        && keys.equals(last.keys())
+        && guards.equals(last.guards());
   }
 
   /**

@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * What a record may change of the one before it (I3): it revokes parties and agents, for good, it
  * renews TLS certificates, it says anew how long cards last and what guards need to hear. It adds
- * keys and says who may approve for them, deletes keys, for good, and gives the swa key a successor
- * (M26). Names, roles, addresses, identity and agreement keys, cards and what is said of a key
- * stay. What would leave too little to make another record is no next record either: nobody could
- * mend it.
+ * keys and says who may approve for them, revises their purposes, deletes keys, for good, and gives
+ * the swa key a successor (M26). Names, roles, addresses, identity and agreement keys, cards and
+ * all else of a key stay. What would leave too little to make another record is no next record
+ * either: nobody could mend it.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -54,9 +54,30 @@ final class RingSuccession {
       if (name.equals(RingRecord.SWA)) {
         require(!is.deleted(), "the swa key is never deleted: give it a successor");
       } else {
-        require(is.isSame(was), "it has another key set for " + name);
+        require(is.isSame(was) || isRevised(was, is), "it has another key set for " + name);
         require(is.deleted() || !was.deleted(), name + " was deleted");
       }
+    }
+  }
+
+  /** Whether only the key's record differs; {@link KeySets} checks that as a revision. */
+  private static boolean isRevised(RingRecord.KeyEntry was, RingRecord.KeyEntry is) {
+    return !is.deleted()
+        && is.families().equals(was.families())
+        && is.holders().equals(was.holders());
+  }
+
+  /**
+   * Checks for a record that is not signed yet. Stored records are not held to them, so a ring
+   * whose history breaks one still opens.
+   *
+   * @throws EvidenceException {@code ring-record:change}
+   */
+  static void checkProposed(RingView before, RingView next) {
+    for (Ring.KeySet key : next.keys.values()) {
+      require(
+          before.keys.containsKey(key.name()) || !key.record().purposes().contains(Purposes.ADMIN),
+          "key " + key.name() + " has the purpose admin, which only the key swa can have");
     }
   }
 

@@ -10,11 +10,11 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
  *
  * @param v version, 1
  * @param key name of the key set
- * @param purpose purpose of the key, repeated so that every signature of this JWS binds it
+ * @param purpose one purpose of the key, repeated so that every signature of this JWS binds it
  * @param alg label such as {@code RSASSA-PKCS1-v1_5-SHA256}
  * @param mode {@code parallel}, {@code serial} or {@code any}
  * @param digest hash of the document under the algorithm's hash, lower-case hex
- * @param size octets of the document
+ * @param size bytes of the document, or {@link #SIZE_UNKNOWN}
  * @param name the document's name as people see it; no path
  * @param form {@code content} if the document travels with the request, {@code digest} if its
  *     digest alone does
@@ -46,6 +46,9 @@ public record SigningRequest(
   /** The last second that evidence may name, the end of the year 9999; every reader can show it. */
   public static final long LAST_SECOND = 253_402_300_799L;
 
+  /** The size in a request of form {@code digest} whose requester has only the digest. */
+  public static final long SIZE_UNKNOWN = -1;
+
   public static final String FORM_CONTENT = "content";
   public static final String FORM_DIGEST = "digest";
   public static final String MODE_ANY = "any";
@@ -62,7 +65,9 @@ public record SigningRequest(
     check(
         Hex.spells(digest, algorithm.digestLength()),
         "digest must be " + algorithm.digestLength() + " octets in lower-case hex");
-    check(size > 0, "size must be at least 1 octet, got " + size);
+    check(
+        size >= 0 || (size == SIZE_UNKNOWN && form.equals(FORM_DIGEST)),
+        "size must not be negative, got " + size);
     check(
         !name.isEmpty()
             && name.length() <= 255
@@ -90,6 +95,15 @@ public record SigningRequest(
   /** The hash of the document: {@code algorithm().digestLength()} octets. */
   public Octets dochash() {
     return Octets.ofHex(digest);
+  }
+
+  /**
+   * Whether a document is the one that this request is for.
+   *
+   * @param otherDigest its hash under {@link #algorithm}
+   */
+  public boolean matches(long otherSize, Octets otherDigest) {
+    return (size == otherSize || size == SIZE_UNKNOWN) && otherDigest.equals(dochash());
   }
 
   private static SignatureAlgorithm algorithm(String label) {

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Signature;
 import java.time.Instant;
@@ -152,9 +153,9 @@ public final class EvidenceCheck {
       throw new EvidenceException(
           "key:deleted", key.name() + " was deleted when its signature was released");
     }
-    if (!key.record().purpose().equals(asked.purpose())) {
+    if (!SigningRule.hasPurpose(key.record(), asked.purpose())) {
       throw new EvidenceException(
-          "request:purpose", key.name() + " is for " + key.record().purpose());
+          "request:purpose", key.name() + " is for " + key.record().purposes());
     }
     String mode = file.signingMode().label();
     if (!asked.mode().equals(mode) && !asked.mode().equals(SigningRequest.MODE_ANY)) {

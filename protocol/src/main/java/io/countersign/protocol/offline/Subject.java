@@ -24,11 +24,11 @@ public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
    */
   void requireOf(SigningRequest request) {
     Octets own = digest.apply(request.algorithm());
-    if (size != request.size() || !own.equals(request.dochash())) {
+    if (!request.matches(size, own)) {
       throw new EvidenceException(
           "request:digest",
-          "the evidence is of another document: '%s' has %d octets and digest %s, this one %d and %s"
-              .formatted(request.name(), request.size(), request.digest(), size, own));
+          "the evidence is of another document: '%s' has digest %s, this one %s (%d bytes)"
+              .formatted(request.name(), request.digest(), own, size));
     }
   }
 

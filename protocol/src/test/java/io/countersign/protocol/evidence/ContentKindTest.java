@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import org.bouncycastle.asn1.ASN1Primitive;
-import org.junit.jupiter.api.Assumptions;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERSequence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -72,7 +74,7 @@ class ContentKindTest {
       indefinite[at + 1] = (byte) 0x80;
     }
     indefinite[0] = 0x30;
-    assertThat(ContentKind.of(indefinite)).isEqualTo(ContentKind.UNREADABLE);
+    assertThat(ContentKind.of(indefinite)).isEqualTo(ContentKind.DOCUMENT);
     byte[] inner = new byte[Wire.MAX_CONTENT];
     int length = 0;
     for (int at = inner.length - 5; at >= 0; at -= 5, length += 5) {
@@ -84,7 +86,7 @@ class ContentKindTest {
     }
     int rest = inner.length % 5;
     assertThat(ContentKind.of(Arrays.copyOfRange(inner, rest, inner.length)))
-        .isEqualTo(ContentKind.UNREADABLE);
+        .isEqualTo(ContentKind.DOCUMENT);
   }
 
   static List<Path> naughty() {
@@ -142,39 +144,34 @@ class ContentKindTest {
     assertThat(KeyRecord.PURPOSES).doesNotContain(ContentKind.UNREADABLE.purpose());
   }
 
-  @ParameterizedTest
-  @MethodSource("names")
-  void isNoDocumentIfItIsFramedAsDerAndDoesNotParse(String name) {
-    byte[] whole = octets(name);
-    Assumptions.assumeTrue((whole[0] == 0x30 || whole[0] == 0x31) && whole.length > 131);
-    long seed = 20261121;
-    Random random = new Random(seed);
-    int unreadable = 0;
-    for (int round = 0; round < 2000; round++) {
-      byte[] altered = whole.clone();
-      altered[4 + random.nextInt(whole.length - 4)] = (byte) random.nextInt(256);
-      if (!parses(altered)) {
-        unreadable++;
-        assertThat(ContentKind.of(altered))
-            .as("seed " + seed + " round " + round)
-            .isEqualTo(ContentKind.UNREADABLE);
-      }
+  /** A verifier that does not look at the field would accept a signature over it. */
+  @Test
+  void aCertificateWithAMalformedFieldIsNoCertificateAndStillASigningInput() {
+    byte[] tbs = octets("TBSCertificate");
+    tbs[new String(tbs, StandardCharsets.ISO_8859_1).indexOf("260101000000Z")] = 'x';
+
+    assertThat(ContentKind.of(tbs)).isEqualTo(ContentKind.UNREADABLE);
+    assertThat(ContentKind.ofSigningInput(tbs)).contains(ContentKind.X509);
+  }
+
+  @Test
+  void theOutlineOfACertificateIsNotEnough() throws IOException {
+    ASN1Encodable[] fields = ASN1Sequence.getInstance(octets("TBSCertificate")).toArray();
+    fields[6] = new DERSequence(new ASN1Integer(1)); // The public key.
+
+    assertThat(ContentKind.of(new DERSequence(fields).getEncoded()))
+        .isEqualTo(ContentKind.UNREADABLE);
+  }
+
+  @Test
+  void aKeyStoreAndACutCertificateAreDocuments() {
+    byte[] store = Rings.SMALL.keystore("device-1", "passphrase".toCharArray());
+    byte[] cut = Arrays.copyOf(octets("TBSCertificate"), 200);
+
+    for (byte[] content : List.of(store, cut)) {
+      assertThat(ContentKind.of(content)).isEqualTo(ContentKind.DOCUMENT);
+      assertThat(ContentKind.ofSigningInput(content)).isEmpty();
     }
-    assertThat(unreadable).isPositive();
-  }
-
-  @Test
-  void indefiniteLengthThatDoesNotParseIsNoDocument() {
-    byte[] der = octets("certificate");
-    byte[] open = Arrays.copyOf(der, der.length);
-    open[1] = (byte) 0x80;
-    assertThat(ContentKind.of(open)).isEqualTo(ContentKind.UNREADABLE);
-  }
-
-  @Test
-  void aShortSequenceWithAnObjectIdentifierThatDoesNotParseIsNoDocument() {
-    byte[] broken = {0x31, 8, 0x30, 6, 6, 1, 42, 0x31, 9, 5};
-    assertThat(ContentKind.of(broken)).isEqualTo(ContentKind.UNREADABLE);
   }
 
   @Test
@@ -196,8 +193,10 @@ class ContentKindTest {
         "e\u0000yJhbGciOiJSUzI1NiJ9.e30",
         "ewogICJhbGciOiAiUlMyNTYi\nfQ.e30"
       })
-  void aTokenWithOtherCharactersInItIsAToken(String text) {
-    assertThat(ContentKind.of(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(ContentKind.JWS);
+  void aTokenWithOtherCharactersInItIsMalformedAndStillASigningInput(String text) {
+    byte[] token = text.getBytes(StandardCharsets.UTF_8);
+    assertThat(ContentKind.of(token)).isEqualTo(ContentKind.UNREADABLE);
+    assertThat(ContentKind.ofSigningInput(token)).contains(ContentKind.JWS);
   }
 
   @ParameterizedTest
@@ -213,15 +212,6 @@ class ContentKindTest {
   void takesWordsThatDecodeToABraceForADocument(String text) {
     assertThat(ContentKind.of(text.getBytes(StandardCharsets.UTF_8)))
         .isEqualTo(ContentKind.DOCUMENT);
-  }
-
-  private static boolean parses(byte[] octets) {
-    try {
-      ASN1Primitive.fromByteArray(octets);
-      return true;
-    } catch (IOException | RuntimeException e) {
-      return false;
-    }
   }
 
   @Test

@@ -30,6 +30,11 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v1CertificateBuilder;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.ocsp.BasicOCSPRespBuilder;
+import org.bouncycastle.cert.ocsp.CertificateID;
+import org.bouncycastle.cert.ocsp.CertificateStatus;
+import org.bouncycastle.cert.ocsp.OCSPException;
+import org.bouncycastle.cert.ocsp.RespID;
 import org.bouncycastle.cms.CMSException;
 import org.bouncycastle.cms.CMSProcessableByteArray;
 import org.bouncycastle.cms.CMSSignedData;
@@ -39,6 +44,7 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.operator.jcajce.JcaDigestCalculatorProviderBuilder;
+import org.bouncycastle.pkcs.PKCS10CertificationRequestBuilder;
 import org.bouncycastle.tsp.TSPAlgorithms;
 import org.bouncycastle.tsp.TSPException;
 import org.bouncycastle.tsp.TimeStampRequestGenerator;
@@ -75,6 +81,7 @@ final class Samples {
       Samples samples = new Samples();
       Map<String, Sample> all = new LinkedHashMap<>();
       samples.certificates(all);
+      samples.requestAndResponse(all);
       samples.cms(all);
       samples.timestamp(all);
       samples.jws(all);
@@ -83,6 +90,7 @@ final class Samples {
         | IOException
         | CMSException
         | TSPException
+        | OCSPException
         | GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
@@ -130,6 +138,32 @@ final class Samples {
         "TBSCertList without entries",
         ContentKind.CRL,
         empty.toASN1Structure().getTBSCertList().getEncoded());
+  }
+
+  private void requestAndResponse(Map<String, Sample> all)
+      throws IOException, OperatorCreationException, OCSPException {
+    put(
+        all,
+        "CertificationRequestInfo",
+        ContentKind.CSR,
+        new PKCS10CertificationRequestBuilder(NAME, SubjectPublicKeyInfo.getInstance(spki()))
+            .build(signer)
+            .toASN1Structure()
+            .getCertificationRequestInfo()
+            .getEncoded());
+    CertificateID id =
+        new CertificateID(
+            new JcaDigestCalculatorProviderBuilder().build().get(CertificateID.HASH_SHA1),
+            certificate,
+            BigInteger.TEN);
+    put(
+        all,
+        "ResponseData",
+        ContentKind.OCSP,
+        new BasicOCSPRespBuilder(new RespID(NAME))
+            .addResponse(id, CertificateStatus.GOOD)
+            .build(signer, null, FROM)
+            .getTBSResponseData());
   }
 
   private void cms(Map<String, Sample> all)
@@ -183,7 +217,17 @@ final class Samples {
     String payload = base64("{\"iss\":\"amber\"}");
     String header = base64("{\"alg\":\"RS256\"}");
     text(all, "JWS signing input", ContentKind.JWS, header + "." + payload);
-    text(all, "JWS", ContentKind.JWS, header + "." + payload + ".c2ln");
+    text(all, "JWS", ContentKind.JWS, header + "." + payload + ".n4bQgYhMfWWaL-qgxVrQ");
+    text(
+        all,
+        "JWS signing input with a dot in its payload",
+        ContentKind.JWS,
+        header + "." + payload.substring(0, 5) + "." + payload.substring(5));
+    text(
+        all,
+        "JWS whose key is named like the product",
+        ContentKind.JWS,
+        base64("{\"alg\":\"RS256\",\"kid\":\"countersign-main\"}") + "." + payload);
     text(all, "JWS with an empty payload", ContentKind.JWS, header + ".");
     text(
         all,
@@ -193,9 +237,9 @@ final class Samples {
     text(
         all,
         "JWS with a byte order mark",
-        ContentKind.JWS,
+        ContentKind.UNREADABLE,
         base64("\ufeff{\"alg\":\"RS256\"}") + ".");
-    text(all, "JWS with padding", ContentKind.JWS, "eyJhbGciOiJSUzI1NiJ9IA==." + payload);
+    text(all, "JWS with padding", ContentKind.UNREADABLE, "eyJhbGciOiJSUzI1NiJ9IA==." + payload);
     text(
         all,
         "JWS with unencoded payload (RFC 7797)",

@@ -46,7 +46,7 @@ class SigningRequestTest {
         with("abab\"", "ABAB\""),
         with("abab\"", "zzzz\""),
         with("\"ab", "\"abab"),
-        with("\"size\":5", "\"size\":0"),
+        with("\"size\":5", "\"size\":-1"),
         with("\"size\":5", "\"size\":-5"),
         with("\"content\"", "\"text\""),
         with("\"notBefore\":1000", "\"notBefore\":0"),

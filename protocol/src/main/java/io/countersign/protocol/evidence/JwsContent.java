@@ -1,0 +1,100 @@
+package io.countersign.protocol.evidence;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Content that begins with a JWS header: a JSON object with {@code alg}, in base64, and a dot.
+ *
+ * <p>The header is found as a tolerant verifier would find it: in either alphabet, with or without
+ * padding, skipping other characters. Only {@link #kind} asks for the form of RFC 7515.
+ */
+final class JwsContent {
+  private static final Pattern NOT_BASE64 = Pattern.compile("[^A-Za-z0-9+/_-]+");
+  private static final Pattern BASE64URL = Pattern.compile("[A-Za-z0-9_-]*");
+  private static final Pattern PAYLOAD = Pattern.compile("[A-Za-z0-9_-]*+(\\.[A-Za-z0-9_-]*+)?");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\u([0-9a-fA-F]{4})");
+  private static final Pattern ALGORITHM = Pattern.compile("\"alg\"\\s*:");
+  private static final Pattern UNENCODED = Pattern.compile("\"b64\"\\s*:\\s*false");
+  private static final Pattern OWN_TYPE = Pattern.compile("\"typ\"\\s*:\\s*\"countersign-");
+
+  private final String encodedHeader;
+  private final String header;
+  private final String rest;
+
+  private JwsContent(String encodedHeader, String header, String rest) {
+    this.encodedHeader = encodedHeader;
+    this.header = header;
+    this.rest = rest;
+  }
+
+  static Optional<JwsContent> of(byte[] content) {
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    int dot = text.indexOf('.');
+    if (dot < 1) {
+      return Optional.empty();
+    }
+    String encoded = text.substring(0, dot);
+    String json = decode(encoded).replace("\ufeff", "").stripLeading();
+    String header = json.startsWith("{") ? unescape(json) : "";
+    return ALGORITHM.matcher(header).find()
+        ? Optional.of(new JwsContent(encoded, header, text.substring(dot + 1)))
+        : Optional.empty();
+  }
+
+  /** As {@link ContentKind#of}. */
+  ContentKind kind() {
+    return isWellFormed() ? claimedKind() : ContentKind.UNREADABLE;
+  }
+
+  /**
+   * As {@link ContentKind#ofSigningInput}. With {@code b64} false the payload is any text (RFC
+   * 7797). Otherwise a second dot starts the signature, unless all parts together decode to text: a
+   * verifier that splits at the last dot would take that for the payload.
+   */
+  Optional<ContentKind> signingInput() {
+    boolean signed =
+        !isUnencoded() && rest.indexOf('.') >= 0 && decode(rest).indexOf('\ufffd') >= 0;
+    return signed ? Optional.empty() : Optional.of(claimedKind());
+  }
+
+  private ContentKind claimedKind() {
+    return OWN_TYPE.matcher(header).find() ? ContentKind.ADMIN : ContentKind.JWS;
+  }
+
+  private boolean isUnencoded() {
+    return UNENCODED.matcher(header).find();
+  }
+
+  private boolean isWellFormed() {
+    if (!BASE64URL.matcher(encodedHeader).matches()
+        || !(isUnencoded() || PAYLOAD.matcher(rest).matches())) {
+      return false;
+    }
+    try {
+      byte[] json = Base64.getUrlDecoder().decode(encodedHeader);
+      return Json.read("jws", json, JsonNode.class).path("alg").isTextual();
+    } catch (EvidenceException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private static String decode(String base64) {
+    String digits = NOT_BASE64.matcher(base64).replaceAll("").replace('-', '+').replace('_', '/');
+    int end = digits.length() % 4 == 1 ? digits.length() - 1 : digits.length();
+    return new String(Base64.getDecoder().decode(digits.substring(0, end)), StandardCharsets.UTF_8);
+  }
+
+  private static String unescape(String json) {
+    return ESCAPE
+        .matcher(json)
+        .replaceAll(
+            match ->
+                Matcher.quoteReplacement(
+                    Character.toString((char) Integer.parseInt(match.group(1), 16))));
+  }
+}

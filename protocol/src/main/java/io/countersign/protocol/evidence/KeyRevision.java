@@ -1,0 +1,163 @@
+package io.countersign.protocol.evidence;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The next version of a key's record, with other purposes and everything else unchanged.
+ *
+ * <p>The key itself signs it, in a request of purpose {@code admin} that the key's own agents
+ * approve. It takes effect with the ring record that contains it ({@link RingChange#reviseKey}). So
+ * neither the admin key's owner nor the key's owner can change the purposes alone.
+ */
+public final class KeyRevision {
+  private final Ring.KeySet key;
+  private final KeyRecord record;
+
+  private KeyRevision(Ring.KeySet key, KeyRecord record) {
+    this.key = key;
+    this.record = record;
+  }
+
+  /**
+   * @param digestOnly as in {@link KeyRecord}; ignored without the purpose {@code document}
+   * @throws EvidenceException {@code ring-record:change} for the admin key, a deleted key, or the
+   *     purpose {@code admin}
+   */
+  public static KeyRevision of(Ring.KeySet key, Purposes purposes, boolean digestOnly) {
+    require(!key.name().equals(RingRecord.SWA), "the purpose of the admin key swa never changes");
+    require(!key.deleted(), "key " + key.name() + " was deleted");
+    require(!purposes.contains(Purposes.ADMIN), "only the key swa can have the purpose admin");
+    KeyRecord last = key.record();
+    return new KeyRevision(
+        key,
+        new KeyRecord(
+            purposes.recordVersion(),
+            last.name(),
+            last.version() + 1,
+            purposes.field(),
+            last.threshold(),
+            last.families(),
+            last.algorithms(),
+            last.devices(),
+            last.quorums(),
+            digestOnly && purposes.contains(Purposes.DOCUMENT),
+            last.imported()));
+  }
+
+  /**
+   * Checks that a request asks a key to sign its own next record, under the name that tells the
+   * approvers what changes.
+   *
+   * @throws EvidenceException {@code jws}, {@code jws:type}, {@code key-record}, {@code
+   *     ring-record:change}
+   */
+  public static void requireRequest(Ring.KeySet key, SigningRequest request, byte[] content) {
+    // The parser wants a signature, which is what the request asks for.
+    KeyRevision revision = read(key, parse(new String(content, StandardCharsets.US_ASCII) + ".AA"));
+    require(
+        Arrays.equals(content, revision.unsigned().octets())
+            && request.algorithm() == revision.algorithm(),
+        "the record must be signed by key " + key.name() + " with " + revision.algorithm().label());
+    require(
+        request.name().equals(revision.title()),
+        "the request must be named '" + revision.title() + "'");
+  }
+
+  /**
+   * The key with its next record.
+   *
+   * @param text compact JWS, signed by the key
+   * @throws EvidenceException as {@link #requireRequest}, and {@code key-record:signature}
+   */
+  static Ring.KeySet apply(Ring.KeySet key, String text) {
+    Jws jws = parse(text);
+    KeyRevision revision = read(key, jws);
+    SignatureAlgorithm algorithm = revision.algorithm();
+    jws.verify(
+        joseName(algorithm),
+        Ring.serial(key.publicKey()),
+        (input, signature) ->
+            SignatureVerifier.verify(
+                key.modulus(),
+                key.publicExponent(),
+                algorithm,
+                digest(algorithm, input),
+                Octets.of(signature)),
+        "key-record:signature");
+    return new Ring.KeySet(revision.record, jws.payloadSha256(), key.families(), false);
+  }
+
+  private static Jws parse(String text) {
+    return Jws.parse(text, KeyRecord.TYPE, KeyRecord.MAX_CHARS);
+  }
+
+  private static KeyRevision read(Ring.KeySet key, Jws jws) {
+    KeyRecord given = KeySets.read(jws);
+    KeyRevision revision = of(key, given.purposes(), given.digestOnly());
+    require(
+        revision.record.equals(given),
+        "it is not version %d of the record of key %s with only the purposes changed"
+            .formatted(revision.record.version(), key.name()));
+    return revision;
+  }
+
+  /** Whether the key would sign anything else than it does now. */
+  public boolean changesKey() {
+    return !record.purpose().equals(key.record().purpose())
+        || record.signsAnything() != key.record().signsAnything();
+  }
+
+  public KeyRecord record() {
+    return record;
+  }
+
+  /** The document name of the request, which approvers see. */
+  public String title() {
+    return "set the purposes of key %s to %s%s"
+        .formatted(
+            key.name(), record.purposes(), record.signsAnything() ? " (signs any bytes)" : "");
+  }
+
+  /** The first algorithm that the key allows in any mode. */
+  public SignatureAlgorithm algorithm() {
+    return record.algorithms().values().stream()
+        .flatMap(List::stream)
+        .map(SignatureAlgorithm::fromLabel)
+        .sorted()
+        .findFirst()
+        .orElseThrow(
+            () -> new EvidenceException("header:alg", "key " + key.name() + " has no algorithm"));
+  }
+
+  /** The signing input. */
+  public Jws.Unsigned unsigned() {
+    return Jws.unsigned(
+        joseName(algorithm()), KeyRecord.TYPE, Ring.serial(key.publicKey()), Json.write(record));
+  }
+
+  private static Octets digest(SignatureAlgorithm algorithm, byte[] input) {
+    try {
+      return Octets.of(MessageDigest.getInstance(algorithm.hashAlgorithm()).digest(input));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has " + algorithm.hashAlgorithm(), e);
+    }
+  }
+
+  /** RFC 7518, section 3.1. */
+  private static String joseName(SignatureAlgorithm algorithm) {
+    return (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
+  }
+
+  private static void require(boolean holds, String detail) {
+    if (!holds) {
+      throw new EvidenceException("ring-record:change", detail);
+    }
+  }
+}

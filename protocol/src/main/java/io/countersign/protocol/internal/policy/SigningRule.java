@@ -1,0 +1,186 @@
+package io.countersign.protocol.internal.policy;
+
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.KeyRevision;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule for what a key may sign. Coordinator, agent and device each apply it themselves.
+ *
+ * <p>A request names one purpose:
+ *
+ * <ul>
+ *   <li>{@code document}: any bytes, enclosed or by digest. A key without {@link
+ *       KeyRecord#digestOnly} needs the content, and refuses the signing inputs of other types.
+ *   <li>a typed purpose: enclosed content that parses as that type.
+ *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
+ *       AdminDocument}; for any other key, that key's own {@link KeyRevision}.
+ * </ul>
+ */
+public final class SigningRule {
+  private SigningRule() {}
+
+  /** The part of the rule that a request breaks. Each party reports it under its own check name. */
+  public enum Reason {
+    /** The key does not have the request's purpose. */
+    PURPOSE,
+    /** The content is missing, unexpected or too long for the request's form. */
+    FORM,
+    /** The content is needed, and only its digest is given. */
+    DIGEST,
+    /** The purpose does not allow this content. */
+    KIND
+  }
+
+  /**
+   * @param detail the cause and the next step, for people
+   */
+  public record Violation(Reason reason, String detail) {}
+
+  /** Whether a request is for a ring record. No key but the admin key signs one. */
+  public static boolean isRingRecord(SigningRequest request) {
+    return request.purpose().equals(Purposes.ADMIN) && request.key().equals(RingRecord.SWA);
+  }
+
+  /** Whether a key may be asked for a purpose. Every key signs its own revisions as admin. */
+  public static boolean hasPurpose(KeyRecord key, String purpose) {
+    return purpose.equals(Purposes.ADMIN) || key.purposes().contains(purpose);
+  }
+
+  /** The purpose that a requester names for a document: its type, where the key has that. */
+  public static String purposeFor(KeyRecord key, Optional<Octets> content) {
+    Purposes purposes = key.purposes();
+    String first = purposes.names().get(0);
+    if (purposes.names().size() == 1) {
+      return first;
+    }
+    return content
+        .map(bytes -> ContentKind.of(bytes.toByteArray()).purpose())
+        .filter(purposes::contains)
+        .orElse(first);
+  }
+
+  /**
+   * Applies the rule.
+   *
+   * @param content the document; null if none came with the request
+   * @return empty if the key may sign it
+   * @throws EvidenceException {@code request:digest} if the content is not the request's document
+   */
+  public static Optional<Violation> check(
+      Ring.KeySet key, SignedRequest signed, @Nullable Octets content) {
+    SigningRequest request = signed.request();
+    if (!hasPurpose(key.record(), request.purpose())) {
+      return violation(
+          Reason.PURPOSE,
+          "key %s is for %s, not for %s; if its purposes changed, run 'countersign admin record'"
+              .formatted(key.name(), key.record().purposes(), request.purpose()));
+    }
+    if (content == null) {
+      return checkWithoutContent(key.record(), request);
+    }
+    if (request.form().equals(SigningRequest.FORM_DIGEST)) {
+      return violation(
+          Reason.FORM,
+          "the request says that only its digest is given, and a document is enclosed");
+    }
+    if (content.length() > Wire.MAX_CONTENT) {
+      return violation(
+          Reason.FORM,
+          "the document has %d bytes, at most %d may be enclosed: send its digest alone"
+              .formatted(content.length(), Wire.MAX_CONTENT));
+    }
+    byte[] bytes = content.toByteArray();
+    signed.requireContent(bytes);
+    if (request.purpose().equals(Purposes.DOCUMENT)) {
+      return checkDocument(key.record(), bytes);
+    }
+    if (request.purpose().equals(Purposes.ADMIN) && !isRingRecord(request)) {
+      return checkRevision(key, request, bytes);
+    }
+    return checkTyped(key.record(), request.purpose(), bytes);
+  }
+
+  private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
+    boolean document = request.purpose().equals(Purposes.DOCUMENT);
+    boolean allowed = document && key.signsAnything();
+    boolean large = request.size() > Wire.MAX_CONTENT;
+    // Some clients state the form 'content' for a file that is too large to enclose.
+    if (request.form().equals(SigningRequest.FORM_CONTENT) && (allowed || !large)) {
+      return violation(
+          Reason.FORM, "the request says that its document is enclosed, and it is not");
+    }
+    if (allowed) {
+      return Optional.empty();
+    }
+    String cause =
+        "key %s signs only content that its devices can inspect, %s"
+            .formatted(key.name(), large ? "at most 1 MiB" : "never a digest alone");
+    return violation(
+        Reason.DIGEST,
+        document ? cause + "; " + lifting(key) : cause + "; use a key of purpose document");
+  }
+
+  private static Optional<Violation> checkDocument(KeyRecord key, byte[] content) {
+    if (key.signsAnything()) {
+      return Optional.empty();
+    }
+    return ContentKind.ofSigningInput(content)
+        .flatMap(
+            kind ->
+                violation(
+                    Reason.KIND,
+                    "the document is a signing input of type %s, which key %s refuses; %s"
+                        .formatted(kind.purpose(), key.name(), lifting(key))));
+  }
+
+  private static Optional<Violation> checkTyped(KeyRecord key, String purpose, byte[] content) {
+    ContentKind kind = ContentKind.of(content);
+    if (kind.purpose().equals(purpose)) {
+      return Optional.empty();
+    }
+    String found =
+        switch (kind) {
+          case DOCUMENT -> "is an ordinary document (ASN.1 must be DER, not PEM)";
+          case UNREADABLE -> "is malformed";
+          default -> "is of type " + kind.purpose();
+        };
+    return violation(
+        Reason.KIND,
+        "the content does not parse as %s, it %s; key %s is for %s"
+            .formatted(purpose, found, key.name(), key.purposes()));
+  }
+
+  private static Optional<Violation> checkRevision(
+      Ring.KeySet key, SigningRequest request, byte[] content) {
+    try {
+      KeyRevision.requireRequest(key, request, content);
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return violation(
+          Reason.PURPOSE,
+          "as admin, key %s signs only a change of its own purposes, and swa the ring's records (%s)"
+              .formatted(key.name(), e.getMessage()));
+    }
+  }
+
+  private static String lifting(KeyRecord key) {
+    return "to let it sign any file, run 'countersign admin purposes %s %s'"
+        .formatted(key.name(), String.join(" ", key.purposes().names()));
+  }
+
+  private static Optional<Violation> violation(Reason reason, String detail) {
+    return Optional.of(new Violation(reason, detail));
+  }
+}
