@@ -124,6 +124,6 @@ public final class Inbox {
   }
 
   private static <T> T read(byte[] body, Class<T> type) {
-    return Json.read("api", body, type);
+    return Json.readIgnoringUnknown("api", body, type);
   }
 }

@@ -3,7 +3,9 @@ package io.countersign.protocol.evidence;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -16,6 +18,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.cfg.MutableCoercionConfig;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import io.countersign.protocol.evidence.internal.Versions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,7 +31,8 @@ import java.util.Arrays;
 
 /**
  * Strict JSON for evidence payloads: UTF-8, no unknown, doubled or null fields, no value of another
- * type, no trailing text, bounded depth and strings.
+ * type, no trailing text, bounded depth and strings. The version of a format is checked before
+ * anything else ({@link Versions}).
  */
 public final class Json {
   /** From so many octets on, a value is read piece by piece. */
@@ -58,6 +62,10 @@ public final class Json {
           .addModule(new OctetsModule())
           .build();
 
+  private static final ObjectReader STRICT = MAPPER.reader();
+  private static final ObjectReader LENIENT =
+      STRICT.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
   private Json() {}
 
   /** The value as UTF-8 JSON: the same octets for equal values in every process. */
@@ -73,14 +81,61 @@ public final class Json {
    * Reads one value strictly.
    *
    * @throws EvidenceException with the given check name if the octets are not exactly one value of
-   *     that type
+   *     that type, or are a later version of it
    */
   public static <T> T read(String check, byte[] octets, Class<T> type) {
+    Versions.latest(type).ifPresent(latest -> version(check, octets, latest));
+    return read(STRICT, check, octets, type);
+  }
+
+  /**
+   * Reads an API answer or a status report, to which a later build may have added fields. Never use
+   * it for anything signed.
+   *
+   * @throws EvidenceException as {@link #read}, except for unknown fields
+   */
+  public static <T> T readIgnoringUnknown(String check, byte[] octets, Class<T> type) {
+    return read(LENIENT, check, octets, type);
+  }
+
+  /**
+   * The version that a JSON object states in its field {@code v}, whatever else it contains.
+   *
+   * @param latest the latest version that the caller reads
+   * @return 1 if it states none, so that the strict reader of version 1 names the defect
+   * @throws EvidenceException with the given check name if the version is later than {@code latest}
+   */
+  public static int version(String check, byte[] octets, int latest) {
+    long found = statedVersion(octets);
+    if (found > latest) {
+      throw new EvidenceException(check, Versions.unreadable(found, latest));
+    }
+    return (int) Math.max(1, found);
+  }
+
+  private static long statedVersion(byte[] octets) {
+    try (JsonParser parser = MAPPER.createParser(octets)) {
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        return 1;
+      }
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        if (parser.nextToken() == JsonToken.VALUE_NUMBER_INT && name.equals(Versions.FIELD)) {
+          return parser.getLongValue();
+        }
+        parser.skipChildren();
+      }
+      return 1;
+    } catch (IOException malformed) {
+      return 1;
+    }
+  }
+
+  private static <T> T read(ObjectReader reader, String check, byte[] octets, Class<T> type) {
     try {
       T value =
           octets.length < LONG
-              ? MAPPER.readValue(utf8(octets), type)
-              : MAPPER.readValue(utf8InPieces(octets), type);
+              ? reader.readValue(utf8(octets), type)
+              : reader.readValue(utf8InPieces(octets), type);
       if (value == null) {
         throw new EvidenceException(check, "null is not a " + type.getSimpleName());
       }

@@ -93,6 +93,7 @@ public record EvidenceFile(
    *     a field, {@code evidence:spelling} if it is not octet for octet as it was written
    */
   public static EvidenceFile parse(byte[] octets) {
+    Json.version(FORM, octets, VERSION); // A later version lacks no field: it has other fields.
     EvidenceFile file;
     try {
       file = Json.read(FORM, octets, EvidenceFile.class);

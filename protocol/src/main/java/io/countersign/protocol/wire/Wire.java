@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The payloads' code: CBOR, with the allow-list of types. */
@@ -48,6 +50,17 @@ public final class Wire {
           .defaultSetterInfo(JsonSetter.Value.forValueNulls(Nulls.FAIL, Nulls.FAIL))
           .addModule(new OctetsModule())
           .build();
+
+  /** Status reports, to which a later build may add fields. Nothing is signed on their word. */
+  private static final Set<Class<?>> REPORTS =
+      Set.of(
+          DeviceProtocol.DeviceState.class,
+          AgentProtocol.AgentState.class,
+          ServerProtocol.ServerState.class);
+
+  private static final ObjectReader STRICT = MAPPER.reader();
+  private static final ObjectReader LENIENT =
+      STRICT.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private static final Map<String, Class<? extends WireMessage>> TYPES = new LinkedHashMap<>();
   private static final Map<Class<?>, String> WORDS = new ConcurrentHashMap<>();
@@ -105,7 +118,7 @@ public final class Wire {
 
   static <T> T decode(String check, byte[] octets, Class<T> type) {
     try {
-      T value = MAPPER.readValue(octets, type);
+      T value = (REPORTS.contains(type) ? LENIENT : STRICT).readValue(octets, type);
       if (value == null) {
         throw new WireException(check, "null is not a " + type.getSimpleName());
       }

@@ -32,6 +32,8 @@ class WireTest {
   private static final CBORMapper TREES = new CBORMapper();
   private static final Map<String, WireMessage> MESSAGES = Messages.all();
   private static final Path SAMPLES = Path.of("src/test/resources/wire-samples");
+  private static final Set<String> STATUS_REPORTS =
+      Set.of("device-state", "agent-state", "server-state");
 
   static Set<String> types() {
     return new TreeSet<>(Wire.types().keySet());
@@ -69,7 +71,7 @@ class WireTest {
 
   @ParameterizedTest
   @MethodSource("types")
-  void refusesAFieldThatIsNullOrMissingOrTooMany(String type) {
+  void refusesNullAndMissingFieldsAndUnknownOnesExceptInStatusReports(String type) {
     ObjectNode good = tree(type);
     for (String field : fields(good)) {
       if (!field.equals("content")) {
@@ -82,7 +84,11 @@ class WireTest {
       assertRefused(type, octets(lacking), field + " missing");
       ObjectNode doubled = good.deepCopy();
       doubled.put(field + "2", 1);
-      assertRefused(type, octets(doubled), field + "2");
+      if (STATUS_REPORTS.contains(type)) {
+        assertThat(Wire.decode(type, octets(doubled))).isEqualTo(message(type));
+      } else {
+        assertRefused(type, octets(doubled), field + "2");
+      }
     }
   }
 

@@ -1,0 +1,17 @@
+package io.countersign.protocol.evidence.internal;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * The latest version that a record type with a component {@code int v} can be read from. Without
+ * this annotation it is 1. See {@link Versions}.
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface ReadsUpTo {
+  /** The version. */
+  int value();
+}
