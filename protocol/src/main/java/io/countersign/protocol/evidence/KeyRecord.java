@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -33,6 +34,7 @@ import java.util.Set;
  * @param imported whether the key existed whole before it was dealt: whoever kept a copy of it
  *     signs without the ring, and no record shows that (issue 4, "Existing keys")
  */
+@ReadsUpTo(KeyRecord.LATEST_VERSION)
 public record KeyRecord(
     int v,
     String name,
@@ -47,7 +49,7 @@ public record KeyRecord(
     boolean imported) {
   public static final String TYPE = "countersign-key+jws";
   public static final int VERSION = 1;
-  private static final int LATEST_VERSION = 2;
+  static final int LATEST_VERSION = 2;
   public static final int MAX_CHARS = 256 * 1024;
 
   /** Fewest agents that any device asks (M24): no single person's card is enough. */
