@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -41,6 +42,6 @@ public record Alarm(
     return within.isZero()
         ? "%s: %s: %s (%s)".formatted(device, event.label(), action, severity.label())
         : "%s: %s came %d times within %s: %s (%s)"
-            .formatted(device, event.label(), count, within, action, severity.label());
+            .formatted(device, event.label(), count, Durations.text(within), action, severity.label());
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.time.internal.Durations;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -93,14 +94,6 @@ final class DeviceGuard {
     } else {
       // What the mark says needs no port: one that is taken must not keep it from being erased.
       carryOut(heartbeat.tick(setup.clock().get()));
-    }
-    if (heartbeat.isInDoubt(setup.clock().get())) {
-      context
-          .getLog()
-          .warn(
-              "{} was off for longer than erase-after by the clock of this machine: it destroys its"
-                  + " shares if its heartbeat sources say so, too",
-              setup.device());
     }
     if (!heartbeat.isErased()) {
       // One inbox each: a flood of the one port costs nothing at the other.
@@ -223,7 +216,7 @@ final class DeviceGuard {
       case RECORD, ALARM -> {}
       case DISARM -> {
         vault.hold(now.plus(rule.hold()));
-        vault.disarm("it is threatened: it stays so for " + rule.hold());
+        vault.disarm("it is threatened: it stays so for " + Durations.text(rule.hold()));
       }
       case ERASE -> {
         if (!heartbeat.isErased()) {
@@ -252,7 +245,12 @@ final class DeviceGuard {
   private void carryOut(Optional<Change> change) {
     if (change.isPresent()) {
       switch (change.get()) {
-        case ARM -> vault.arm();
+        case ARM -> {
+          heartbeat.endAbsence().ifPresent(this::reportAbsence);
+          if (!heartbeat.isErased()) {
+            vault.arm();
+          }
+        }
         case DISARM -> {
           vault.disarm("it heard too few heartbeat sources");
           threatened(ThreatEvent.MISSING_BEATS);
@@ -264,6 +262,21 @@ final class DeviceGuard {
       }
     }
     vault.setGate();
+  }
+
+  /** People should know: the device may have been in other hands, or be an old copy. */
+  private void reportAbsence(Duration absence) {
+    if (setup.threats().stream().anyMatch(rule -> rule.event() == ThreatEvent.LONG_ABSENCE)) {
+      threatened(ThreatEvent.LONG_ABSENCE);
+    } else {
+      respond(ThreatRule.LONG_ABSENCE, setup.clock().get().boot());
+    }
+    context
+        .getLog()
+        .warn(
+            "{} hears its heartbeat sources again after {}",
+            setup.device(),
+            Durations.approximate(absence));
   }
 
   private Behavior<GuardMessage> onLogged(Logged message) {

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import java.time.Duration;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.guard.Heartbeat;
 import io.countersign.protocol.guard.Reading;
@@ -47,11 +48,13 @@ public final class GuardRecords {
    * @param kind {@code node-guard-armed}, {@code node-guard-disarmed} or {@code node-guard-erased}
    */
   static LogEntry entry(String kind, Heartbeat heartbeat, Heartbeat.State state, Reading now) {
+    Duration silence =
+        kind.equals(ERASED) ? heartbeat.runningSilence(state, now) : heartbeat.silence(state, now);
     return LogEntry.of(
         kind,
         Map.of(
             "silenceMillis",
-            heartbeat.silence(state, now).toMillis(),
+            silence.toMillis(),
             "need",
             heartbeat.policy().need(),
             "sources",

@@ -18,10 +18,16 @@ import java.util.Optional;
  * {@link Heartbeat}. Thread: the guard's.
  */
 final class HeartbeatKeeper {
+  /** An absence this long is reported, even where erase-after is longer. */
+  private static final Duration LONG_ABSENCE = Duration.ofDays(1);
+
   /** The judgement by the policy of the ring's record in force. */
   private Heartbeat heartbeat;
 
   private Heartbeat.State state;
+
+  /** The longest silence since the device was last armed. Late beats can shorten the current one. */
+  private Duration absence = Duration.ZERO;
 
   /**
    * @param mark that the device left
@@ -39,11 +45,6 @@ final class HeartbeatKeeper {
     return state.phase() == Phase.ERASED;
   }
 
-  /** Whether the device is erased if its sources confirm for how long its machine was off. */
-  boolean isInDoubt(Reading now) {
-    return heartbeat.isInDoubt(state, now);
-  }
-
   /** Last counter accepted, by source. */
   Map<String, Long> counters() {
     return state.counters();
@@ -51,6 +52,7 @@ final class HeartbeatKeeper {
 
   /** Time went by: what has to be done because of it. */
   Optional<Change> tick(Reading now) {
+    noteAbsence(now);
     return after(heartbeat.tick(state, now));
   }
 
@@ -60,7 +62,29 @@ final class HeartbeatKeeper {
    * @throws BeatRefused if it does not count
    */
   Optional<Change> take(Beat beat, Reading now) throws BeatRefused {
-    return after(heartbeat.beat(state, beat, now));
+    noteAbsence(now);
+    try {
+      return after(heartbeat.beat(state, beat, now));
+    } catch (BeatRefused e) {
+      if (e.check().equals("beat:software")) {
+        state = heartbeat.heardForOtherSoftware(state, beat, now);
+      }
+      throw e;
+    }
+  }
+
+  private void noteAbsence(Reading now) {
+    Duration silence = heartbeat.silence(state, now);
+    absence = silence.compareTo(absence) > 0 ? silence : absence;
+  }
+
+  /** Ends the absence of a device that hears its sources again, and returns it if it was long. */
+  Optional<Duration> endAbsence() {
+    Duration ended = absence;
+    absence = Duration.ZERO;
+    boolean isLong =
+        ended.compareTo(LONG_ABSENCE) >= 0 || ended.compareTo(heartbeat.policy().eraseAfter()) >= 0;
+    return isLong ? Optional.of(ended) : Optional.empty();
   }
 
   private Optional<Change> after(Heartbeat.Outcome outcome) {

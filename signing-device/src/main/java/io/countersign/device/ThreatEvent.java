@@ -24,7 +24,9 @@ public enum ThreatEvent {
   /** A source expects other software than this device runs. */
   WRONG_SOFTWARE("wrong-software", Severity.CRITICAL),
   /** The log cannot be written. */
-  LOG_UNWRITABLE("log-unwritable", Severity.CRITICAL);
+  LOG_UNWRITABLE("log-unwritable", Severity.CRITICAL),
+  /** A device hears its sources again after a day without them, or after erase-after. */
+  LONG_ABSENCE("long-absence", Severity.WARNING);
 
   private static final String SIGNATURE = ":signature";
 
@@ -67,8 +69,7 @@ public enum ThreatEvent {
   }
 
   /**
-   * What a beat that was refused is. A late or repeated one is the network's, and one under another
-   * record comes while a new record is brought to the nodes: no threats.
+   * What a beat that was refused is. A late or repeated one is the network's: no threat.
    */
   static Optional<ThreatEvent> ofBeat(String check) {
     return switch (check) {

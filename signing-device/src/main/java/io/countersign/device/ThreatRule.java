@@ -35,6 +35,9 @@ public record ThreatRule(
           alarm(ThreatEvent.FORGED_BEAT, 100),
           alarm(ThreatEvent.BAD_MESSAGE, 100));
 
+  /** The rule for a long absence on a node that has none of its own. */
+  static final ThreatRule LONG_ABSENCE = alarm(ThreatEvent.LONG_ABSENCE, 1);
+
   /** What is done. */
   public enum Action {
     /** A record in the log. */

@@ -265,6 +265,30 @@ class DeviceGuardTest {
         now -> new Reading(now.boot().plus(time), now.bootId(), now.wall().plus(time)));
   }
 
+  /** Lets a second pass, and waits until the guard has looked at the clock. */
+  private void runASecond(ActorRef<GuardMessage> guard) {
+    pass(Duration.ofSeconds(1));
+    int before = reads.get();
+    for (int tick = 0; tick < 5; tick++) {
+      guard.tell(new GuardMessage.Ticked());
+    }
+    probe.awaitAssert(
+        Duration.ofSeconds(30),
+        Duration.ofMillis(1),
+        () -> assertThat(reads.get() > before + 4 || destroyed.get() > 0).isTrue());
+  }
+
+  private void runUntilErased(ActorRef<GuardMessage> guard) {
+    for (long left = 2 * eraseAfter.toSeconds(); left > 0 && destroyed.get() == 0; left--) {
+      runASecond(guard);
+    }
+  }
+
+  /** The mark of a device that has run for so long without beats. */
+  private void leaveMark(Duration silence) {
+    marks.add(Mark.of(clock.get(), silence, Map.of(SOURCE, 1L), false));
+  }
+
   /** To the guard that listens, or to the next one as soon as it does. */
   private void beat() {
     awaitListening();
@@ -342,7 +366,7 @@ class DeviceGuardTest {
     ActorRef<GuardMessage> guard = guard();
     beat();
     awaitArmed();
-    pass(Duration.ofSeconds(20));
+    runUntilErased(guard);
     probe.expectTerminated(guard);
     assertThat(gate.isOpen()).isFalse();
     assertThat(vault.ready()).isEmpty();
@@ -352,7 +376,7 @@ class DeviceGuardTest {
     probe.expectTerminated(again);
     assertThat(destroyed).as("what was interrupted is done again").hasValue(2);
     assertThat(kinds())
-        .containsExactly("node-guard-armed", "node-guard-erased", "node-guard-erased");
+        .containsExactly("node-guard-armed", "node-guard-disarmed", "threat", "node-guard-erased", "node-guard-erased");
   }
 
   private static GuardPolicy policy(int disarmSeconds, int eraseSeconds) {
@@ -430,7 +454,7 @@ class DeviceGuardTest {
   @Test
   void whatCouldOnlyBeRemovedIsInTheRecord() throws IOException {
     onlyRemoved = List.of("shares/main-add-0.share: Input/output error");
-    pass(Duration.ofSeconds(21));
+    leaveMark(Duration.ofSeconds(21));
     probe.expectTerminated(guard());
     assertThat(records())
         .singleElement()
@@ -443,12 +467,12 @@ class DeviceGuardTest {
   void disarmsAndErasesWhileTheSchedulerStandsStill() {
     ActorTestKit still = ActorTestKit.create(ManualTime.config());
     try {
-      guard(still);
+      ActorRef<GuardMessage> guard = guard(still);
       beat();
       awaitArmed();
       pass(Duration.ofSeconds(5));
       await(() -> assertThat(vault.ready()).isEmpty());
-      pass(Duration.ofSeconds(15));
+      runUntilErased(guard);
       await(() -> assertThat(destroyed).hasValue(1));
     } finally {
       still.shutdownTestKit();
@@ -462,7 +486,7 @@ class DeviceGuardTest {
     awaitArmed();
     destroyFault.set(new IOException("shares: Read-only file system"));
     diskFault.set(new IOException("No space left on device"));
-    pass(Duration.ofSeconds(20));
+    runUntilErased(guard);
     await(() -> assertThat(destroyed).hasValueGreaterThan(2));
     assertThat(vault.ready()).isEmpty();
     beat();
@@ -473,12 +497,12 @@ class DeviceGuardTest {
     diskFault.set(null);
     probe.expectTerminated(guard);
     assertThat(marks.get(marks.size() - 1).erased()).isTrue();
-    assertThat(kinds()).containsExactly("node-guard-armed", "node-guard-erased");
+    assertThat(kinds()).containsExactly("node-guard-armed", "node-guard-disarmed", "threat", "node-guard-erased");
   }
 
   @Test
-  void aDeviceThatWasAwayTooLongIsErasedBeforeItHearsAnybody() {
-    pass(Duration.ofSeconds(21));
+  void aDeviceThatRanTooLongWithoutBeatsIsErasedBeforeItHearsAnybody() {
+    leaveMark(Duration.ofSeconds(21));
     probe.expectTerminated(guard());
     assertThat(destroyed).hasValue(1);
     assertThat(vault.ready()).isEmpty();
@@ -489,7 +513,7 @@ class DeviceGuardTest {
     portTaken = true;
     probe.expectTerminated(guard());
     assertThat(destroyed).as("it ends, and a supervisor starts it again").hasValue(0);
-    pass(Duration.ofSeconds(21));
+    leaveMark(Duration.ofSeconds(21));
     probe.expectTerminated(guard());
     assertThat(destroyed).hasValue(1);
     assertThat(kinds()).containsExactly("node-guard-erased");
@@ -534,7 +558,7 @@ class DeviceGuardTest {
       await(() -> assertThat(gate.isOpen()).isTrue());
       CountDownLatch again = new CountDownLatch(1);
       marksHang.set(again);
-      pass(Duration.ofSeconds(20));
+      runUntilErased(guard);
       await(() -> assertThat(destroyed).as("whatever the mark does").hasPositiveValue());
       assertThat(vault.ready()).isEmpty();
       marksHang.set(new CountDownLatch(0));
@@ -591,13 +615,77 @@ class DeviceGuardTest {
     ActorRef<GuardMessage> guard = guard();
     beat();
     awaitArmed();
-    pass(Duration.ofSeconds(12));
-    await(
-        () -> assertThat(marks.get(marks.size() - 1).silence()).isEqualTo(Duration.ofSeconds(12)));
+    for (int second = 0; second < 12; second++) {
+      runASecond(guard);
+    }
+    await(() -> assertThat(marks.get(marks.size() - 1).silence()).isGreaterThan(Duration.ofSeconds(8)));
     KIT.stop(guard);
-    pass(Duration.ofSeconds(8));
-    probe.expectTerminated(guard());
+    ActorRef<GuardMessage> again = guard();
+    awaitListening();
+    for (int second = 0; second < 15 && destroyed.get() == 0; second++) {
+      runASecond(again);
+    }
+    probe.expectTerminated(again);
     assertThat(destroyed).hasValue(1);
+  }
+
+  @Test
+  void afterALongStopADeviceArmsAndRaisesAnAlarmEvenWithoutARuleForIt() throws IOException {
+    threats = List.of();
+    eraseAfter = HeartbeatPolicy.NEVER;
+    leaveMark(Duration.ZERO);
+    pass(Duration.ofDays(3));
+    ActorRef<GuardMessage> guard = guard();
+    beat();
+    awaitArmed();
+    pass(Duration.ofHours(23));
+    beatTaken();
+    awaitArmed();
+    KIT.stop(guard);
+    assertThat(alarms).extracting(Alarm::event).containsExactly(ThreatEvent.LONG_ABSENCE);
+    assertThat(kinds()).startsWith("threat", "node-guard-armed");
+  }
+
+  @Test
+  void aPausePastEraseAfterErasesNothingAndRaisesAnAlarm() {
+    ActorRef<GuardMessage> guard = guard();
+    beat();
+    awaitArmed();
+    pass(Duration.ofMinutes(5));
+    beatTaken();
+    awaitArmed();
+    KIT.stop(guard);
+    assertThat(destroyed).hasValue(0);
+    assertThat(alarms)
+        .extracting(Alarm::event)
+        .containsExactly(ThreatEvent.MISSING_BEATS, ThreatEvent.LONG_ABSENCE);
+  }
+
+  @Test
+  void aRuleForALongAbsenceActsBeforeTheDeviceArms() throws IOException {
+    Duration hour = Duration.ofHours(1);
+    threats =
+        List.of(new ThreatRule(ThreatEvent.LONG_ABSENCE, 1, hour, ThreatRule.Action.DISARM, hour));
+    leaveMark(Duration.ZERO);
+    pass(Duration.ofDays(3));
+    ActorRef<GuardMessage> guard = guard();
+    beatTaken();
+    await(() -> assertThat(written()).contains("long-absence"));
+    KIT.stop(guard);
+    assertThat(kinds()).doesNotContain("node-guard-armed");
+  }
+
+  @Test
+  void aDeviceWhoseSourceExpectsOtherSoftwareStaysDisarmedAndKeepsItsShares() {
+    ActorRef<GuardMessage> guard = guard();
+    awaitListening();
+    for (int second = 0; second < 40 && destroyed.get() == 0; second++) {
+      sink.get().accept(beat(sealer, OTHER_SOFTWARE));
+      runASecond(guard);
+    }
+    assertThat(destroyed).hasValue(0);
+    assertThat(vault.ready()).isEmpty();
+    KIT.stop(guard);
   }
 
   /** A satellite of the test ring that answers each question at once, if it is not mute. */
@@ -890,7 +978,6 @@ class DeviceGuardTest {
 
   @Test
   void whatPeopleMustKnowIsAlarmedWithItsSeverity() {
-    eraseAfter = Duration.ofMinutes(10);
     ActorRef<GuardMessage> guard = guard();
     beat();
     awaitArmed();
@@ -908,7 +995,7 @@ class DeviceGuardTest {
     assertThat(gate.raised())
         .containsExactly(new DeviceProtocol.AlarmCount("missing-beats", "critical", 1));
 
-    pass(Duration.ofMinutes(10));
+    runUntilErased(guard);
     probe.expectTerminated(guard);
     assertThat(alarms).hasSize(2);
     assertThat(alarms.get(1).action()).isEqualTo("erase");
@@ -984,8 +1071,8 @@ class DeviceGuardTest {
     CountDownLatch hanging = new CountDownLatch(1);
     hang.set(hanging);
     try {
-      pass(Duration.ofSeconds(20));
-      probe.expectTerminated(guard, Duration.ofSeconds(10));
+      runUntilErased(guard);
+      probe.expectTerminated(guard, Duration.ofSeconds(60));
       assertThat(destroyed).hasValue(1);
       assertThat(marks.get(marks.size() - 1).erased()).isTrue();
     } finally {

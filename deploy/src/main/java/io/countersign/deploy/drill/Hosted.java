@@ -17,6 +17,7 @@ final class Hosted implements AutoCloseable {
   private final List<Subject> subjects;
   private boolean firstDone;
   private boolean secondDone;
+  private long paused;
   private long killed;
   private long running;
 
@@ -59,8 +60,12 @@ final class Hosted implements AutoCloseable {
     if (!firstDone && now >= lost + script.first()) {
       firstDone = true;
       switch (script.kind()) {
-        case STOP -> process.stop();
+        case STOP -> {
+          paused = now;
+          process.stop();
+        }
         case RESTART -> {
+          paused = now;
           killed = now;
           process.kill();
         }
@@ -95,6 +100,7 @@ final class Hosted implements AutoCloseable {
                   script.kind(),
                   lost,
                   gone,
+                  paused,
                   script.kind() == Kind.RESTART ? subject.trace().get(Slot.BEGAN) : running,
                   killedArmed,
                   subject.disarmAfter(),

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * What came of one loss of beats, in milliseconds. Where the device's process could not run at its
- * limit, lateness counts from when it ran again.
+ * limit, lateness counts from when it ran again. The limit for erasing moves by the time for which
+ * it could not run.
  *
  * @param acted when it acted last, less the limit; negative is before it
  * @param disarmed when it was disarmed, less the limit; empty if its process was dead by then, or
@@ -24,6 +25,9 @@ record Trial(
    */
   static final long EARLY = -1000;
 
+  /** How exactly a guard can tell when its process was stopped or killed. */
+  static final long PAUSE_SLACK = 1000;
+
   /** Resolution of the clock, and that a source dies a moment after it was killed. */
   static final long ACT_SLACK = 100;
 
@@ -36,6 +40,7 @@ record Trial(
    *
    * @param lost when its sources began to be killed
    * @param gone when they had ended
+   * @param paused when its process was stopped or killed
    * @param running when its process ran again, if it could not run at a time
    * @param killedArmed whether its process was killed before it was disarmed
    */
@@ -44,6 +49,7 @@ record Trial(
       Kind kind,
       long lost,
       long gone,
+      long paused,
       long running,
       boolean killedArmed,
       long disarmAfter,
@@ -72,14 +78,18 @@ record Trial(
     }
     Optional<Long> erased = Optional.empty();
     if (seen.erased() > 0) {
-      long late =
-          seen.erased() - due(seen.lost() + seen.eraseAfter(), seen.erased(), seen.running());
+      long eraseLimit = seen.lost() + seen.eraseAfter();
+      boolean interrupted = seen.paused() > 0 && seen.running() >= seen.paused() && seen.erased() >= seen.running();
+      long stopped = interrupted ? seen.running() - seen.paused() : 0;
+      long slack = interrupted ? PAUSE_SLACK : 0;
+      long late = seen.erased() - due(eraseLimit + stopped, seen.erased(), seen.running());
       erased = Optional.of(late);
-      if (late > LATE) {
+      if (late > LATE + slack) {
         faults.add(seen.name() + " was erased " + late + " ms past erase-after");
       }
-      if (seen.erased() - seen.lost() - seen.eraseAfter() < EARLY) {
-        faults.add(seen.name() + " was erased " + -late + " ms before erase-after");
+      long early = seen.erased() - stopped - eraseLimit;
+      if (early < EARLY - slack) {
+        faults.add(seen.name() + " was erased " + -early + " ms before erase-after");
       }
     } else {
       faults.add(seen.name() + " was never erased");

@@ -22,7 +22,7 @@ final class Wave {
   /** Between two beats of a source. */
   static final Duration PERIOD = Duration.ofMillis(300);
 
-  private static final long PATIENCE = 15_000;
+  private static final long PATIENCE = 25_000;
   private static final long REST = 300;
 
   private final Workplace place;

@@ -114,7 +114,7 @@ public final class HeartbeatSource implements AutoCloseable {
             config.node(),
             self.serial(),
             Octets.of(life),
-            keys.ring().epoch(),
+            Beat.EPOCH,
             SoftwareHash.ofThisProcess(),
             keys.identity()::sign);
     try {
@@ -185,7 +185,7 @@ public final class HeartbeatSource implements AutoCloseable {
 
   /**
    * Sends until the thread is interrupted or this source is revoked. A device that was revoked
-   * hears nothing more: its guard disarms it, and then erases.
+   * hears nothing more: its guard disarms it, and erases it where that is on.
    */
   public void run() throws IOException {
     LOG.info(

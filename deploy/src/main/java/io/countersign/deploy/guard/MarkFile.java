@@ -35,12 +35,18 @@ public final class MarkFile implements MarkStore {
   private static final int MAX_CHARS = 64 * 1024;
   private static final String NAME = "mark.jws";
 
+  /** Added to the time off in the file, to keep it positive: see {@link Form}. */
+  private static final Duration OFF_BIAS = Duration.ofMillis(1);
+
   private final Path file;
   private final String device;
   private final IdentitySigner identity;
 
   /**
-   * The payload.
+   * The payload. The first release counted time switched off in {@code silenceMillis}, so none of
+   * the silence in its marks may count towards erasing. It never wrote a positive {@code offMillis}
+   * without {@code rebooted}. Every mark written now has that combination, which tells the two apart
+   * and keeps the file readable for that release.
    *
    * @param bootMillis boot clock, milliseconds
    * @param wallMillis milliseconds since 1970
@@ -56,7 +62,11 @@ public final class MarkFile implements MarkStore {
       boolean erased,
       long heldMillis,
       long offMillis,
-      boolean rebooted) {}
+      boolean rebooted) {
+    boolean countsRunningTimeOnly() {
+      return offMillis > 0 && !rebooted;
+    }
+  }
 
   /**
    * @param folder the guard's folder
@@ -102,17 +112,19 @@ public final class MarkFile implements MarkStore {
       if (form.v() != VERSION || !form.device().equals(device)) {
         throw new IOException(file + " is of device " + form.device() + ", version " + form.v());
       }
+      Duration silence = Duration.ofMillis(Math.max(0, form.silenceMillis()));
+      Duration off = Duration.ofMillis(Math.max(0, form.offMillis()));
       return new Mark(
           new Reading(
               Duration.ofMillis(form.bootMillis()),
               form.bootId(),
               Instant.ofEpochMilli(form.wallMillis())),
-          Duration.ofMillis(Math.max(0, form.silenceMillis())),
+          form.countsRunningTimeOnly() ? silence : Duration.ZERO,
           form.counters(),
           form.erased(),
           Duration.ofMillis(Math.max(0, form.heldMillis())),
-          Duration.ofMillis(Math.max(0, form.offMillis())),
-          form.rebooted());
+          form.countsRunningTimeOnly() ? off.minus(OFF_BIAS) : off.plus(silence),
+          false);
     } catch (EvidenceException e) {
       throw new IOException(file + " is damaged or another device's: " + e.getMessage(), e);
     }
@@ -131,8 +143,8 @@ public final class MarkFile implements MarkStore {
             mark.counters(),
             mark.erased(),
             mark.held().toMillis(),
-            mark.off().toMillis(),
-            mark.rebooted());
+            mark.off().plus(OFF_BIAS).toMillis(),
+            false);
     Jws jws =
         Jws.sign("ES256", TYPE, identity.publicKey().serial(), Json.write(form), identity::sign);
     Path fresh = file.resolveSibling(NAME + ".new");

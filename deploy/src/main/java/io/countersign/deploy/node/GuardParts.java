@@ -57,7 +57,7 @@ final class GuardParts {
     GuardPolicy policy = ring.guard(config.node()).orElseThrow();
     boolean over = isOver(policy, mark, readings.get());
     Octets software = over ? Octets.EMPTY : SoftwareHash.ofThisProcess();
-    Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), ring.epoch(), software);
+    Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), software);
     // Last, for only the guard closes their secrets.
     BeatOpener opener = over ? new BeatOpener(config.node()) : opener(config, keys);
     Optional<SatelliteSetup> satellites =
@@ -84,7 +84,7 @@ final class GuardParts {
    * is wrong with its sources or satellites may keep it from that.
    */
   private static boolean isOver(GuardPolicy policy, Mark mark, Reading now) {
-    Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), 0, Octets.EMPTY);
+    Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), Octets.EMPTY);
     Heartbeat.State state = heartbeat.tick(heartbeat.begin(mark, now), now).state();
     return state.phase() == Heartbeat.Phase.ERASED;
   }

@@ -1,18 +1,21 @@
 package io.countersign.deploy.simulate;
 
+import java.util.Optional;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.guard.Mark;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Knows when each device was really last heard by enough heartbeat sources, whatever its processes
- * believe: without that it neither acts nor keeps its shares for longer than its policy says, and
- * with it it keeps them (I5).
+ * The check of I5 against the true time. A device does not act after {@code disarm-after} without
+ * enough heartbeat sources. It is erased when it has run for {@code erase-after} without them, and
+ * not before: time during which it was down or stalled does not count.
  */
 final class SilenceWitness {
   /** What clocks and delays may hide, and the pause between two looks of a guard. */
@@ -21,41 +24,34 @@ final class SilenceWitness {
   /** A wall clock that is ahead by so much makes beats look older by as much. */
   private static final Duration WRONG_CLOCK = Duration.ofSeconds(8);
 
-  /** A guard that begins needs a moment. */
-  private static final Duration BEGINNING = Duration.ofSeconds(2);
-
-  /** A guard looks more often. */
-  private static final Duration JUST_NOW = Duration.ofSeconds(1);
-
   private static final BinaryOperator<Duration> LONGER =
       BinaryOperator.maxBy(Comparator.naturalOrder());
 
   private final Trace trace;
   private final Timeline timeline;
   private final KnownRing known;
-  private final Map<String, Map<String, Duration>> heard = new HashMap<>();
-  private final Map<String, Duration> upSince = new HashMap<>();
-  private final Map<String, Duration> erasedAfter = new HashMap<>();
+  private final Map<String, Observed> devices = new HashMap<>();
 
-  /** The silences that a device's last beat and those just before it ended. */
-  private final Map<String, List<Ended>> ended = new HashMap<>();
+  /** The observations of one device. */
+  private static final class Observed {
+    /** When each source issued the last beat that reached any process of the device. */
+    private final Map<String, Duration> heard = new HashMap<>();
 
-  /**
-   * Since when a device may believe that it heard nothing, as its mark is older than its last
-   * beats.
-   */
-  private final Map<String, Duration> markedSince = new HashMap<>();
+    /** The same for the current process alone. */
+    private final Map<String, Duration> heardByProcess = new HashMap<>();
 
-  /**
-   * The first silence that ended in a device's life, until it arms: its sources may yet confirm it.
-   */
-  private final Map<String, Duration> doubted = new HashMap<>();
+    /** Recent values of {@link #running} by time: a beat may come too late to be taken. */
+    private final NavigableMap<Duration, Duration> recent = new TreeMap<>();
 
-  /** When each source was first heard since then. */
-  private final Map<String, Map<String, Duration>> told = new HashMap<>();
+    /** Silence while the guard ran. */
+    private Duration running = Duration.ZERO;
 
-  /** A silence that a beat ended. */
-  private record Ended(Duration since, Duration at) {}
+    /** The time of the last look, if the guard ran then. */
+    private @Nullable Duration ranAt;
+
+    private @Nullable DeviceNode node;
+    private boolean destroyed;
+  }
 
   SilenceWitness(Trace trace, Timeline timeline, KnownRing known) {
     this.trace = trace;
@@ -63,58 +59,48 @@ final class SilenceWitness {
     this.known = known;
   }
 
+  private Observed observed(String device) {
+    return devices.computeIfAbsent(device, name -> new Observed());
+  }
+
   void beats(String device, String source, Duration issued) {
-    Duration before = silence(device);
-    heard.computeIfAbsent(device, name -> new HashMap<>()).merge(source, issued, LONGER);
-    if (silence(device).compareTo(before) < 0) {
-      Duration now = timeline.now();
-      List<Ended> lately = ended.computeIfAbsent(device, name -> new ArrayList<>());
-      lately.removeIf(one -> !isJustNow(one));
-      lately.add(new Ended(now.minus(before), now));
-      Duration marked = markedSince.remove(device);
-      if (marked != null) {
-        doubted.merge(device, now.minus(marked), LONGER);
-        told.remove(device);
-      }
+    Observed seen = observed(device);
+    seen.heard.merge(source, issued, LONGER);
+    seen.heardByProcess.merge(source, issued, LONGER);
+    Duration silence = silence(device, seen.heardByProcess);
+    if (silence.compareTo(seen.running) < 0) {
+      seen.running = silence;
     }
-    told.computeIfAbsent(device, name -> new HashMap<>()).putIfAbsent(source, timeline.now());
   }
 
-  /** The silence in doubt; none once enough sources could have confirmed it a while ago. */
-  private Duration inDoubt(String device) {
-    Duration longAgo = timeline.now().minus(SLACK);
-    long sources =
-        told.getOrDefault(device, Map.of()).values().stream()
-            .filter(at -> at.compareTo(longAgo) < 0)
-            .count();
-    return sources < policy(device).need()
-        ? doubted.getOrDefault(device, Duration.ZERO)
-        : Duration.ZERO;
-  }
-
-  private boolean isJustNow(Ended silence) {
-    return timeline.now().minus(silence.at()).compareTo(JUST_NOW) < 0;
-  }
-
-  /** A device's process begins. */
+  /** A device's process begins. It goes on from the mark that reached its disk. */
   void begins(String device) {
-    ended.getOrDefault(device, List.of()).stream()
-        .findFirst()
-        .ifPresent(first -> markedSince.put(device, first.since()));
+    Optional<Mark> mark =
+        Optional.ofNullable(observed(device).node).flatMap(node -> node.disk().mount().mark());
+    begins(device, mark.map(Mark::silence).orElse(Duration.ZERO));
   }
 
-  /** A device opens its shares: it has taken the beats that it heard. */
+  void begins(String device, Duration marked) {
+    Observed seen = observed(device);
+    seen.heardByProcess.clear();
+    seen.ranAt = timeline.now();
+    seen.running = marked;
+  }
+
+  /** A device opens its shares. */
   void arms(String device) {
-    doubted.remove(device);
+    if (observed(device).heardByProcess.size() < policy(device).need()) {
+      trace.broken("I5", device, "opens its shares before it has heard enough sources");
+    }
   }
 
   private HeartbeatPolicy policy(String device) {
     return known.ring().guard(device).orElseThrow().heartbeat();
   }
 
-  private Duration silence(String device) {
+  private Duration silence(String device, Map<String, Duration> heard) {
     Duration last =
-        heard.getOrDefault(device, Map.of()).values().stream()
+        heard.values().stream()
             .sorted(Comparator.reverseOrder())
             .skip(policy(device).need() - 1)
             .findFirst()
@@ -124,53 +110,61 @@ final class SilenceWitness {
 
   /** A device lets something go that it made with its share or vouches for. */
   void acts(String device) {
-    Duration silence = silence(device);
+    Duration silence = silence(device, observed(device).heard);
     if (silence.compareTo(policy(device).disarmAfter().plus(SLACK)) > 0) {
       trace.broken("I5", device, "acts after " + silence + " without its heartbeat");
     }
   }
 
-  /**
-   * A device destroys its shares now. What it hears later changes nothing, nor does a beat that
-   * came too late and just before, was lost with its process, or only told it for how long it was
-   * off.
-   */
+  /** A device destroys its shares. Only the first time is judged: it may repeat that. */
   void destroys(String device) {
-    Duration now = timeline.now();
-    Duration silence = LONGER.apply(silence(device), inDoubt(device));
-    silence = LONGER.apply(silence, now.minus(markedSince.getOrDefault(device, now)));
-    for (Ended one : ended.getOrDefault(device, List.of())) {
-      if (isJustNow(one)) {
-        silence = LONGER.apply(silence, one.at().minus(one.since()));
-      }
+    Observed seen = observed(device);
+    if (seen.destroyed) {
+      return;
     }
-    erasedAfter.putIfAbsent(device, silence);
+    seen.destroyed = true;
+    Duration running = seen.recent.values().stream().reduce(seen.running, LONGER);
+    HeartbeatPolicy policy = policy(device);
+    if (!policy.erases()
+        || running.compareTo(policy.eraseAfter().minus(SLACK).minus(WRONG_CLOCK)) < 0) {
+      trace.broken("I5", device, "is erased after running " + running + " without its heartbeat");
+    }
   }
 
-  /** A device has ended as erased. */
+  /** A device has ended as erased, possibly before it was seen to destroy anything. */
   void erased(String device) {
-    Duration silence = erasedAfter.computeIfAbsent(device, this::silence);
-    if (silence.compareTo(policy(device).eraseAfter().minus(SLACK).minus(WRONG_CLOCK)) < 0) {
-      trace.broken("I5", device, "is erased after " + silence + " without its heartbeat");
-    }
+    destroys(device);
   }
 
   /** To be called every second or so. */
   void look(DeviceNode device) {
-    String name = device.name();
+    observed(device.name()).node = device;
     if (device.isErased()) {
-      erased(name);
+      erased(device.name());
+    } else {
+      look(device.name(), device.isGuarded());
+    }
+  }
+
+  void look(String name, boolean guardRuns) {
+    Observed seen = observed(name);
+    if (!guardRuns) {
+      seen.ranAt = null;
       return;
     }
-    if (!device.isGuarded()) {
-      upSince.remove(name);
-      return;
+    Duration now = timeline.now();
+    if (seen.ranAt != null) {
+      seen.running = seen.running.plus(now.minus(seen.ranAt));
     }
-    Duration up = timeline.now().minus(upSince.computeIfAbsent(name, n -> timeline.now()));
-    Duration silence = silence(name);
-    if (up.compareTo(BEGINNING) > 0
-        && silence.compareTo(policy(name).eraseAfter().plus(SLACK)) > 0) {
-      trace.broken("I5", name, "has its shares after " + silence + " without its heartbeat");
+    seen.ranAt = now;
+    seen.recent.put(now, seen.running);
+    seen.recent.headMap(now.minus(SLACK)).clear();
+    HeartbeatPolicy policy = policy(name);
+    if (policy.erases()
+        && !seen.destroyed
+        && seen.running.compareTo(policy.eraseAfter().plus(SLACK)) > 0) {
+      trace.broken(
+          "I5", name, "has its shares after running " + seen.running + " without its heartbeat");
     }
   }
 }

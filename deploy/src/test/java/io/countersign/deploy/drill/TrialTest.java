@@ -18,7 +18,7 @@ class TrialTest {
   private static Trial trial(long running, boolean killed, long acted, long disarmed, long erased) {
     return Trial.of(
         new Trial.Seen(
-            "amber", Kind.STOP, LOST, LOST + 20, running, killed, 1000, 3000, acted, disarmed,
+            "amber", Kind.STOP, LOST, LOST + 20, running == 0 ? 0 : LOST + 500, running, killed, 1000, 3000, acted, disarmed,
             erased));
   }
 
@@ -67,18 +67,30 @@ class TrialTest {
 
   @Test
   void aProcessThatCouldNotRunHasASecondFromWhenItRanAgainAndNeverActs() {
-    assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 9999, LOST + 9999).faults()).isEmpty();
-    assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 9100, LOST + 10_001).faults())
+    assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 9999, LOST + 11_500).faults()).isEmpty();
+    assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 10_001, LOST + 11_500).faults())
         .hasSize(1);
-    assertThat(trial(LOST + 9000, false, LOST + 9001, LOST + 9100, LOST + 9100).faults())
+    assertThat(trial(LOST + 9000, false, LOST + 9001, LOST + 9100, LOST + 11_500).faults())
         .singleElement()
         .asString()
         .contains("could act");
   }
 
   @Test
+  void timeForWhichAProcessCouldNotRunMustNotCountTowardsErasing() {
+    assertThat(trial(LOST + 9000, false, LOST, LOST + 9100, LOST + 9100).faults())
+        .singleElement()
+        .asString()
+        .contains("2400 ms before erase-after");
+    assertThat(trial(LOST + 9000, false, LOST, LOST + 9100, LOST + 13_501).faults())
+        .singleElement()
+        .asString()
+        .contains("2001 ms past erase-after");
+  }
+
+  @Test
   void whatHappenedBeforeTheProcessWasKilledIsMeasuredFromTheLimit() {
-    Trial trial = trial(LOST + 9000, false, LOST, LOST + 1100, LOST + 9300);
+    Trial trial = trial(LOST + 9000, false, LOST, LOST + 1100, LOST + 11_800);
     assertThat(trial.disarmed()).contains(100L);
     assertThat(trial.erased()).contains(300L);
   }

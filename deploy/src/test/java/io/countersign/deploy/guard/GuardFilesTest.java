@@ -1,5 +1,8 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.protocol.evidence.Jws;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,6 +59,34 @@ class GuardFilesTest {
       try (Stream<Path> left = Files.list(folder)) {
         assertThat(left).hasSize(1);
       }
+    }
+  }
+
+  /** The first release counted time switched off as silence. */
+  @ParameterizedTest
+  @CsvSource({"0, false", "0, true", "5000, true"})
+  void noSilenceInAMarkOfTheFirstReleaseCountsTowardsErasing(long off, boolean rebooted)
+      throws IOException {
+    String payload =
+        """
+        {"v":1,"device":"amber","bootId":"boot-1","bootMillis":1,"wallMillis":2,
+         "silenceMillis":86399000,"counters":{"pulse-1":99},"erased":false,"heldMillis":7,
+         "offMillis":%d,"rebooted":%b}"""
+            .formatted(off, rebooted);
+    try (IdentitySigner identity = identity()) {
+      Jws jws =
+          Jws.sign(
+              "ES256",
+              MarkFile.TYPE,
+              identity.publicKey().serial(),
+              payload.getBytes(UTF_8),
+              identity::sign);
+      Files.writeString(folder.resolve("mark.jws"), jws.text());
+      Mark mark = new MarkFile(folder, "amber", identity).read();
+      assertThat(mark.silence()).isZero();
+      assertThat(mark.off()).hasMillis(86_399_000 + off);
+      assertThat(mark.counters()).containsEntry("pulse-1", 99L);
+      assertThat(mark.held()).hasMillis(7);
     }
   }
 

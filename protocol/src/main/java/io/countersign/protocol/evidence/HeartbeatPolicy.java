@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -10,14 +11,20 @@ import java.util.List;
  * @param need k: sources that must have been heard within {@code disarmAfter}, 1 to m
  * @param sources names of the m sources, parties of the ring with role {@code heartbeat}
  * @param disarmAfter silence after which the device signs nothing, 1 s to 1 day
- * @param eraseAfter silence after which it destroys its shares, longer than {@code disarmAfter}, at
- *     most 366 days
+ * @param eraseAfter silence while it runs after which it destroys its shares: longer than {@code
+ *     disarmAfter} and at most 366 days, or {@link #NEVER}
  */
 public record HeartbeatPolicy(
     int need, List<String> sources, Duration disarmAfter, Duration eraseAfter) {
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   private static final Duration LONGEST_DISARM = Duration.ofDays(1);
   private static final Duration LONGEST_ERASE = Duration.ofDays(366);
+
+  /**
+   * The reserved {@code eraseAfter} of a device that silence never erases. It lies inside the range
+   * that every reader of a version 1 ring record accepts.
+   */
+  public static final Duration NEVER = LONGEST_ERASE.minusMillis(1);
 
   /**
    * Checks it.
@@ -38,18 +45,21 @@ public record HeartbeatPolicy(
     requireWithin("erase-after", eraseAfter, SHORTEST, LONGEST_ERASE);
     if (eraseAfter.compareTo(disarmAfter) <= 0) {
       throw new IllegalArgumentException(
-          "erase-after ("
-              + eraseAfter
-              + ") must be longer than disarm-after ("
-              + disarmAfter
-              + ")");
+          "erase-after (%s) must be longer than disarm-after (%s)"
+              .formatted(Durations.text(eraseAfter), Durations.text(disarmAfter)));
     }
+  }
+
+  /** Returns whether silence can make the device destroy its shares. */
+  public boolean erases() {
+    return !eraseAfter.equals(NEVER);
   }
 
   private static void requireWithin(String what, Duration got, Duration least, Duration most) {
     if (got.compareTo(least) < 0 || got.compareTo(most) > 0) {
       throw new IllegalArgumentException(
-          what + " must be " + least + " to " + most + ", got " + got);
+          "%s must be %s to %s, got %s"
+              .formatted(what, Durations.text(least), Durations.text(most), Durations.text(got)));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.protocol.guard;
 
+import io.countersign.protocol.time.internal.Durations;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,12 +12,18 @@ import java.time.Instant;
  * @param kind how it was authenticated
  * @param life 16 octets that name one run of the source
  * @param counter greater than that of every beat the source ever sent to this device
- * @param epoch sequence of the ring's record that the source obeys
+ * @param epoch {@link #EPOCH}; devices ignore it
  * @param issued milliseconds since 1970 by the source's clock
  * @param software SHA-256 of the software that the source believes the device runs
  */
 public record Beat(
     String source, Kind kind, Octets life, long counter, long epoch, long issued, Octets software) {
+  /**
+   * The epoch of every beat. Older devices compare it with the latest epoch of their keys, which is
+   * 0 in every ring that they can run in.
+   */
+  public static final long EPOCH = 0;
+
   /** How far the first beat of a source's life may be from the wall clock. */
   private static final Duration FIRST = Duration.ofSeconds(60);
 
@@ -56,11 +63,12 @@ public record Beat(
           "beat:time",
           source
               + " and this device differ by "
-              + age(now).abs()
+              + Durations.approximate(age(now).abs())
               + ": one of their clocks is wrong");
     }
   }
 
+  /** Returns whether the beat was issued within a minute of the wall clock. */
   boolean isOfSameTime(Reading now) {
     return age(now).abs().compareTo(FIRST) <= 0;
   }

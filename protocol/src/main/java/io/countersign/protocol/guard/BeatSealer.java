@@ -73,7 +73,7 @@ public final class BeatSealer implements AutoCloseable {
    * @param serial of its identity key, 32 hex digits
    * @param life 16 random octets, new for each run: what is sealed under one life's keys never uses
    *     a counter twice, whatever the clock does
-   * @param epoch sequence of the ring's record
+   * @param epoch {@link Beat#EPOCH}
    * @param software SHA-256 of the software that the devices run
    * @param signer signs with the source's identity key, 64 octets r || s
    */

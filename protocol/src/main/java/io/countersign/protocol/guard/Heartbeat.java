@@ -5,10 +5,8 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,30 +17,26 @@ import org.jspecify.annotations.Nullable;
  *   ARMED     beat                                   ARMED     the limit moves on
  *   ARMED     silence reaches disarm-after           DISARMED  DISARM
  *   ARMED     boot and wall clock went apart         DISARMED  DISARM; k fresh beats arm it again
- *   any       silence reaches erase-after            ERASED    ERASE
- *   DISARMED  k sources: off for too long, in all    ERASED    ERASE
+ *   any       running silence reaches erase-after    ERASED    ERASE, unless that is "never"
  *   ERASED    anything                               ERASED    nothing
  *   any       beat that is not fresh                 same      {@link BeatRefused}
  * </pre>
  *
- * <p>A device begins DISARMED, with the silence of its {@link Mark} and the time for which its
- * machine ran since. How long that was off only the wall clock can say, and a clock that is wrong
- * must not destroy a key: this counts when k sources were heard, and by their time. Silence is
- * counted from when the k-th last source <em>issued</em> its beat, so a beat that was held back
- * buys no time: {@link HeardSource} says when that was.
+ * <p>A device begins DISARMED. Silence is counted from when the k-th last source <em>issued</em>
+ * its beat, so a beat that was held back buys no time: {@link HeardSource} says when that was. All
+ * silence counts towards disarming. Only <em>running silence</em> counts towards erasing: the part
+ * during which the device ran and could have heard a beat. The {@link Mark} carries it across
+ * restarts. The caller must call {@link #tick} at least once a second, because a longer gap is taken
+ * for a stopped process or a suspended machine.
  */
 public final class Heartbeat {
-  /**
-   * Part of {@code erase-after} for which a device still waits whose sources confirm that it was
-   * off for too long: all their clocks may be wrong together, and be mended soon.
-   */
-  private static final int GRACE = 100;
+  /** The most running time that one gap between two inputs counts for. */
+  private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 
   /** Boot and wall clock may go apart by so much between two looks. */
   private static final Duration SKEW = Duration.ofSeconds(2);
 
   private final HeartbeatPolicy policy;
-  private final long epoch;
   private final Octets software;
 
   /** What the device may do. */
@@ -62,12 +56,12 @@ public final class Heartbeat {
   /**
    * All that is known. Immutable.
    *
-   * @param carried silence up to {@code base}, but for the time off
+   * @param carried silence up to {@code base}
    * @param base since when {@code carried} grows, until k sources were heard
    * @param last when it was looked last
    * @param heard by source
    * @param counters last counter accepted, by source
-   * @param away for how long the machine was off besides
+   * @param away the part of the silence up to {@code last} that does not count towards erasing
    */
   public record State(
       Phase phase,
@@ -95,13 +89,20 @@ public final class Heartbeat {
   public record Outcome(State state, Optional<Change> change) {}
 
   /**
-   * @param epoch sequence of the ring's record that the device obeys
-   * @param software SHA-256 of what it runs
+   * @param software SHA-256 of what the device runs
+   */
+  public Heartbeat(HeartbeatPolicy policy, Octets software) {
+    this.policy = policy;
+    this.software = software;
+  }
+
+  /**
+   * The same as {@link #Heartbeat(HeartbeatPolicy, Octets)}.
+   *
+   * @param epoch ignored: heartbeats do not depend on the epoch of any key
    */
   public Heartbeat(HeartbeatPolicy policy, long epoch, Octets software) {
-    this.policy = policy;
-    this.epoch = epoch;
-    this.software = software;
+    this(policy, software);
   }
 
   public HeartbeatPolicy policy() {
@@ -110,7 +111,7 @@ public final class Heartbeat {
 
   /** The same judgement by another policy, from a state that was {@link #handedOver}. */
   public Heartbeat under(HeartbeatPolicy other) {
-    return new Heartbeat(other, epoch, software);
+    return new Heartbeat(other, software);
   }
 
   /**
@@ -128,42 +129,48 @@ public final class Heartbeat {
         state.away());
   }
 
-  /** How a device begins that left this mark. */
+  /** How a device begins that left this mark. One that never heard a source was not away. */
   public State begin(Mark mark, Reading now) {
+    Duration stopped = mark.counters().isEmpty() ? Duration.ZERO : between(mark.at(), now);
+    Duration excused = mark.off().plus(stopped);
     return new State(
         mark.erased() ? Phase.ERASED : Phase.DISARMED,
-        mark.silence().plus(now.ranSince(mark.at())),
+        mark.silence().plus(excused),
         now,
         now,
         Map.of(),
         mark.counters(),
-        TimeOff.since(mark, now));
+        new TimeOff(excused, Map.of()));
   }
 
-  private boolean isTooLong(Duration silence) {
-    return silence.compareTo(policy.eraseAfter()) >= 0;
-  }
-
-  /** Whether the device is erased if its sources confirm for how long its machine was off. */
-  public boolean isInDoubt(State state, Reading now) {
-    return state.phase() != Phase.ERASED && isTooLong(silence(state, now).plus(state.away().off()));
+  /** The time between two processes. The uptime of another boot or host says nothing about it. */
+  private static Duration between(Reading earlier, Reading now) {
+    Duration byWall = Reading.notNegative(Duration.between(earlier.wall(), now.wall()));
+    return now.bootId().equals(earlier.bootId()) ? longer(byWall, now.since(earlier)) : byWall;
   }
 
   /**
-   * What the device leaves. Where the wall clock went back the mark keeps the later time, whatever
-   * the sources say, whose clocks may be wrong together with it: else the moment when they are
-   * mended would look like a long time off. After a clock that was ahead a later time off counts
-   * for less.
+   * Returns false.
+   *
+   * @deprecated time switched off never erases a device, so there is nothing to confirm
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public boolean isInDoubt(State state, Reading now) {
+    return false;
+  }
+
+  /** What the device leaves. */
   public Mark mark(State state, Reading now) {
+    Duration running = runningSilence(state, now);
     return new Mark(
-        new Reading(now.boot(), now.bootId(), now.wall().plus(state.away().behind())),
-        silence(state, now),
+        now,
+        running,
         state.counters(),
         state.phase() == Phase.ERASED,
         Duration.ZERO,
-        state.away().off(),
-        state.away().rebooted());
+        silence(state, now).minus(running),
+        false);
   }
 
   /** The state of a device that is erased for another reason than silence (M29). */
@@ -171,13 +178,19 @@ public final class Heartbeat {
     return state.in(Phase.ERASED);
   }
 
-  /** How long too few sources have been heard. */
+  /** How long too few sources have been heard, whether the device ran or not. */
   public Duration silence(State state, Reading now) {
     Duration sinceBegin = state.carried().plus(now.since(state.base()));
     return latest(state)
         .map(at -> Reading.notNegative(now.boot().minus(at)))
         .filter(silence -> silence.compareTo(sinceBegin) < 0)
         .orElse(sinceBegin);
+  }
+
+  /** The part of the {@link #silence} that counts towards erasing. */
+  public Duration runningSilence(State state, Reading now) {
+    Duration paused = Reading.notNegative(now.since(state.last()).minus(LONGEST_STEP));
+    return Reading.notNegative(silence(state, now).minus(state.away().excused()).minus(paused));
   }
 
   /** Until when, by the boot clock, the device may act; empty if it may not. */
@@ -194,10 +207,7 @@ public final class Heartbeat {
     }
     State looked = looked(state, now);
     boolean jumped = looked.heard().isEmpty() && !state.heard().isEmpty();
-    boolean confirmed =
-        looked.away().told().size() >= policy.need()
-            && now.since(looked.base()).compareTo(policy.eraseAfter().dividedBy(GRACE)) >= 0;
-    if (isTooLong(silence(looked, now)) || confirmed) {
+    if (policy.erases() && runningSilence(looked, now).compareTo(policy.eraseAfter()) >= 0) {
       return new Outcome(looked.in(Phase.ERASED), Optional.of(Change.ERASE));
     }
     if (looked.phase() == Phase.ARMED && (jumped || !isFresh(looked, now))) {
@@ -210,8 +220,7 @@ public final class Heartbeat {
    * An authentic beat came. Time is looked at first, so a beat never saves a device that is over
    * its limit already.
    *
-   * @throws BeatRefused {@code beat:unasked}, {@code beat:epoch}, {@code beat:software}, {@code
-   *     beat:replay} or {@code beat:time}; the state stays as it was
+   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code beat:time}; the state stays as it was
    */
   public Outcome beat(State state, Beat beat, Reading now) throws BeatRefused {
     Outcome ticked = tick(state, now);
@@ -220,9 +229,6 @@ public final class Heartbeat {
     }
     State looked = ticked.state();
     requireOurs(beat, looked);
-    if (isInDoubt(looked, now)) {
-      return new Outcome(toldBy(looked, beat, now), Optional.empty());
-    }
     HeardSource heard = placed(looked.heard().get(beat.source()), beat, now);
     Map<String, HeardSource> all = new HashMap<>(looked.heard());
     all.put(beat.source(), heard);
@@ -234,8 +240,8 @@ public final class Heartbeat {
             now,
             all,
             counted(looked, beat),
-            looked.away().toldBy(Set.of()));
-    State next = latest(placed).isPresent() ? placed.with(placed.away().over()) : placed;
+            looked.away());
+    State next = shortened(placed, runningSilence(looked, now), now);
     if (next.phase() == Phase.DISARMED && isFresh(next, now)) {
       return new Outcome(next.in(Phase.ARMED), Optional.of(Change.ARM));
     }
@@ -243,17 +249,39 @@ public final class Heartbeat {
   }
 
   /**
-   * What a source says to a device that is in doubt. From the moment when k have its time they have
-   * a while to change their mind.
+   * The state after an authentic beat that was refused with {@code beat:software}. Such a beat never
+   * arms. But it shows that its source is there, so a device that was upgraded before its sources
+   * were told is not erased for that.
    */
-  private State toldBy(State state, Beat beat, Reading now) throws BeatRefused {
-    Set<String> told = new HashSet<>(state.away().told());
-    if (!beat.isOfSameTime(now) && told.remove(beat.source())) {
-      return state.with(state.away().toldBy(told));
+  public State heardForOtherSoftware(State state, Beat beat, Reading now) {
+    if (!beat.isOfSameTime(now)) {
+      return state;
     }
-    beat.requireSameTime(now);
-    boolean isLast = told.add(beat.source()) && told.size() == policy.need();
-    return (isLast ? handedOver(state, now) : state).with(state.away().toldBy(told));
+    Map<String, Duration> issued = new HashMap<>(state.away().otherSoftware());
+    issued.merge(
+        beat.source(), now.boot().minus(Reading.notNegative(beat.age(now))), Heartbeat::longer);
+    // Only tick may move the last look on, since it reports a jump of the clocks.
+    return shortened(
+        state.with(new TimeOff(state.away().excused(), issued)),
+        runningSilence(state, state.last()),
+        state.last());
+  }
+
+  /** Sets the running silence to what it was, or to the time since k sources were there. */
+  private State shortened(State state, Duration before, Reading now) {
+    Map<String, Duration> issued = issued(state);
+    state.away().otherSoftware().forEach((source, at) -> issued.merge(source, at, Heartbeat::longer));
+    Duration running =
+        kthLatest(issued)
+            .map(at -> Reading.notNegative(now.boot().minus(at)))
+            .filter(since -> since.compareTo(before) < 0)
+            .orElse(before);
+    return state.with(
+        state.away().excusing(Reading.notNegative(silence(state, now).minus(running))));
+  }
+
+  private static Duration longer(Duration one, Duration other) {
+    return one.compareTo(other) >= 0 ? one : other;
   }
 
   private static Map<String, Long> counted(State state, Beat beat) {
@@ -265,11 +293,6 @@ public final class Heartbeat {
   private void requireOurs(Beat beat, State state) throws BeatRefused {
     if (!policy.sources().contains(beat.source())) {
       throw new BeatRefused("beat:unasked", beat.source() + " is not one of " + policy.sources());
-    }
-    if (beat.epoch() != epoch) {
-      throw new BeatRefused(
-          "beat:epoch",
-          beat.source() + " obeys record " + beat.epoch() + ", this device obeys " + epoch);
     }
     if (!beat.software().equals(software)) {
       throw new BeatRefused(
@@ -295,6 +318,7 @@ public final class Heartbeat {
     Duration boot = now.boot().minus(state.last().boot());
     Duration wall = Duration.between(state.last().wall(), now.wall());
     boolean apart = wall.minus(boot).abs().compareTo(SKEW) > 0;
+    TimeOff away = state.away().excusing(silence(state, now).minus(runningSilence(state, now)));
     if (!apart) {
       return new State(
           state.phase(),
@@ -303,7 +327,7 @@ public final class Heartbeat {
           now,
           state.heard(),
           state.counters(),
-          state.away());
+          away);
     }
     return new State(
         state.phase(),
@@ -312,7 +336,7 @@ public final class Heartbeat {
         now,
         Map.of(),
         state.counters(),
-        state.away().set(wall.minus(boot)));
+        away);
   }
 
   /** Whether k sources issued beats within {@code disarm-after}. */
@@ -324,9 +348,19 @@ public final class Heartbeat {
 
   /** When the k-th last source issued its beat. */
   private Optional<Duration> latest(State state) {
+    return kthLatest(issued(state));
+  }
+
+  /** When each source issued its last accepted beat, in a map that the caller may change. */
+  private static Map<String, Duration> issued(State state) {
+    Map<String, Duration> issued = new HashMap<>();
+    state.heard().forEach((source, heard) -> issued.put(source, heard.at()));
+    return issued;
+  }
+
+  private Optional<Duration> kthLatest(Map<String, Duration> issued) {
     return policy.sources().stream()
-        .flatMap(source -> Optional.ofNullable(state.heard().get(source)).stream())
-        .map(HeardSource::at)
+        .flatMap(source -> Optional.ofNullable(issued.get(source)).stream())
         .sorted(Comparator.reverseOrder())
         .skip(policy.need() - 1)
         .findFirst();

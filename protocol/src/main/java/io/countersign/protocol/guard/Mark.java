@@ -7,12 +7,12 @@ import java.util.Map;
  * What a device remembers of its heartbeat across restarts, so that none resets the clock (I5).
  *
  * @param at when it was written
- * @param silence how long too few sources had been heard then
+ * @param silence how long the device had run without hearing enough sources; counts towards erasing
  * @param counters the last counter of each source that was accepted
  * @param erased whether the secrets were destroyed; it is never undone
  * @param held how long the device stays disarmed yet whatever it hears (M29)
- * @param off for how long its machine was off besides, which no source has confirmed yet
- * @param rebooted whether its machine was restarted since it heard enough sources last
+ * @param off the rest of its silence, such as time switched off; never counts towards erasing
+ * @param rebooted no longer used: always false
  */
 public record Mark(
     Reading at,

@@ -5,8 +5,8 @@ import java.time.Instant;
 
 /**
  * What a device's clocks say at one moment. The boot clock rules: the monotonic clock that counts
- * sleep too, which goes on while the process is stopped, and nobody sets it. The wall clock is
- * asked only across a restart of the machine, where the boot clock begins anew.
+ * sleep too, which goes on while the process is stopped, and nobody sets it. The wall clock never
+ * decides whether a device is erased.
  *
  * @param boot time since the machine was started, sleep included
  * @param bootId names one run of the machine

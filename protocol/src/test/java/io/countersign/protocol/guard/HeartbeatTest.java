@@ -1,5 +1,7 @@
 package io.countersign.protocol.guard;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +24,7 @@ class HeartbeatTest {
           2, List.of("one", "two", "three"), Duration.ofSeconds(5), Duration.ofSeconds(20));
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final Heartbeat heart = new Heartbeat(POLICY, 0, SOFTWARE);
+  private Heartbeat heart = new Heartbeat(POLICY, SOFTWARE);
   private Reading now = new Reading(Duration.ofHours(1), "boot-1", START);
   private Heartbeat.State state = heart.begin(Mark.of(now, Duration.ZERO, Map.of(), false), now);
   private Octets life = Octets.of(new byte[16]);
@@ -48,6 +50,17 @@ class HeartbeatTest {
     return outcome.change();
   }
 
+  /** Lets the device run without beats, and returns the last change. */
+  private Optional<Heartbeat.Change> run(long millis) {
+    Optional<Heartbeat.Change> last = Optional.empty();
+    for (long left = millis; left > 0; left -= 500) {
+      pass(Duration.ofMillis(Math.min(left, 500)));
+      Optional<Heartbeat.Change> change = tick();
+      last = change.isPresent() ? change : last;
+    }
+    return last;
+  }
+
   private void arm() throws BeatRefused {
     hear("one");
     assertThat(hear("two")).contains(Heartbeat.Change.ARM);
@@ -66,12 +79,10 @@ class HeartbeatTest {
   @Test
   void disarmsErasesAndStaysDead() throws BeatRefused {
     arm();
-    pass(Duration.ofMillis(4_999));
-    assertThat(tick()).isEmpty();
+    assertThat(run(4_999)).isEmpty();
     pass(Duration.ofMillis(1));
     assertThat(tick()).contains(Heartbeat.Change.DISARM);
-    pass(Duration.ofMillis(14_999));
-    assertThat(tick()).isEmpty();
+    assertThat(run(14_999)).isEmpty();
     pass(Duration.ofMillis(1));
     assertThat(tick()).contains(Heartbeat.Change.ERASE);
     assertThat(hear("one")).isEmpty();
@@ -102,18 +113,16 @@ class HeartbeatTest {
       hear("one");
       hear("two");
     }
-    pass(Duration.ofSeconds(2));
-    Heartbeat.State before = heart.handedOver(state, now);
-    Heartbeat all =
+    run(2_000);
+    state = heart.handedOver(state, now);
+    heart =
         heart.under(
             new HeartbeatPolicy(
                 3, POLICY.sources(), Duration.ofSeconds(5), Duration.ofSeconds(20)));
-    assertThat(all.silence(before, now)).isEqualTo(Duration.ofSeconds(2));
-    assertThat(all.tick(before, now).change()).contains(Heartbeat.Change.DISARM);
-    pass(Duration.ofSeconds(17));
-    assertThat(all.tick(before, now).change()).contains(Heartbeat.Change.DISARM);
-    pass(Duration.ofSeconds(1));
-    assertThat(all.tick(before, now).change()).contains(Heartbeat.Change.ERASE);
+    assertThat(heart.silence(state, now)).isEqualTo(Duration.ofSeconds(2));
+    assertThat(tick()).contains(Heartbeat.Change.DISARM);
+    assertThat(run(17_999)).isEmpty();
+    assertThat(run(1)).contains(Heartbeat.Change.ERASE);
   }
 
   @Test
@@ -125,247 +134,126 @@ class HeartbeatTest {
     assertThat(hear("three")).contains(Heartbeat.Change.ARM);
   }
 
-  /** SIGSTOP and suspend: the process sees nothing until it wakes with a beat in its socket. */
   @Test
-  void aBeatDoesNotSaveWhoSleptPastTheLimit() throws BeatRefused {
+  void aBeatDoesNotSaveADeviceThatIsOverALimit() throws BeatRefused {
     arm();
     pass(Duration.ofSeconds(6));
     assertThat(hear("one")).contains(Heartbeat.Change.DISARM);
-    pass(Duration.ofSeconds(20));
+    run(18_999);
+    pass(Duration.ofMillis(1));
     assertThat(hear("two")).contains(Heartbeat.Change.ERASE);
   }
 
+  /** SIGSTOP and suspend: the boot clock goes on, and the process sees nothing. */
   @Test
-  void aRestartDoesNotResetTheClock() throws BeatRefused {
+  void aPauseDisarmsAndDoesNotErase() throws BeatRefused {
     arm();
-    Mark mark = heart.mark(state, now);
-    pass(Duration.ofSeconds(19));
-    Heartbeat.State after = heart.begin(mark, now);
-    assertThat(after.phase()).isEqualTo(Heartbeat.Phase.DISARMED);
-    assertThat(heart.tick(after, now).change()).isEmpty();
-    Mark again = heart.mark(after, now);
-    pass(Duration.ofSeconds(1));
-    assertThat(heart.tick(heart.begin(again, now), now).change()).contains(Heartbeat.Change.ERASE);
-  }
-
-  @Test
-  void aRestartOfTheMachineCountsByItsUptimeAndWhatTheWallClockSaysBesidesIsKeptApart() {
-    Mark mark = Mark.of(now, Duration.ofSeconds(1), Map.of("one", 1L), false);
-    Reading later = new Reading(Duration.ofSeconds(3), "boot-2", now.wall().plusSeconds(12));
-    assertThat(heart.silence(heart.begin(mark, later), later)).isEqualTo(Duration.ofSeconds(4));
-    assertThat(heart.begin(mark, later).away().off()).isEqualTo(Duration.ofSeconds(9));
-    Mark next = heart.mark(heart.begin(mark, later), later);
-    assertThat(heart.begin(next, later).away().off()).isEqualTo(Duration.ofSeconds(9));
-    Reading setBack = new Reading(Duration.ofSeconds(3), "boot-2", now.wall().minusSeconds(7200));
-    assertThat(heart.silence(heart.begin(mark, setBack), setBack)).isEqualTo(Duration.ofSeconds(4));
-  }
-
-  @Test
-  void anOldCopyOfTheFolderIsErasedAtItsStart() {
-    Mark old = Mark.of(now, Duration.ZERO, Map.of(), false);
     pass(Duration.ofDays(3));
-    assertThat(heart.tick(heart.begin(old, now), now).change()).contains(Heartbeat.Change.ERASE);
-  }
-
-  private Reading bootedAt(Instant wall) {
-    return new Reading(Duration.ofSeconds(1), now.bootId() + "x", wall);
-  }
-
-  private Mark whoHeard() throws BeatRefused {
+    assertThat(tick()).contains(Heartbeat.Change.DISARM);
+    assertThat(heart.silence(state, now)).isEqualTo(Duration.ofDays(3));
+    assertThat(heart.runningSilence(state, now)).isEqualTo(Duration.ofSeconds(1));
     arm();
-    return heart.mark(state, now);
+    assertThat(run(19_999)).contains(Heartbeat.Change.DISARM);
+    assertThat(run(1)).contains(Heartbeat.Change.ERASE);
   }
 
-  private Optional<Heartbeat.Change> grace() {
-    pass(Duration.ofMillis(200));
-    return tick();
-  }
-
-  @Test
-  void
-      whoWasOffTooLongByTheWallClockAloneIsErasedWhenHisSourcesHaveTheSameTimeOrAreSilentForAsLong()
-          throws BeatRefused {
-    Mark old = whoHeard();
-    now = bootedAt(START.plus(Duration.ofDays(3)));
-    state = heart.begin(old, now);
-    assertThat(tick()).isEmpty();
-    assertThat(heart.isInDoubt(state, now)).isTrue();
-    assertThat(hear("one")).isEmpty();
-    pass(Duration.ofMillis(1));
-    assertThat(hear("one")).isEmpty();
-    assertThat(grace()).isEmpty();
-    assertThat(hear("two")).isEmpty();
-    assertThat(grace()).contains(Heartbeat.Change.ERASE);
-
-    now = bootedAt(now.wall());
-    state = heart.begin(old, now);
-    pass(Duration.ofMillis(18_999));
-    assertThat(tick()).isEmpty();
-    pass(Duration.ofMillis(1));
-    assertThat(tick()).contains(Heartbeat.Change.ERASE);
-  }
-
-  /** Whoever kept some excuses nobody with them. */
-  @Test
-  void beatsThatWereSentWhileItWasOffSayNothing() throws BeatRefused {
-    Mark old = whoHeard();
-    Beat one = beat("one", now.wall().plusSeconds(9).toEpochMilli());
-    now = bootedAt(START.plus(Duration.ofDays(3)));
-    state = heart.begin(old, now);
-    refused("beat:time", one);
-    assertThat(heart.isInDoubt(state, now)).isTrue();
-  }
-
-  /** Else a wrong date at one start of the machine would destroy a key. */
-  @Test
-  void aClockThatIsAheadAtABootErasesNobodyWhoseSourcesLive() throws BeatRefused {
-    Mark mark = whoHeard();
-    Instant right = now.wall().plusSeconds(4);
-    now = bootedAt(right.plus(Duration.ofDays(3650)));
-    state = heart.begin(mark, now);
-    refused("beat:time", beat("one", right.toEpochMilli()));
-    pass(Duration.ofSeconds(3));
-    assertThat(tick()).isEmpty();
-    Mark ahead = heart.mark(state, now);
-    Heartbeat.State running = state;
-    Heartbeat.State again = heart.begin(ahead, now);
-
-    now = new Reading(now.boot().plusSeconds(1), now.bootId(), right.plusSeconds(4));
-    for (Heartbeat.State mended : List.of(running, again, heart.begin(ahead, now))) {
-      state = mended;
-      assertThat(tick()).isEmpty();
-      assertThat(heart.isInDoubt(state, now)).isFalse();
-      state = heart.beat(state, beat("one", right.plusSeconds(4).toEpochMilli()), now).state();
-      assertThat(take(heart.beat(state, beat("two", right.plusSeconds(4).toEpochMilli()), now)))
-          .contains(Heartbeat.Change.ARM);
-    }
-  }
-
-  /** All of a machine or a site may begin with the same wrong date. */
-  @Test
-  void aDateThatIsAheadForAllIsMendedBeforeItErases() throws BeatRefused {
-    Mark mark = whoHeard();
-    now = bootedAt(now.wall().plus(Duration.ofDays(3)));
-    state = heart.begin(mark, now);
-    hear("one");
-    assertThat(hear("two")).isEmpty();
-    pass(Duration.ofMillis(150));
-    assertThat(tick()).isEmpty();
-
-    now = new Reading(now.boot(), now.bootId(), now.wall().minus(Duration.ofDays(3)));
-    assertThat(tick()).isEmpty();
-    assertThat(heart.isInDoubt(state, now)).isFalse();
-    assertThat(grace()).isEmpty();
-  }
-
-  /** A site without power comes back with one wrong date, the sources later than the devices. */
-  @Test
-  void sourcesHaveAWhileToChangeTheirMind() throws BeatRefused {
-    Mark mark = whoHeard();
-    Instant right = now.wall();
-    now = bootedAt(right.plus(Duration.ofDays(3)));
-    state = heart.begin(mark, now);
-    pass(Duration.ofSeconds(5));
-    assertThat(hear("one")).isEmpty();
-    assertThat(hear("two")).isEmpty();
-    pass(Duration.ofMillis(150));
-    assertThat(tick()).isEmpty();
-
-    assertThat(take(heart.beat(state, beat("two", right.toEpochMilli() + 9_000), now))).isEmpty();
-    assertThat(grace()).isEmpty();
-    refused("beat:time", beat("two", right.toEpochMilli() + 9_001));
-    hear("two");
-    assertThat(tick()).isEmpty();
-    assertThat(grace()).contains(Heartbeat.Change.ERASE);
-  }
-
-  @Test
-  void aNewStartBeforeTheDateIsMendedNeitherExcusesATimeOffNorMakesOne() throws BeatRefused {
-    Mark mark = whoHeard();
-    Instant left = now.wall();
-    for (Duration wrong : List.of(Duration.ZERO, Duration.ofDays(90))) {
-      for (Duration off : List.of(Duration.ofSeconds(3), Duration.ofDays(30))) {
-        now = bootedAt(left.plus(wrong));
-        state = heart.begin(mark, now);
-        state = heart.begin(heart.mark(state, now), now);
-        now = new Reading(now.boot().plusSeconds(1), now.bootId(), left.plus(off));
-        tick();
-        state = heart.begin(heart.mark(state, now), now);
-        assertThat(heart.isInDoubt(state, now))
-            .as("off for %s, began with %s", off, wrong)
-            .isEqualTo(off.toDays() > 0);
-      }
-    }
-  }
-
-  @Test
-  void whoHeardNobodyYetWasNotOff() {
-    Mark fresh = heart.mark(state, now);
-    now = new Reading(now.boot().plusSeconds(1), now.bootId(), START.plus(Duration.ofDays(3)));
-    state = heart.begin(fresh, now);
-    assertThat(heart.isInDoubt(state, now)).isFalse();
-    now = bootedAt(START.plus(Duration.ofDays(9)));
-    state = heart.begin(fresh, now);
-    assertThat(heart.isInDoubt(state, now)).isFalse();
-  }
-
-  @Test
-  void aClockThatWasBehindForOneBootErasesNobodyWhenItIsMended() throws BeatRefused {
-    arm();
-    Mark mark = heart.mark(state, now);
-    Instant right = now.wall().plusSeconds(2);
-    now = bootedAt(Instant.parse("2010-01-01T00:00:00Z"));
-    state = heart.begin(mark, now);
-    refused("beat:time", beat("one", right.toEpochMilli()));
-    pass(Duration.ofSeconds(3));
-    state = heart.begin(heart.mark(state, now), now); // The process begins anew.
-    Mark behind = heart.mark(state, now);
-
-    now = bootedAt(right.plusSeconds(6));
-    state = heart.begin(behind, now);
-    assertThat(heart.silence(state, now)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(12));
-    arm();
-  }
-
-  /** Neither a second restart nor a clock that is set before anybody was heard hides it. */
-  @Test
-  void whoWasOffTooLongIsErasedAlsoAfterFurtherRestartsAndWithAClockThatWasMendedLater()
+  /** Boot clock, boot id and wall clock of a later start; the mark was written at one hour. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "stopped for three days, PT73H, boot-1, P3D, P3D",
+    "switched off for three days, PT1M, boot-2, P3D, P3D",
+    "moved to a host with a long uptime, P400D, boot-2, PT5S, PT5S",
+    "date years ahead, PT1M, boot-2, P3650D, P3650D",
+    "date years behind, PT1M, boot-2, -P3650D, PT0S",
+    "snapshot of a virtual machine, PT1H, boot-1, P3D, P3D"
+  })
+  void timeBetweenTwoProcessesNeverCountsTowardsErasing(
+      String event, Duration boot, String bootId, Duration later, Duration absence)
       throws BeatRefused {
     arm();
+    run(12_000);
     Mark mark = heart.mark(state, now);
-    Instant back = now.wall().plus(Duration.ofDays(30));
-    now = bootedAt(now.wall().plusSeconds(1)); // A clock without a battery goes on where it was.
+    now = new Reading(boot, bootId, now.wall().plus(later));
     state = heart.begin(mark, now);
-    now = new Reading(now.boot().plusSeconds(1), now.bootId(), back);
-    assertThat(tick()).isEmpty();
-    Mark doubtful = heart.mark(state, now);
-    now = bootedAt(back.plusSeconds(5));
-    state = heart.begin(doubtful, now);
+    assertThat(state.phase()).isEqualTo(Heartbeat.Phase.DISARMED);
+    assertThat(heart.silence(state, now)).isEqualTo(absence.plusSeconds(12));
+    state = heart.begin(heart.mark(state, now), now);
+    assertThat(run(7_999)).isEmpty();
 
-    assertThat(hear("one")).isEmpty();
-    assertThat(hear("two")).isEmpty();
-    assertThat(grace()).contains(Heartbeat.Change.ERASE);
+    Heartbeat.State waiting = state;
+    long counter = START.toEpochMilli() + 1;
+    take(heart.beat(state, numbered("one", now.wall(), counter), now));
+    assertThat(take(heart.beat(state, numbered("two", now.wall(), counter), now)))
+        .contains(Heartbeat.Change.ARM);
+    assertThat(heart.mark(state, now).off()).isZero();
+
+    state = waiting;
+    assertThat(run(1)).as("no restart resets the clock").contains(Heartbeat.Change.ERASE);
   }
 
-  /** All clocks of a site can be wrong together: by the mark only later times count. */
   @Test
-  void aDateThatWasWrongForAllErasesNobodyWhenItIsMendedByAReboot() throws BeatRefused {
+  void aClockThatIsSetWhileTheDeviceRunsErasesNothing() throws BeatRefused {
     arm();
-    Duration back = Duration.ofDays(-2);
-    now =
-        new Reading(now.boot().plusSeconds(1), now.bootId(), now.wall().plusSeconds(1).plus(back));
-    assertThat(tick()).contains(Heartbeat.Change.DISARM);
-    long counter = START.toEpochMilli() + 1_000_000;
-    take(heart.beat(state, numbered("one", now.wall(), counter), now));
-    take(heart.beat(state, numbered("two", now.wall(), counter), now));
-    assertThat(state.phase()).isEqualTo(Heartbeat.Phase.ARMED);
-    Mark mark = heart.mark(state, now);
+    for (long days : new long[] {3650, -7300, 3650}) {
+      now = new Reading(now.boot(), now.bootId(), now.wall().plus(Duration.ofDays(days)));
+      run(2_000);
+    }
+    assertThat(heart.runningSilence(state, now)).isEqualTo(Duration.ofSeconds(6));
+    arm();
+  }
 
-    now = bootedAt(now.wall().minus(back).plusSeconds(5));
-    state = heart.begin(mark, now);
-    take(heart.beat(state, numbered("one", now.wall(), counter + 1), now));
-    assertThat(take(heart.beat(state, numbered("two", now.wall(), counter + 1), now)))
-        .contains(Heartbeat.Change.ARM);
+  @Test
+  void aDeviceThatNeverHeardASourceWasNotAway() {
+    Mark fresh = heart.mark(state, now);
+    pass(Duration.ofDays(3));
+    assertThat(heart.silence(heart.begin(fresh, now), now)).isZero();
+  }
+
+  @Test
+  void neverMeansNever() throws BeatRefused {
+    heart =
+        heart.under(
+            new HeartbeatPolicy(2, POLICY.sources(), POLICY.disarmAfter(), HeartbeatPolicy.NEVER));
+    state = heart.begin(Mark.of(now, Duration.ofDays(1000), Map.of(), false), now);
+    assertThat(run(1_000)).isEmpty();
+    arm();
+    assertThat(run(5_000)).contains(Heartbeat.Change.DISARM);
+  }
+
+  private Beat forOtherSoftware(String source) {
+    long issued = now.wall().toEpochMilli();
+    return new Beat(source, Beat.Kind.SIGNED, life, issued, 0, issued, SOFTWARE.sha256());
+  }
+
+  @Test
+  void sourcesThatExpectOtherSoftwareNeitherArmNorErase() throws BeatRefused {
+    arm();
+    for (int second = 0; second < 60; second++) {
+      run(1_000);
+      state = heart.heardForOtherSoftware(state, forOtherSoftware("one"), now);
+      state = heart.heardForOtherSoftware(state, forOtherSoftware("two"), now);
+    }
+    assertThat(state.phase()).isEqualTo(Heartbeat.Phase.DISARMED);
+    assertThat(heart.mark(state, now).silence()).isZero();
+    arm();
+  }
+
+  @Test
+  void tooFewOrReplayedBeatsForOtherSoftwareDoNotPutErasingOff() {
+    Beat recorded = forOtherSoftware("two");
+    for (int second = 0; second < 19; second++) {
+      assertThat(run(1_000)).isEmpty();
+      state = heart.heardForOtherSoftware(state, forOtherSoftware("one"), now);
+      state = heart.heardForOtherSoftware(state, recorded, now);
+    }
+    assertThat(run(1_000)).contains(Heartbeat.Change.ERASE);
+  }
+
+  @Test
+  void theEpochOfABeatDoesNotMatter() throws BeatRefused {
+    long issued = now.wall().toEpochMilli();
+    take(heart.beat(state, new Beat("one", Beat.Kind.SIGNED, life, 1, 1, issued, SOFTWARE), now));
+    assertThat(hear("two")).contains(Heartbeat.Change.ARM);
   }
 
   /** Its counters go on, but its time seems to come from beats that were held back. */
@@ -480,8 +368,6 @@ class HeartbeatTest {
     refused("beat:replay", beat("one", issued));
     refused("beat:replay", beat("one", issued - 1));
     refused("beat:unasked", beat("four", issued + 1));
-    refused(
-        "beat:epoch", new Beat("one", Beat.Kind.SIGNED, life, issued + 1, 1, issued + 1, SOFTWARE));
     refused(
         "beat:software",
         new Beat("one", Beat.Kind.SIGNED, life, issued + 1, 0, issued + 1, SOFTWARE.sha256()));
