@@ -42,6 +42,7 @@ public record Alarm(
     return within.isZero()
         ? "%s: %s: %s (%s)".formatted(device, event.label(), action, severity.label())
         : "%s: %s came %d times within %s: %s (%s)"
-            .formatted(device, event.label(), count, Durations.text(within), action, severity.label());
+            .formatted(
+                device, event.label(), count, Durations.text(within), action, severity.label());
   }
 }

@@ -1,6 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.time.internal.Durations;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -17,6 +16,7 @@ import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.guard.SatelliteAnswer;
 import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.time.internal.Durations;
 import io.countersign.protocol.wire.HeadStatement;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.countersign.device;
 
-import java.time.Duration;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.guard.Heartbeat;
 import io.countersign.protocol.guard.Reading;
@@ -9,6 +8,7 @@ import io.countersign.protocol.log.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -26,7 +26,9 @@ final class HeartbeatKeeper {
 
   private Heartbeat.State state;
 
-  /** The longest silence since the device was last armed. Late beats can shorten the current one. */
+  /**
+   * The longest silence since the device was last armed. Late beats can shorten the current one.
+   */
   private Duration absence = Duration.ZERO;
 
   /**

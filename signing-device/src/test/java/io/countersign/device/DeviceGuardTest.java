@@ -376,7 +376,12 @@ class DeviceGuardTest {
     probe.expectTerminated(again);
     assertThat(destroyed).as("what was interrupted is done again").hasValue(2);
     assertThat(kinds())
-        .containsExactly("node-guard-armed", "node-guard-disarmed", "threat", "node-guard-erased", "node-guard-erased");
+        .containsExactly(
+            "node-guard-armed",
+            "node-guard-disarmed",
+            "threat",
+            "node-guard-erased",
+            "node-guard-erased");
   }
 
   private static GuardPolicy policy(int disarmSeconds, int eraseSeconds) {
@@ -497,7 +502,8 @@ class DeviceGuardTest {
     diskFault.set(null);
     probe.expectTerminated(guard);
     assertThat(marks.get(marks.size() - 1).erased()).isTrue();
-    assertThat(kinds()).containsExactly("node-guard-armed", "node-guard-disarmed", "threat", "node-guard-erased");
+    assertThat(kinds())
+        .containsExactly("node-guard-armed", "node-guard-disarmed", "threat", "node-guard-erased");
   }
 
   @Test
@@ -618,7 +624,9 @@ class DeviceGuardTest {
     for (int second = 0; second < 12; second++) {
       runASecond(guard);
     }
-    await(() -> assertThat(marks.get(marks.size() - 1).silence()).isGreaterThan(Duration.ofSeconds(8)));
+    await(
+        () ->
+            assertThat(marks.get(marks.size() - 1).silence()).isGreaterThan(Duration.ofSeconds(8)));
     KIT.stop(guard);
     ActorRef<GuardMessage> again = guard();
     awaitListening();

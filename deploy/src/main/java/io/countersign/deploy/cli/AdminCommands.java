@@ -7,6 +7,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -159,6 +161,7 @@ final class AdminCommands {
         "Change what devices need to hear in order to go on: from all, or from those that are"
             + " named.",
         "Each obeys at once, without a restart; the silence so far counts on.",
+        "It shows the change, and asks first at a terminal.",
         EXITS
       },
       mixinStandardHelpOptions = true)
@@ -166,6 +169,7 @@ final class AdminCommands {
       @Mixin RingOptions options,
       @Mixin AdminOptions admin,
       @Mixin GuardOptions guard,
+      @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "DEVICE", arity = "0..*", description = "Whose (default: all).")
           @Nullable List<String> devices)
       throws IOException, InterruptedException {
@@ -173,6 +177,8 @@ final class AdminCommands {
     return changed(
         options,
         admin,
+        confirmation,
+        ring -> guard.consequences(ring, whose),
         ring -> guard.of(ring, whose),
         "guards of " + (whose.isEmpty() ? "all devices" : String.join(", ", whose)) + " changed");
   }
@@ -181,17 +187,32 @@ final class AdminCommands {
       name = "delete-key",
       description = {
         "Delete a key, for good: it signs nothing any more, and its devices destroy their shares.",
-        "What it signed can still be verified.",
+        "What it signed can still be verified. At a terminal it asks first.",
         EXITS
       },
       mixinStandardHelpOptions = true)
   int deleteKey(
       @Mixin RingOptions options,
       @Mixin AdminOptions admin,
+      @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "KEY", description = "Which; never swa.") String name)
       throws IOException, InterruptedException {
     return changed(
-        options, admin, ring -> RingChange.of(ring).deleteKey(name), "key " + name + " is deleted");
+        options,
+        admin,
+        confirmation,
+        ring -> deletion(ring, name),
+        ring -> RingChange.of(ring).deleteKey(name),
+        "key " + name + " is deleted");
+  }
+
+  /** What deleting a key does. Empty for a key that cannot be deleted: the change says why. */
+  private static List<String> deletion(Ring ring, String name) {
+    return name.equals(RingRecord.SWA) || ring.key(name).isEmpty()
+        ? List.of()
+        : List.of(
+            "This deletes key %s of ring %s for good: its devices destroy their shares, and it can never sign again."
+                .formatted(name, ring.name()));
   }
 
   @Command(
@@ -271,9 +292,27 @@ final class AdminCommands {
   private int changed(
       RingOptions options, AdminOptions admin, Administration.Change change, String done)
       throws IOException, InterruptedException {
+    return changed(options, admin, new Confirmation(), ring -> List.of(), change, done);
+  }
+
+  /**
+   * @param consequences shown and confirmed first, unless there are none
+   */
+  private int changed(
+      RingOptions options,
+      AdminOptions admin,
+      Confirmation confirmation,
+      Function<Ring, List<String>> consequences,
+      Administration.Change change,
+      String done)
+      throws IOException, InterruptedException {
     try (Session session = Session.open(options.existing())) {
       Administration administration = new Administration(session, options.existing(), clock);
       administration.fetch();
+      List<String> shown = consequences.apply(session.ring());
+      if (!shown.isEmpty()) {
+        confirmation.require(shown, options.isNonInteractive());
+      }
       return administration.carryOut(change, admin.patience(), options.json(), done);
     }
   }

@@ -7,18 +7,13 @@ import picocli.CommandLine.Option;
 final class AdminOptions {
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
-      defaultValue = "300",
-      description = "How long to wait for the signature (default: 300).")
-  private int wait;
+      paramLabel = "DURATION",
+      defaultValue = "5m",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for the signature (default: 5m; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
 
-  /**
-   * @throws CommandFailure if it is negative
-   */
   Duration patience() {
-    if (wait < 0) {
-      throw new CommandFailure(ExitCode.LOCAL, "--wait must not be negative, got " + wait);
-    }
-    return Duration.ofSeconds(wait);
+    return wait;
   }
 }

@@ -1,7 +1,12 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.LocalRing;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
+import io.countersign.deploy.tls.TlsException;
+import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -24,7 +29,17 @@ final class DownCommand implements Callable<Integer> {
     } else {
       Console.say("ring " + options.ring() + " is down (" + stopped + " processes ended)");
     }
+    sayWhatErases(options.existing());
     return ExitCode.DONE.code();
+  }
+
+  private static void sayWhatErases(RingFolder folder) {
+    try (Session session = Session.open(folder)) {
+      ErasingNotice.lines(session.ring(), folder).forEach(Console::say);
+    } catch (ConfigException | TlsException | EvidenceException e) {
+      Console.say(
+          "cannot tell whether erasing is on, for the ring's record cannot be opened: run countersign doctor");
+    }
   }
 
   private static int stop(LocalRing ring) throws IOException, InterruptedException {

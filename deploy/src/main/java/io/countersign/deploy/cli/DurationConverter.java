@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +35,18 @@ abstract class DurationConverter implements ITypeConverter<Duration> {
   static final class Millis extends DurationConverter {
     Millis() {
       super(ChronoUnit.MILLIS);
+    }
+  }
+
+  /** The converter for {@code --erase-after}: milliseconds, a duration with a unit, or "never". */
+  static final class EraseAfter extends DurationConverter {
+    EraseAfter() {
+      super(ChronoUnit.MILLIS);
+    }
+
+    @Override
+    public Duration convert(String text) {
+      return text.strip().equalsIgnoreCase("never") ? HeartbeatPolicy.NEVER : super.convert(text);
     }
   }
 

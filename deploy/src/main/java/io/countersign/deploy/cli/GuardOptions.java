@@ -8,7 +8,10 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SatellitePolicy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,15 +35,19 @@ final class GuardOptions {
 
   @Option(
       names = "--disarm-after",
-      paramLabel = "MILLISECONDS",
-      description = "Silence after which a device signs nothing; so long a satellite's word lasts.")
-  private @Nullable Long disarmAfter;
+      paramLabel = "DURATION",
+      converter = DurationConverter.Millis.class,
+      description =
+          "Silence after which a device signs nothing, such as 30s; a satellite's answer lasts as long (a bare number is milliseconds).")
+  private @Nullable Duration disarmAfter;
 
   @Option(
       names = "--erase-after",
-      paramLabel = "MILLISECONDS",
-      description = "Silence after which it destroys its shares, for good.")
-  private @Nullable Long eraseAfter;
+      paramLabel = "DURATION|never",
+      converter = DurationConverter.EraseAfter.class,
+      description =
+          "Silence after which a running device destroys its shares for good, such as 3d (a bare number is milliseconds).")
+  private @Nullable Duration eraseAfter;
 
   @Option(
       names = "--satellites",
@@ -68,30 +75,59 @@ final class GuardOptions {
    * @throws CommandFailure if a device has no guard, or no guard can be like that
    */
   RingChange of(Ring ring, List<String> devices) {
-    List<String> all =
-        devices.isEmpty()
-            ? ring.record().guards().stream().map(GuardPolicy::device).toList()
-            : devices;
     RingChange change = RingChange.of(ring);
-    for (String device : all) {
-      GuardPolicy old =
-          ring.guard(device)
-              .orElseThrow(
-                  () ->
-                      new CommandFailure(
-                          ExitCode.REFUSED,
-                          "'" + Name.printable(device) + "' is no device with a guard"));
-      try {
-        change.guard(changed(old));
-      } catch (IllegalArgumentException | EvidenceException e) {
-        throw new CommandFailure(ExitCode.REFUSED, "guard of " + device + ": " + e.getMessage());
-      }
-    }
+    current(ring, devices).forEach(old -> change.guard(checked(old)));
     return change;
   }
 
+  /**
+   * What {@link #of} would do, for people. Empty if it changes nothing.
+   *
+   * @throws CommandFailure as {@link #of}
+   */
+  List<String> consequences(Ring ring, List<String> devices) {
+    Map<List<String>, List<String>> devicesByChange = new LinkedHashMap<>();
+    for (GuardPolicy old : current(ring, devices)) {
+      List<String> change = GuardChangeText.lines(old, checked(old));
+      if (!change.isEmpty()) {
+        devicesByChange.computeIfAbsent(change, any -> new ArrayList<>()).add(old.device());
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    devicesByChange.forEach(
+        (change, names) -> {
+          lines.add("This changes the guard of " + String.join(", ", names) + ":");
+          change.forEach(line -> lines.add("  " + line));
+        });
+    return lines;
+  }
+
+  private static List<GuardPolicy> current(Ring ring, List<String> devices) {
+    return devices.isEmpty()
+        ? ring.record().guards()
+        : devices.stream().map(device -> current(ring, device)).toList();
+  }
+
+  private static GuardPolicy current(Ring ring, String device) {
+    return ring.guard(device)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.REFUSED,
+                    "'" + Name.printable(device) + "' is no device with a guard"));
+  }
+
+  private GuardPolicy checked(GuardPolicy old) {
+    try {
+      return changed(old);
+    } catch (IllegalArgumentException | EvidenceException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, "guard of " + old.device() + ": " + e.getMessage());
+    }
+  }
+
   private GuardPolicy changed(GuardPolicy old) {
-    Duration disarm = Duration.ofMillis(or(disarmAfter, old.disarmAfterMillis()));
+    Duration disarm = or(disarmAfter, old.heartbeat().disarmAfter());
     GuardPolicy heard =
         GuardPolicy.of(
             old.device(),
@@ -99,7 +135,7 @@ final class GuardOptions {
                 or(need, old.need()),
                 or(sources, old.sources()),
                 disarm,
-                Duration.ofMillis(or(eraseAfter, old.eraseAfterMillis()))));
+                or(eraseAfter, old.heartbeat().eraseAfter())));
     List<String> asked = or(satellites, old.satellites());
     if (asked.isEmpty() || asked.equals(List.of("none"))) {
       return heard;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
@@ -56,17 +57,21 @@ final class RingShape {
 
   @Option(
       names = "--disarm-after",
-      paramLabel = "MILLISECONDS",
-      defaultValue = "30000",
-      description = "Silence after which a device signs nothing (default: 30000).")
-  private long disarmAfter;
+      paramLabel = "DURATION",
+      defaultValue = "30s",
+      converter = DurationConverter.Millis.class,
+      description =
+          "Silence after which a device signs nothing (default: 30s; a bare number is milliseconds).")
+  private Duration disarmAfter = Duration.ZERO;
 
   @Option(
       names = "--erase-after",
-      paramLabel = "MILLISECONDS",
-      defaultValue = "86400000",
-      description = "Silence after which a device destroys its shares (default: 86400000, a day).")
-  private long eraseAfter;
+      paramLabel = "DURATION|never",
+      defaultValue = "never",
+      converter = DurationConverter.EraseAfter.class,
+      description =
+          "Silence after which a running device destroys its shares for good, such as 3d (default: never; a bare number is milliseconds).")
+  private Duration eraseAfter = HeartbeatPolicy.NEVER;
 
   @Option(
       names = "--split",
@@ -93,9 +98,9 @@ final class RingShape {
         new RingPlan.Guarding(
             sources,
             satellites,
-            Duration.ofMillis(Math.max(100, Math.min(1000, disarmAfter / 10))),
-            Duration.ofMillis(disarmAfter),
-            Duration.ofMillis(eraseAfter)),
+            Duration.ofMillis(Math.max(100, Math.min(1000, disarmAfter.toMillis() / 10))),
+            disarmAfter,
+            eraseAfter),
         isSplit(),
         database.coordinators());
   }

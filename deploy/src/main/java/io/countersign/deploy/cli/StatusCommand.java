@@ -1,7 +1,9 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.guard.internal.ErasingNotice;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,6 +33,13 @@ final class StatusCommand implements Callable<Integer> {
               .coordinators()
               .forEach((name, state) -> Console.print("  %-14s %s".formatted(name, state)));
         }
+      }
+      Consumer<String> out = options.json() ? Console::say : Console::print;
+      ErasingNotice.lines(session.ring(), options.existing()).forEach(out);
+      if (session.ring().sequence() < status.record()) {
+        out.accept(
+            "this client has record %d only, so it cannot tell whether erasing is on now: run countersign admin record"
+                .formatted(session.ring().sequence()));
       }
     }
     return ExitCode.DONE.code();

@@ -2,6 +2,8 @@ package io.countersign.deploy.cli;
 
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.time.internal.Durations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -85,8 +87,11 @@ final class StatusText {
     return device.lockedOut().stream()
         .map(
             out ->
-                "  locks out %s for %d s (lock-out %d)"
-                    .formatted(out.sender(), out.leftMillis() / 1000, out.times()))
+                "  locks out %s for %s (lock-out %d)"
+                    .formatted(
+                        out.sender(),
+                        Durations.approximate(Duration.ofMillis(out.leftMillis())),
+                        out.times()))
         .collect(Collectors.joining());
   }
 

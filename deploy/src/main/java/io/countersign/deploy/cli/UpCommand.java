@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
@@ -54,10 +55,11 @@ final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
-      defaultValue = "180",
-      description = "How long to wait until all is up (default: 180).")
-  private int wait;
+      paramLabel = "DURATION",
+      defaultValue = "3m",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait until all is up (default: 3m; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -77,9 +79,9 @@ final class UpCommand implements Callable<Integer> {
     }
     try (Session session = Session.open(ring)) {
       RingShape.unguarded(session.ring()).ifPresent(Console::say);
+      ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       Readiness readiness = new Readiness(session.api(), Console::say);
-      StatusView status =
-          new RingStart(ring, Console::say).await(readiness::await, Duration.ofSeconds(wait));
+      StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
       if (options.json()) {
         Console.json(status);
       }
@@ -94,8 +96,15 @@ final class UpCommand implements Callable<Integer> {
       return Optional.empty();
     }
     String are = ignored.size() == 1 ? " is" : " are";
+    boolean ofGuards = ignored.contains("--disarm-after") || ignored.contains("--erase-after");
     return Optional.of(
-        "ring " + ring + " exists: " + String.join(", ", ignored) + are + " only for a new ring");
+        "ring "
+            + ring
+            + " exists: "
+            + String.join(", ", ignored)
+            + are
+            + " only for a new ring"
+            + (ofGuards ? "; 'countersign admin guard' changes the guards of this one" : ""));
   }
 
   private boolean start(LocalRing local) throws IOException, InterruptedException {

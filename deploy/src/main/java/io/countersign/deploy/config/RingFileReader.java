@@ -6,6 +6,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -24,7 +25,7 @@ public final class RingFileReader {
   private static final Duration LONGEST = Duration.ofDays(20 * 366);
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration DISARM = Duration.ofSeconds(15);
-  private static final Duration ERASE = Duration.ofDays(1);
+  private static final String NEVER = "never";
 
   private final Problems problems = new Problems();
   private final List<Plan.Seat> seats = new ArrayList<>();
@@ -149,7 +150,11 @@ public final class RingFileReader {
     int need = heartbeat.has("need") ? heartbeat.number("need") : majority(sources.size());
     Duration period = heartbeat.duration("period", PERIOD, Duration.ofMillis(100), DISARM);
     Duration disarm = heartbeat.duration("disarm-after", DISARM, PERIOD, Duration.ofDays(1));
-    Duration erase = heartbeat.duration("erase-after", ERASE, PERIOD, Duration.ofDays(366));
+    Duration erase =
+        heartbeat.text("erase-after", NEVER).equalsIgnoreCase(NEVER)
+            ? HeartbeatPolicy.NEVER
+            : heartbeat.duration(
+                "erase-after", HeartbeatPolicy.NEVER, PERIOD, Duration.ofDays(366));
     int needSatellites = 0;
     List<String> operators = List.of();
     if (heartbeat.has("satellites")) {

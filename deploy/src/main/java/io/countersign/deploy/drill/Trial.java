@@ -79,7 +79,8 @@ record Trial(
     Optional<Long> erased = Optional.empty();
     if (seen.erased() > 0) {
       long eraseLimit = seen.lost() + seen.eraseAfter();
-      boolean interrupted = seen.paused() > 0 && seen.running() >= seen.paused() && seen.erased() >= seen.running();
+      boolean interrupted =
+          seen.paused() > 0 && seen.running() >= seen.paused() && seen.erased() >= seen.running();
       long stopped = interrupted ? seen.running() - seen.paused() : 0;
       long slack = interrupted ? PAUSE_SLACK : 0;
       long late = seen.erased() - due(eraseLimit + stopped, seen.erased(), seen.running());

@@ -45,8 +45,8 @@ public final class MarkFile implements MarkStore {
   /**
    * The payload. The first release counted time switched off in {@code silenceMillis}, so none of
    * the silence in its marks may count towards erasing. It never wrote a positive {@code offMillis}
-   * without {@code rebooted}. Every mark written now has that combination, which tells the two apart
-   * and keeps the file readable for that release.
+   * without {@code rebooted}. Every mark written now has that combination, which tells the two
+   * apart and keeps the file readable for that release.
    *
    * @param bootMillis boot clock, milliseconds
    * @param wallMillis milliseconds since 1970

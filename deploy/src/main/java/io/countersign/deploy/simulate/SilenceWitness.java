@@ -1,6 +1,5 @@
 package io.countersign.deploy.simulate;
 
-import java.util.Optional;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.guard.Mark;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;

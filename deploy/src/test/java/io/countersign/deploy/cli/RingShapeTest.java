@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.ceremony.TestRing;
+import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,6 +36,61 @@ class RingShapeTest {
     assertThat(plan("--satellites", "3").guarding().needSatellites()).isEqualTo(2);
     assertThatThrownBy(() -> plan("--heartbeat-sources", "0", "--satellites", "3"))
         .hasMessageContaining("add --heartbeat-sources 3");
+  }
+
+  @Test
+  void aNewRingErasesOnlyIfAsked() {
+    assertThat(plan().guarding().eraseAfter()).isEqualTo(HeartbeatPolicy.NEVER);
+    assertThat(plan().guarding().disarmAfter()).hasSeconds(30);
+    assertThat(plan("--erase-after", "3 days").guarding().eraseAfter()).hasDays(3);
+    assertThat(plan("--erase-after", "60000").guarding().eraseAfter()).hasMinutes(1);
+    assertThat(plan("--disarm-after", "6000").guarding().disarmAfter()).hasSeconds(6);
+    assertThatThrownBy(() -> plan("--erase-after", "24"))
+        .hasMessage("erase-after must be 1 second to 366 days, got 24 milliseconds");
+    assertThatThrownBy(() -> plan("--erase-after", "-1")).hasMessageContaining("negative");
+  }
+
+  @Test
+  void everyTriggerOfErasingIsNamed() throws Exception {
+    RingFolder folder = make(plan("--erase-after", "1d"));
+    assertThat(ErasingNotice.lines(ring(folder), folder))
+        .singleElement()
+        .asString()
+        .contains("ON for amber, basalt", "running for 1 day without 2 of its 3", "never");
+
+    Files.writeString(
+        folder.node("basalt").config(),
+        "\ndevice.guard.threats = [{ event = locked-out, count = 3, within = 1 hour, action = erase }]\n",
+        StandardOpenOption.APPEND);
+    assertThat(ErasingNotice.lines(ring(folder), folder))
+        .hasSize(2)
+        .last()
+        .asString()
+        .contains("ON for basalt:", "3 of the event locked-out within 1 hour");
+  }
+
+  @Test
+  void aChangeOfGuardsIsShownInUnits() throws Exception {
+    RingFolder folder = make(plan());
+    Ring ring = ring(folder);
+    assertThat(ErasingNotice.lines(ring, folder)).isEmpty();
+
+    assertThat(guard("--erase-after", "86400").consequences(ring, List.of()))
+        .startsWith(
+            "This changes the guard of amber, basalt:",
+            "  erase-after: never -> 1 minute 26 seconds 400 milliseconds")
+        .anyMatch(line -> line.contains("destroys its shares for good"))
+        .anyMatch(line -> line.contains("erased at once"));
+    assertThat(guard("--disarm-after", "2m").consequences(ring, List.of("amber")))
+        .containsExactly(
+            "This changes the guard of amber:",
+            "  disarm-after: 30 seconds -> 2 minutes",
+            "  From then on silence never erases.");
+    assertThat(guard("--erase-after", "NEVER").consequences(ring, List.of())).isEmpty();
+  }
+
+  private static GuardOptions guard(String... words) {
+    return CommandLine.populateCommand(new GuardOptions(), words);
   }
 
   @Test

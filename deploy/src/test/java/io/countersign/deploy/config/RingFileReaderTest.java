@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.countersign.deploy.ceremony.ExampleRing;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -94,6 +95,11 @@ class RingFileReaderTest {
         example.replaceAll("\"(127.0.0.1:2040)(\\d)\"", "\"$1$2\", beats = \"127.0.0.1:2044$2\"");
     assertThat(read(heard + beats).guard())
         .isEqualTo(new PlanGuard(2, 0, List.of(), 1000, 15_000, 2 * 24 * 3600 * 1000));
+    for (String never : List.of("", "erase-after = never", "erase-after = Never")) {
+      assertThat(
+              read(heard + beats.replace("erase-after = 2 days", never)).guard().eraseAfterMillis())
+          .isEqualTo(HeartbeatPolicy.NEVER.toMillis());
+    }
   }
 
   /** Rows of shares exist for 16 devices at most; a polynomial serves any number. */

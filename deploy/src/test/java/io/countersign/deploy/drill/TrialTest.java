@@ -18,7 +18,17 @@ class TrialTest {
   private static Trial trial(long running, boolean killed, long acted, long disarmed, long erased) {
     return Trial.of(
         new Trial.Seen(
-            "amber", Kind.STOP, LOST, LOST + 20, running == 0 ? 0 : LOST + 500, running, killed, 1000, 3000, acted, disarmed,
+            "amber",
+            Kind.STOP,
+            LOST,
+            LOST + 20,
+            running == 0 ? 0 : LOST + 500,
+            running,
+            killed,
+            1000,
+            3000,
+            acted,
+            disarmed,
             erased));
   }
 
@@ -67,7 +77,8 @@ class TrialTest {
 
   @Test
   void aProcessThatCouldNotRunHasASecondFromWhenItRanAgainAndNeverActs() {
-    assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 9999, LOST + 11_500).faults()).isEmpty();
+    assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 9999, LOST + 11_500).faults())
+        .isEmpty();
     assertThat(trial(LOST + 9000, false, LOST + 300, LOST + 10_001, LOST + 11_500).faults())
         .hasSize(1);
     assertThat(trial(LOST + 9000, false, LOST + 9001, LOST + 9100, LOST + 11_500).faults())

@@ -1,8 +1,5 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.protocol.evidence.Jws;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +9,7 @@ import io.countersign.protocol.engine.DerivedKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.PairSecret;
 import io.countersign.protocol.guard.Reading;
@@ -31,6 +29,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the guard keeps on disk, and what it destroys there (M27, I5). */
 class GuardFilesTest {

@@ -15,7 +15,8 @@ import java.util.List;
  * @param operators agents who may switch devices off at satellites, each of them alone
  * @param periodMillis between two beats
  * @param disarmAfterMillis silence after which a device signs nothing
- * @param eraseAfterMillis silence while it runs after which it destroys its shares, or {@link HeartbeatPolicy#NEVER}
+ * @param eraseAfterMillis silence while it runs after which it destroys its shares, or {@link
+ *     HeartbeatPolicy#NEVER}
  */
 public record PlanGuard(
     int need,

@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param sources names of its heartbeat sources, m of them
  * @param need k: sources that must have been heard within {@code disarmAfterMillis}
  * @param disarmAfterMillis silence after which the device signs nothing
- * @param eraseAfterMillis silence while it runs after which it destroys its shares, or {@link HeartbeatPolicy#NEVER}
+ * @param eraseAfterMillis silence while it runs after which it destroys its shares, or {@link
+ *     HeartbeatPolicy#NEVER}
  * @param satellites names of the satellites that it asks; empty if it asks none, and then what
  *     follows is 0 and false
  * @param needSatellites satellites that must say that it may go on

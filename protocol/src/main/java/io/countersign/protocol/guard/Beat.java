@@ -1,7 +1,7 @@
 package io.countersign.protocol.guard;
 
-import io.countersign.protocol.time.internal.Durations;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * its beat, so a beat that was held back buys no time: {@link HeardSource} says when that was. All
  * silence counts towards disarming. Only <em>running silence</em> counts towards erasing: the part
  * during which the device ran and could have heard a beat. The {@link Mark} carries it across
- * restarts. The caller must call {@link #tick} at least once a second, because a longer gap is taken
- * for a stopped process or a suspended machine.
+ * restarts. The caller must call {@link #tick} at least once a second, because a longer gap is
+ * taken for a stopped process or a suspended machine.
  */
 public final class Heartbeat {
   /** The most running time that one gap between two inputs counts for. */
@@ -220,7 +220,8 @@ public final class Heartbeat {
    * An authentic beat came. Time is looked at first, so a beat never saves a device that is over
    * its limit already.
    *
-   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code beat:time}; the state stays as it was
+   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code
+   *     beat:time}; the state stays as it was
    */
   public Outcome beat(State state, Beat beat, Reading now) throws BeatRefused {
     Outcome ticked = tick(state, now);
@@ -249,9 +250,9 @@ public final class Heartbeat {
   }
 
   /**
-   * The state after an authentic beat that was refused with {@code beat:software}. Such a beat never
-   * arms. But it shows that its source is there, so a device that was upgraded before its sources
-   * were told is not erased for that.
+   * The state after an authentic beat that was refused with {@code beat:software}. Such a beat
+   * never arms. But it shows that its source is there, so a device that was upgraded before its
+   * sources were told is not erased for that.
    */
   public State heardForOtherSoftware(State state, Beat beat, Reading now) {
     if (!beat.isOfSameTime(now)) {
@@ -270,7 +271,10 @@ public final class Heartbeat {
   /** Sets the running silence to what it was, or to the time since k sources were there. */
   private State shortened(State state, Duration before, Reading now) {
     Map<String, Duration> issued = issued(state);
-    state.away().otherSoftware().forEach((source, at) -> issued.merge(source, at, Heartbeat::longer));
+    state
+        .away()
+        .otherSoftware()
+        .forEach((source, at) -> issued.merge(source, at, Heartbeat::longer));
     Duration running =
         kthLatest(issued)
             .map(at -> Reading.notNegative(now.boot().minus(at)))
@@ -321,22 +325,10 @@ public final class Heartbeat {
     TimeOff away = state.away().excusing(silence(state, now).minus(runningSilence(state, now)));
     if (!apart) {
       return new State(
-          state.phase(),
-          state.carried(),
-          state.base(),
-          now,
-          state.heard(),
-          state.counters(),
-          away);
+          state.phase(), state.carried(), state.base(), now, state.heard(), state.counters(), away);
     }
     return new State(
-        state.phase(),
-        silence(state, now),
-        now,
-        now,
-        Map.of(),
-        state.counters(),
-        away);
+        state.phase(), silence(state, now), now, now, Map.of(), state.counters(), away);
   }
 
   /** Whether k sources issued beats within {@code disarm-after}. */
