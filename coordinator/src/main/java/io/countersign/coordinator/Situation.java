@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -203,7 +204,7 @@ final class Situation {
   }
 
   private boolean isValid(Ring.Agent agent) {
-    return !ring.revokes(agent) && agent.notAfter() >= moment.sure().getEpochSecond();
+    return !ring.revokes(agent) && Renewal.cardEnd(agent, stored.about().request()) >= moment.sure().getEpochSecond();
   }
 
   private Candidate candidate(KeyRecord.Device device) {

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -74,7 +75,7 @@ final class AttemptCheck {
     SigningRequest asked = ledger.request(request).orElseThrow().request();
     requireValid(asked, now);
     requireInForce(attempt, asked);
-    requireApproved(attempt, now);
+    requireApproved(attempt, asked, now);
     ledger.requirePromised(attempt.ringRecord(), asked, now);
     return known(request, attempt, asked, mode);
   }
@@ -126,10 +127,10 @@ final class AttemptCheck {
   }
 
   /** What people said for a time does not count for longer because a device voted in it (I2). */
-  private void requireApproved(Attempt attempt, Instant now) {
+  private void requireApproved(Attempt attempt, SigningRequest asked, Instant now) {
     long until = attempt.basis().approvedUntil();
     for (String name : attempt.basis().approvers()) {
-      until = Math.min(until, ring.agent(name).map(Ring.Agent::notAfter).orElse(0L));
+      until = Math.min(until, ring.agent(name).map(agent -> Renewal.cardEnd(agent, asked)).orElse(0L));
     }
     if (now.getEpochSecond() > until) {
       throw new Refusing(

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.device.DeviceRecord.HopAnswered;
 import io.countersign.device.DeviceRecord.Proved;
 import io.countersign.device.DeviceRecord.Voted;
@@ -200,6 +201,7 @@ final class DeviceCore {
     List<String> approvals =
         quorum.require(checked.key(), checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
+    ProposedRecord.check(checked.request().request(), prepare.content(), ring, now);
     step.state().ledger().requirePromised(ringRecord, checked.request().request(), now);
     AttemptLedger roomy = room.require(step.state().ledger(), checked, ringRecord, now);
     Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));

@@ -167,7 +167,7 @@ class PinnedTrustTest {
 
   /** An engine of a connection to that party's address. */
   private static SSLEngine called(String name) throws Exception {
-    String[] address = party(name).address().split(":");
+    String[] address = party(name).address().split(":", -1);
     return SSLContext.getDefault().createSSLEngine(address[0], Integer.parseInt(address[1]));
   }
 }

@@ -65,6 +65,16 @@ public record AgentCall(
    *     call:expired}
    */
   public static AgentCall verified(String text, Ring ring, Instant now) {
+    AgentCall call = authentic(text, ring);
+    requireUnexpired(ring.agent(call.agent()).orElseThrow(), now);
+    return call;
+  }
+
+  /**
+   * Like {@link #verified}, but the card may have expired: such a card may still see and decide a
+   * renewal, and the caller must limit it to that.
+   */
+  public static AgentCall authentic(String text, Ring ring) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
     AgentCall call = Json.read("call", jws.payload().toByteArray(), AgentCall.class);
     Ring.Agent agent =
@@ -75,6 +85,10 @@ public record AgentCall(
     if (ring.revokes(agent)) {
       throw new EvidenceException("call:revoked", agent.name() + " is revoked");
     }
+    return call;
+  }
+
+  private static void requireUnexpired(Ring.Agent agent, Instant now) {
     if (now.getEpochSecond() > agent.notAfter()) {
       throw new EvidenceException(
           "call:expired",
@@ -82,9 +96,8 @@ public record AgentCall(
               + agent.name()
               + " expired at "
               + Instant.ofEpochSecond(agent.notAfter())
-              + ": he needs a new one");
+              + " and counts only for a renewal: ask for one with 'countersign admin renew --all'");
     }
-    return call;
   }
 
   private static void check(boolean holds, String detail) {

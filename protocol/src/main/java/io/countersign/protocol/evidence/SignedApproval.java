@@ -1,11 +1,12 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 
 /**
  * An approval together with the octets that the agent's card signed. An instance made by {@link
  * #verified} was signed by a registered, unexpired, unrevoked agent of exactly that device who may
- * approve for that key, for exactly that request (I2).
+ * approve for that key, for exactly that request (I2). An expired card counts for a {@link Renewal} only.
  */
 public record SignedApproval(Jws jws, Approval approval) {
   public static final int MAX_CHARS = 4 * 1024;
@@ -104,7 +105,7 @@ public record SignedApproval(Jws jws, Approval approval) {
       throw new EvidenceException(
           "approval:revoked", agent.name() + " or the node of his card is revoked");
     }
-    if (seconds > agent.notAfter()) {
+    if (seconds > Renewal.cardEnd(agent, asked)) {
       throw new EvidenceException(
           "approval:expired", "the card of " + agent.name() + " has expired");
     }

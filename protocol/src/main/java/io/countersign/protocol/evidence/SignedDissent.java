@@ -1,11 +1,12 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 
 /**
  * A dissent together with the octets that the agent's card signed. An instance made by {@link
  * #verified} was signed by a registered, unexpired, unrevoked agent of exactly that device, of
- * exactly that request.
+ * exactly that request. An expired card counts for a {@link Renewal} only.
  */
 public record SignedDissent(Jws jws, Dissent dissent) {
   public static final int MAX_CHARS = 4 * 1024;
@@ -47,7 +48,7 @@ public record SignedDissent(Jws jws, Dissent dissent) {
     check(!ring.revokes(agent), "dissent:revoked", agent.name() + " is revoked");
     long seconds = now.getEpochSecond();
     check(
-        seconds <= agent.notAfter(),
+        seconds <= Renewal.cardEnd(agent, request.request()),
         "dissent:expired",
         "the card of " + agent.name() + " has expired");
     check(

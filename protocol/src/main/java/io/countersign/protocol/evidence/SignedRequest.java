@@ -99,11 +99,19 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     long seconds = now.getEpochSecond();
     if (seconds < request.notBefore() - CLOCK_SKEW_SECONDS) {
       throw new EvidenceException(
-          "request:not-yet", "valid from " + Instant.ofEpochSecond(request.notBefore()));
+          "request:not-yet",
+          "valid from %s, but this machine's clock says %s: the requester's clock is %d s ahead of it;"
+                  .formatted(
+                      Instant.ofEpochSecond(request.notBefore()),
+                      Instant.ofEpochSecond(seconds),
+                      request.notBefore() - seconds)
+              + " set the clock that is wrong and ask again");
     }
     if (seconds > request.notAfter()) {
       throw new EvidenceException(
-          "request:expired", "was valid until " + Instant.ofEpochSecond(request.notAfter()));
+          "request:expired",
+          "was valid until %s, and this machine's clock says %s: ask again, or set the clock that is wrong"
+              .formatted(Instant.ofEpochSecond(request.notAfter()), Instant.ofEpochSecond(seconds)));
     }
   }
 

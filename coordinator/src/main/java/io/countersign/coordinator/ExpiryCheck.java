@@ -1,0 +1,65 @@
+package io.countersign.coordinator;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The part of {@link Admission} that concerns the end dates of cards and certificates. */
+final class ExpiryCheck {
+  private static final String NEXT_STEP = ": run 'countersign admin renew --all', then ask again";
+
+  private ExpiryCheck() {}
+
+  /**
+   * Refuses a request that has to wait for a renewal, and a record that no device would vote for.
+   *
+   * @throws EvidenceException {@code request:certificate-expired}, {@code request:cards-expired},
+   *     or as {@link ProposedRecord#check}
+   */
+  static void check(SigningRequest request, Optional<Octets> content, Ring ring, Instant now) {
+    if (!Renewal.isDeclared(request)) {
+      ring.key(request.key()).ifPresent(key -> requireCards(key, ring, now));
+      ring.party(request.requester()).ifPresent(requester -> requireCertificate(requester, now));
+    }
+    ProposedRecord.check(request, content.orElse(null), ring, now);
+  }
+
+  private static void requireCertificate(Ring.Party requester, Instant now) {
+    Instant end = requester.tls().getNotAfter().toInstant();
+    if (now.isAfter(end)) {
+      throw new EvidenceException(
+          "request:certificate-expired",
+          "the certificate of " + requester.name() + " expired at " + end + NEXT_STEP);
+    }
+  }
+
+  /** Only where expiry is the cause: the request's own view explains every other shortage. */
+  private static void requireCards(Ring.KeySet key, Ring ring, Instant now) {
+    if (!hasQuorums(key, ring, agent -> agent.notAfter() >= now.getEpochSecond())
+        && hasQuorums(key, ring, agent -> true)) {
+      throw new EvidenceException(
+          "request:cards-expired",
+          "too many cards have expired to approve anything for key " + key.name() + NEXT_STEP);
+    }
+  }
+
+  private static boolean hasQuorums(Ring.KeySet key, Ring ring, Predicate<Ring.Agent> counts) {
+    long devices =
+        key.record().quorums().entrySet().stream()
+            .filter(quorum -> !ring.revokes(quorum.getKey()))
+            .filter(
+                quorum ->
+                    ring.agentsOf(quorum.getKey(), key.name()).stream()
+                            .filter(agent -> !ring.revokes(agent) && counts.test(agent))
+                            .count()
+                        >= quorum.getValue())
+            .count();
+    return devices >= key.record().threshold();
+  }
+}

@@ -1,0 +1,216 @@
+package io.countersign.protocol.evidence.internal;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of a ring record that apply only before it is signed. They depend on the local clock
+ * or are stricter than earlier versions were, so stored history is never held to them.
+ */
+public final class ProposedRecord {
+  /** Name of the checks that depend on the local clock. */
+  public static final String DATE = "ring-record:date";
+
+  private static final String CHANGE = "ring-record:change";
+
+  private final Ring ring;
+  private final RingRecord last;
+  private final RingRecord next;
+  private final long now;
+
+  private ProposedRecord(Ring ring, RingRecord next, Instant now) {
+    this.ring = ring;
+    this.last = ring.record();
+    this.next = next;
+    this.now = now.getEpochSecond();
+  }
+
+  /**
+   * Checks a request whose document {@code AdminDocument.read} has accepted. Requests for other
+   * keys than the admin key pass.
+   *
+   * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
+   */
+  public static void check(
+      SigningRequest request, @Nullable Octets document, Ring ring, Instant now) {
+    if (!request.key().equals(RingRecord.SWA)) {
+      return;
+    }
+    if (document == null) {
+      throw new EvidenceException(CHANGE, "the record did not come with its request");
+    }
+    RingRecord next = parse(document);
+    check(next, ring, now);
+    require(
+        !Renewal.isDeclared(request) || Renewal.onlyRenews(ring, next),
+        CHANGE,
+        "the request is named as a renewal, but the record does more than extend cards and"
+            + " certificates");
+  }
+
+  /**
+   * Checks a record that is a valid successor of the current one.
+   *
+   * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
+   */
+  public static void check(RingRecord next, Ring ring, Instant now) {
+    ProposedRecord proposed = new ProposedRecord(ring, next, now);
+    if (next.sequence() != proposed.last.sequence() + 1) {
+      throw new EvidenceException(
+          "ring-record:sequence", "record " + next.sequence() + " is no longer the next one");
+    }
+    proposed.checkIssued();
+    proposed.checkCards();
+    proposed.checkCertificates();
+    proposed.checkAnotherRecordIsPossible();
+  }
+
+  private static RingRecord parse(Octets document) {
+    // The parser expects a signature, which is what the request asks for.
+    String text = new String(document.toByteArray(), StandardCharsets.ISO_8859_1) + ".AA";
+    Jws jws = Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS);
+    return Json.read("ring-record", jws.payload().toByteArray(), RingRecord.class);
+  }
+
+  /** Later records cannot be dated earlier, and their cards must outlast that date. */
+  private void checkIssued() {
+    require(
+        next.issued() <= Math.max(last.issued(), now + SignedRequest.CLOCK_SKEW_SECONDS),
+        DATE,
+        "the record is dated %d s ahead of this node's clock (%s): set the clock that is wrong"
+            .formatted(next.issued() - now, Instant.ofEpochSecond(now)));
+  }
+
+  private void checkCards() {
+    for (int i = 0; i < last.agents().size(); i++) {
+      RingRecord.AgentEntry card = next.agents().get(i);
+      require(
+          card.notAfter() == last.agents().get(i).notAfter() || card.notAfter() > now,
+          DATE,
+          "it ends the card of %s in the past: give a later date, or revoke the card"
+              .formatted(card.name()));
+      require(
+          card.notAfter() <= Instant.MAX.getEpochSecond(),
+          CHANGE,
+          "the end of the card of " + card.name() + " is not a date");
+    }
+  }
+
+  private void checkCertificates() {
+    for (int i = 0; i < last.parties().size(); i++) {
+      RingRecord.PartyEntry party = next.parties().get(i);
+      if (party.tls().equals(last.parties().get(i).tls())) {
+        continue;
+      }
+      X509Certificate certificate = PinnedKeys.current(party);
+      Instant from = certificate.getNotBefore().toInstant();
+      Instant to = certificate.getNotAfter().toInstant();
+      require(
+          from.getEpochSecond() <= now + SignedRequest.CLOCK_SKEW_SECONDS
+              && to.getEpochSecond() > now,
+          DATE,
+          "the new certificate of %s is valid from %s to %s, and it is %s: check the clocks and make"
+                  .formatted(party.name(), from, to, Instant.ofEpochSecond(now))
+              + " a new one");
+      requireOwnKey(party, certificate.getPublicKey());
+    }
+  }
+
+  private void requireOwnKey(RingRecord.PartyEntry party, PublicKey key) {
+    for (RingRecord.PartyEntry other : next.parties()) {
+      require(
+          other.name().equals(party.name()) || !PinnedKeys.of(other).contains(key),
+          CHANGE,
+          "the new certificate of %s has the key of %s: give the right file"
+              .formatted(party.name(), other.name()));
+    }
+  }
+
+  private void checkAnotherRecordIsPossible() {
+    require(
+        canSign(Set.of()),
+        DATE,
+        "it leaves too few unexpired cards to approve another record: run 'countersign admin renew"
+            + " --all'");
+    Set<String> doubtful = new TreeSet<>();
+    for (int i = 0; i < last.parties().size(); i++) {
+      if (mayBeLockedOut(last.parties().get(i), next.parties().get(i))) {
+        doubtful.add(next.parties().get(i).name());
+      }
+    }
+    require(
+        canSign(doubtful),
+        CHANGE,
+        "the ring cannot do without %s, and the certificate has no proof that it holds the key: make"
+                .formatted(String.join(", ", doubtful))
+            + " one where it runs, with 'countersign node new-certificate'");
+  }
+
+  /** A party that loses a key and is left with a single one that it may not hold. */
+  private boolean mayBeLockedOut(RingRecord.PartyEntry before, RingRecord.PartyEntry after) {
+    if (after.equals(before) || after.revoked() || !after.formerTls().isEmpty()) {
+      return false;
+    }
+    X509Certificate only = PinnedKeys.current(after);
+    return !PinnedKeys.of(before).stream().allMatch(only.getPublicKey()::equals)
+        && !KeyProof.isIn(only, ring.party(after.name()).orElseThrow());
+  }
+
+  /** Tells whether the ring could sign a further record now, without these parties. */
+  private boolean canSign(Set<String> without) {
+    Set<String> gone = new TreeSet<>(without);
+    next.parties().stream()
+        .filter(RingRecord.PartyEntry::revoked)
+        .forEach(party -> gone.add(party.name()));
+    KeyRecord swa = adminKey();
+    long devices =
+        swa.quorums().entrySet().stream()
+            .filter(quorum -> !gone.contains(quorum.getKey()))
+            .filter(quorum -> !gone.contains(quorum.getKey() + Ring.MESSAGE_SERVER_SUFFIX))
+            .filter(quorum -> approvers(quorum.getKey(), gone) >= quorum.getValue())
+            .count();
+    return devices >= swa.threshold()
+        && has(Role.COORDINATOR, gone)
+        && has(Role.REQUESTER, gone);
+  }
+
+  /** The admin key once the record is applied, which may be a successor of the current one. */
+  private KeyRecord adminKey() {
+    int at = ring.keys().stream().map(Ring.KeySet::name).toList().indexOf(RingRecord.SWA);
+    Jws jws = Jws.parse(next.keys().get(at).record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
+    return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
+  }
+
+  private long approvers(String device, Set<String> gone) {
+    return next.agents().stream()
+        .filter(agent -> agent.device().equals(device) && agent.keys().contains(RingRecord.SWA))
+        .filter(agent -> !agent.revoked() && !gone.contains(agent.node()))
+        .filter(agent -> agent.notAfter() > now)
+        .count();
+  }
+
+  private boolean has(Role role, Set<String> gone) {
+    return ring.parties(role).stream().anyMatch(party -> !gone.contains(party.name()));
+  }
+
+  private static void require(boolean holds, String check, String detail) {
+    if (!holds) {
+      throw new EvidenceException(check, detail);
+    }
+  }
+}

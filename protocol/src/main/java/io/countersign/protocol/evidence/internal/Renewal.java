@@ -1,0 +1,85 @@
+package io.countersign.protocol.evidence.internal;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SigningRequest;
+import java.security.cert.X509Certificate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The one thing that an expired card may still approve: a ring record that only extends cards and
+ * certificates.
+ *
+ * <p>A request declares itself a renewal by its name, which the requester signs and approvals
+ * cover. That lets parties without the document (the inbox, offline verification) apply the same
+ * rule. No device votes for such a request unless {@link ProposedRecord} confirms the declaration.
+ */
+public final class Renewal {
+  private static final Pattern NAME = Pattern.compile("renewal-[0-9]+-of-.+");
+
+  private Renewal() {}
+
+  /** Returns the name of the request for a record, which declares a renewal if it is one. */
+  public static String requestName(Ring ring, RingRecord next) {
+    return (onlyRenews(ring, next) ? "renewal-" : "record-")
+        + next.sequence()
+        + "-of-"
+        + next.ring();
+  }
+
+  /** Tells whether a request for this key and of this name declares itself a renewal. */
+  public static boolean isDeclared(String key, String name) {
+    return key.equals(RingRecord.SWA) && NAME.matcher(name).matches();
+  }
+
+  /** Tells whether a request declares itself a renewal. */
+  public static boolean isDeclared(SigningRequest request) {
+    return isDeclared(request.key(), request.name());
+  }
+
+  /** Returns until when a card counts for a request, in seconds since 1970. */
+  public static long cardEnd(Ring.Agent agent, SigningRequest request) {
+    return isDeclared(request) ? Long.MAX_VALUE : agent.notAfter();
+  }
+
+  /** Tells whether a record changes nothing but end dates, and only to later ones. */
+  static boolean onlyRenews(Ring ring, RingRecord next) {
+    RingRecord last = ring.record();
+    return next.keys().equals(last.keys())
+        && next.guards().equals(last.guards())
+        && next.agents().size() == last.agents().size()
+        && next.parties().size() == last.parties().size()
+        && IntStream.range(0, last.agents().size())
+            .allMatch(i -> onlyExtends(last.agents().get(i), next.agents().get(i)))
+        && IntStream.range(0, last.parties().size())
+            .allMatch(i -> onlyExtends(last.parties().get(i), next.parties().get(i)));
+  }
+
+  private static boolean onlyExtends(RingRecord.AgentEntry last, RingRecord.AgentEntry next) {
+    return next.equals(last)
+        || (!last.revoked()
+            && next.notAfter() > last.notAfter()
+            && next.equals(last.until(next.notAfter())));
+  }
+
+  private static boolean onlyExtends(RingRecord.PartyEntry last, RingRecord.PartyEntry next) {
+    if (next.equals(last)) {
+      return true;
+    }
+    RingRecord.PartyEntry expected =
+        new RingRecord.PartyEntry(
+            last.name(),
+            last.role(),
+            last.address(),
+            last.identity(),
+            last.agreement(),
+            next.tls(),
+            last.tls(),
+            last.revoked());
+    X509Certificate renewed = PinnedKeys.current(next);
+    return next.equals(expected)
+        && PinnedKeys.of(last).contains(renewed.getPublicKey())
+        && renewed.getNotAfter().toInstant().isAfter(PinnedKeys.current(last).getNotAfter().toInstant());
+  }
+}
