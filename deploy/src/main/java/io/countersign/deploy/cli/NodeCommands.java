@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.guard.SoftwareHash;
@@ -106,15 +107,16 @@ final class NodeCommands {
           Path conf,
       @Option(
               names = "--days",
-              paramLabel = "N",
-              defaultValue = "825",
-              description = "How long it lasts (default: 825).")
-          int days)
+              paramLabel = "DURATION",
+              defaultValue = "825d",
+              converter = DurationConverter.Days.class,
+              description = "How long it lasts (default: 825d; a bare number is days).")
+          Duration validity)
       throws IOException {
     NodeConfig config = NodeConfigReader.read(conf);
     X509Certificate made =
         RenewedTls.make(
-            config.tls(), config.node(), Clock.systemUTC().instant(), Duration.ofDays(days));
+            NodeKeys.Sources.of(config), Clock.systemUTC().instant(), validity);
     Console.print(PublicKeyFile.pem("CERTIFICATE", encoded(made)).stripTrailing());
     return ExitCode.DONE.code();
   }

@@ -287,13 +287,9 @@ public final class NodeKeys implements AutoCloseable {
     }
   }
 
+  /** An expired certificate is no obstacle: the node has to run for the ring to renew it. */
   private static void checkValidity(X509Certificate certificate, Instant now, Problems problems) {
     Instant from = certificate.getNotBefore().toInstant();
-    Instant to = certificate.getNotAfter().toInstant();
-    if (now.isAfter(to)) {
-      problems.time(
-          "the TLS certificate expired at " + to + ": have a new one put into the record");
-    }
     if (now.isBefore(from)) {
       problems.time(
           "the TLS certificate is valid from " + from + ", now is " + now + ": set the clock");

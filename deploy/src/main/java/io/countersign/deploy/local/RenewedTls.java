@@ -1,5 +1,9 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.IdentitySigner;
+import java.util.Optional;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
@@ -39,12 +43,32 @@ public final class RenewedTls {
    */
   public static X509Certificate make(
       NodeConfig.TlsFiles files, String name, Instant now, Duration validity) throws IOException {
+    return make(files, name, now, validity, Optional.empty());
+  }
+
+  /**
+   * Makes a key and its certificate, which proves with the party's identity key that the party
+   * holds the key. Otherwise like {@link #make(NodeConfig.TlsFiles, String, Instant, Duration)}.
+   */
+  public static X509Certificate make(NodeKeys.Sources party, Instant now, Duration validity)
+      throws IOException {
+    byte[] pem = SecretFile.read(party.identity());
+    try (IdentitySigner identity = IdentitySigner.fromPem(pem)) {
+      return make(party.tls(), party.party(), now, validity, Optional.of(identity));
+    } finally {
+      Arrays.fill(pem, (byte) 0);
+    }
+  }
+
+  private static X509Certificate make(
+      NodeConfig.TlsFiles files, String name, Instant now, Duration validity, Optional<IdentitySigner> identity)
+      throws IOException {
     if (validity.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("a certificate lasts at least a second, got " + validity);
     }
     char[] passphrase = Secrets.chars(files.passphraseFile());
     try {
-      SelfSigned made = SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW));
+      SelfSigned made = SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW), identity);
       String word = Octets.of(made.certificate().getEncoded()).sha256().hex().substring(0, WORD);
       Path keystore = TlsKeys.beside(files.keystore(), word);
       PrivateFiles.create(keystore, made.keystore().toByteArray());

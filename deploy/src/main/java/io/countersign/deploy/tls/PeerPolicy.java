@@ -25,9 +25,23 @@ public interface PeerPolicy {
    */
   void requireCalling(Ring.Party party);
 
+  /**
+   * Tells whether an unknown certificate for a pinned key is accepted. Nodes accept one, so that a
+   * node that missed a renewal can still connect and be sent the record. Requesters do not: an
+   * unknown certificate is their signal to fetch new records.
+   */
+  default boolean acceptsReissued() {
+    return false;
+  }
+
   /** Nodes of the cluster, each at its own address of the ring's record. */
   static PeerPolicy cluster(Ring ring) {
     return new PeerPolicy() {
+      @Override
+      public boolean acceptsReissued() {
+        return true;
+      }
+
       @Override
       public void requireAnswering(Ring.Party party, String host, int port) {
         requireAddress(party, host, port);
@@ -56,6 +70,11 @@ public interface PeerPolicy {
   static PeerPolicy link(Ring ring, String device) {
     return new PeerPolicy() {
       @Override
+      public boolean acceptsReissued() {
+        return true;
+      }
+
+      @Override
       public void requireAnswering(Ring.Party party, String host, int port) {
         if (!party.name().equals(device)) {
           throw new PinningException(
@@ -81,6 +100,11 @@ public interface PeerPolicy {
   default PeerPolicy telling(Consumer<PinningException> refused) {
     PeerPolicy policy = this;
     return new PeerPolicy() {
+      @Override
+      public boolean acceptsReissued() {
+        return policy.acceptsReissued();
+      }
+
       @Override
       public void requireAnswering(Ring.Party party, String host, int port) {
         policy.requireAnswering(party, host, port);

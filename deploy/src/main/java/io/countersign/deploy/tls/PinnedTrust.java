@@ -1,5 +1,10 @@
 package io.countersign.deploy.tls;
 
+import java.security.PublicKey;
+import java.util.Optional;
+import java.util.List;
+import java.time.Duration;
+import io.countersign.protocol.evidence.internal.KeyProof;
 import io.countersign.protocol.evidence.Ring;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -9,10 +14,15 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts exactly the certificates of the ring's record, octet for octet, within their validity, and
- * each only for its party (M5). Thread: safe for concurrent use.
+ * A trust manager for the certificates that the ring's record pins, each only for its party.
+ *
+ * <p>The pin is the trust, so a party's current key still connects after its certificate has
+ * expired: otherwise nobody could renew it. A connection alone gives no authority. Thread: safe for
+ * concurrent use.
  */
 final class PinnedTrust extends EngineTrust {
+  private static final Duration CHANGEOVER = Duration.ofDays(60);
+
   private final Ring ring;
   private final PeerPolicy policy;
   private final Clock clock;
@@ -31,6 +41,7 @@ final class PinnedTrust extends EngineTrust {
   Ring.Party party(X509Certificate certificate) throws CertificateException {
     Ring.Party party =
         ring.partyOfTls(certificate.getEncoded())
+            .or(() -> partyOfKey(certificate.getPublicKey()))
             .orElseThrow(
                 () ->
                     new CertificateException(
@@ -38,19 +49,35 @@ final class PinnedTrust extends EngineTrust {
     if (party.revoked()) {
       throw new CertificateException("tls:revoked: " + party.name() + " is revoked");
     }
-    Instant now = clock.instant();
-    Instant from = certificate.getNotBefore().toInstant();
-    Instant to = certificate.getNotAfter().toInstant();
-    if (now.isBefore(from) || now.isAfter(to)) {
-      throw new CertificateException(
-          "tls:validity: the certificate of "
-              + party.name()
-              + " is valid from "
-              + from
-              + " to "
-              + to);
-    }
+    requireUsable(party, certificate);
     return party;
+  }
+
+  private Optional<Ring.Party> partyOfKey(PublicKey key) {
+    List<Ring.Party> parties =
+        ring.parties().stream().filter(party -> party.tls().getPublicKey().equals(key)).toList();
+    return policy.acceptsReissued() && parties.size() == 1
+        ? Optional.of(parties.get(0))
+        : Optional.empty();
+  }
+
+  private void requireUsable(Ring.Party party, X509Certificate shown) throws CertificateException {
+    Instant now = clock.instant();
+    Instant from = shown.getNotBefore().toInstant();
+    Instant to = shown.getNotAfter().toInstant();
+    if (now.isBefore(from) || (now.isAfter(to) && isSuperseded(party, shown, now))) {
+      throw new CertificateException(
+          "tls:validity: the certificate of %s is valid from %s to %s"
+              .formatted(party.name(), from, to));
+    }
+  }
+
+  /** A former key is no longer needed once the party has provably had another one for a while. */
+  private static boolean isSuperseded(Ring.Party party, X509Certificate shown, Instant now) {
+    X509Certificate current = party.tls();
+    return !current.getPublicKey().equals(shown.getPublicKey())
+        && now.isAfter(current.getNotBefore().toInstant().plus(CHANGEOVER))
+        && KeyProof.isIn(current, party);
   }
 
   @Override

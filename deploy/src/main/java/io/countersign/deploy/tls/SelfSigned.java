@@ -1,5 +1,8 @@
 package io.countersign.deploy.tls;
 
+import io.countersign.protocol.engine.IdentitySigner;
+import java.util.Optional;
+import io.countersign.protocol.evidence.internal.KeyProof;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +24,7 @@ import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.GeneralNamesBuilder;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -66,8 +69,18 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
    * @param from start of its validity
    * @param validity how long it lasts
    */
-  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
   public static SelfSigned create(String name, char[] passphrase, Instant from, Duration validity) {
+    return create(name, passphrase, from, validity, Optional.empty());
+  }
+
+  /**
+   * Makes one, like {@link #create(String, char[], Instant, Duration)}.
+   *
+   * @param identity the party's identity key, to prove in the certificate that it holds the new key
+   */
+  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
+  public static SelfSigned create(
+      String name, char[] passphrase, Instant from, Duration validity, Optional<IdentitySigner> identity) {
     try (P256KeyPair pair = P256Keys.generate()) {
       X500Name subject = new X500Name("CN=" + name);
       PrivateKey key =
@@ -88,10 +101,12 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
           new ExtendedKeyUsage(
               new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
       // For callers who know nothing of the ring's record: they are told this one and its name.
-      builder.addExtension(
-          Extension.subjectAlternativeName,
-          false,
-          new GeneralNames(new GeneralName(GeneralName.dNSName, name)));
+      GeneralNamesBuilder names =
+          new GeneralNamesBuilder().addName(new GeneralName(GeneralName.dNSName, name));
+      identity
+          .map(signer -> KeyProof.uri(name, pair.spki(), signer))
+          .ifPresent(uri -> names.addName(new GeneralName(GeneralName.uniformResourceIdentifier, uri)));
+      builder.addExtension(Extension.subjectAlternativeName, false, names.build());
       X509Certificate certificate =
           new JcaX509CertificateConverter()
               .getCertificate(

@@ -1,5 +1,6 @@
 package io.countersign.deploy.tls;
 
+import java.security.PrivateKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,13 +18,15 @@ import javax.net.ssl.KeyManagerFactory;
 
 /**
  * A party's own TLS key and certificate, from a PKCS#12 file with one entry. Secrets: the private
- * key, inside the key manager.
+ * key.
  */
 public final class TlsIdentity {
   private final X509Certificate certificate;
+  private final PrivateKey key;
   private final KeyManager[] managers;
 
-  private TlsIdentity(X509Certificate certificate, KeyManager[] managers) {
+  private TlsIdentity(X509Certificate certificate, PrivateKey key, KeyManager[] managers) {
+    this.key = key;
     this.certificate = certificate;
     this.managers = managers;
   }
@@ -73,17 +76,42 @@ public final class TlsIdentity {
     }
     String alias = store.aliases().nextElement();
     if (!(store.getCertificate(alias) instanceof X509Certificate certificate)
-        || !store.isKeyEntry(alias)) {
+        || !(store.getKey(alias, passphrase) instanceof PrivateKey key)) {
       throw new TlsException(what + " has no key with its certificate");
     }
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, passphrase);
-    return new TlsIdentity(certificate, factory.getKeyManagers());
+    return new TlsIdentity(certificate, key, factory.getKeyManagers());
   }
 
   public X509Certificate certificate() {
     return certificate;
+  }
+
+  /**
+   * Returns a copy of a certificate with a later end, signed with this identity's key. The ring
+   * trusts the pin and never the signature, so the certificate may be another party's.
+   */
+  public X509Certificate reissue(X509Certificate original, Instant until) {
+    return ReissuedCertificate.of(original, until, key);
+  }
+
+  /** Returns the same key under another certificate for it. */
+  TlsIdentity showing(X509Certificate reissued) {
+    if (reissued.equals(certificate)) {
+      return this;
+    }
+    // In memory only. JKS, because PKCS#12 would spend a key derivation on each use.
+    char[] passphrase = "memory".toCharArray();
+    try {
+      KeyStore store = KeyStore.getInstance("JKS");
+      store.load(null, null);
+      store.setKeyEntry("tls", key, passphrase, new X509Certificate[] {reissued});
+      return of(store, passphrase, "a reissued certificate");
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException("a key store in memory cannot be made", e);
+    }
   }
 
   KeyManager[] managers() {

@@ -1,11 +1,12 @@
 package io.countersign.deploy.tls;
 
+import java.util.stream.Stream;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A party's TLS keys: the one in the configured file, and those in files beside it that were made
  * to renew it ({@code tls-*.p12} beside {@code tls.p12}, under the same passphrase). Used is the
- * one whose certificate the ring's record in force pins. Thread: safe for concurrent use.
+ * one that the ring's current record pins, shown under the record's certificate. Thread: safe for concurrent use.
  */
 public final class TlsKeys {
   private static final Logger LOG = LoggerFactory.getLogger(TlsKeys.class);
@@ -66,24 +67,26 @@ public final class TlsKeys {
   }
 
   private Optional<TlsIdentity> pinned(Ring ring) {
-    return known.stream().filter(one -> isPinned(ring, one)).findFirst();
+    return holding(ring.parties().stream().map(Ring.Party::tls).toList());
   }
 
   /** One that is believed though another is in its place. */
   private Optional<TlsIdentity> former(Ring ring) {
-    return known.stream().filter(one -> partyOf(ring, one).isPresent()).findFirst();
+    return holding(ring.parties().stream().flatMap(party -> party.formerTls().stream()).toList());
   }
 
-  private static boolean isPinned(Ring ring, TlsIdentity one) {
-    return partyOf(ring, one).filter(p -> p.tls().equals(one.certificate())).isPresent();
+  /** A renewal pins a new certificate for the same key, which is then in the record alone. */
+  private Optional<TlsIdentity> holding(List<X509Certificate> pinned) {
+    return known.stream()
+        .filter(own -> pinned.contains(own.certificate()))
+        .findFirst()
+        .or(() -> known.stream().flatMap(own -> reissued(own, pinned)).findFirst());
   }
 
-  private static Optional<Ring.Party> partyOf(Ring ring, TlsIdentity one) {
-    try {
-      return ring.partyOfTls(one.certificate().getEncoded());
-    } catch (CertificateEncodingException e) {
-      throw new IllegalStateException("a parsed certificate has no encoding", e);
-    }
+  private static Stream<TlsIdentity> reissued(TlsIdentity own, List<X509Certificate> pinned) {
+    return pinned.stream()
+        .filter(certificate -> certificate.getPublicKey().equals(own.certificate().getPublicKey()))
+        .map(own::showing);
   }
 
   private static List<TlsIdentity> readAll(Path keystore, Path passphraseFile) {

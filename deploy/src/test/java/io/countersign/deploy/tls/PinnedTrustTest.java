@@ -130,15 +130,17 @@ class PinnedTrustTest {
   }
 
   @Test
-  void refusesACertificateBeforeAndAfterItsValidity() {
+  void refusesACertificateBeforeItsValidityAndAcceptsThePinnedKeyAfterIt() {
     X509Certificate certificate = party(DEVICE).tls();
     Instant before = certificate.getNotBefore().toInstant().minusSeconds(1);
     Instant after = certificate.getNotAfter().toInstant().plusSeconds(1);
 
-    for (Instant now : new Instant[] {before, after}) {
-      PinnedTrust then = trust(PeerPolicy.cluster(RING.ring()), Clock.fixed(now, ZoneOffset.UTC));
-      refused("tls:validity", () -> then.checkClientTrusted(chain(DEVICE), TYPE, called(DEVICE)));
-    }
+    PinnedTrust early = trust(PeerPolicy.cluster(RING.ring()), Clock.fixed(before, ZoneOffset.UTC));
+    PinnedTrust late = trust(PeerPolicy.cluster(RING.ring()), Clock.fixed(after, ZoneOffset.UTC));
+
+    refused("tls:validity", () -> early.checkClientTrusted(chain(DEVICE), TYPE, called(DEVICE)));
+    assertThatCode(() -> late.checkClientTrusted(chain(DEVICE), TYPE, called(DEVICE)))
+        .doesNotThrowAnyException();
   }
 
   @Test

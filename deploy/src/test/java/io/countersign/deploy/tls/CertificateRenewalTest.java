@@ -1,0 +1,172 @@
+package io.countersign.deploy.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.testing.TestRing;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Certificates that are reissued for the same key, and new keys with and without proof. */
+class CertificateRenewalTest {
+  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final Instant NOW = Instant.ofEpochSecond(MADE.ring().record().issued());
+  private static final Instant UNTIL = NOW.plus(Duration.ofDays(825));
+  private static final String DEVICE = "device-1";
+  private static final String COORDINATOR = TestRing.COORDINATOR;
+
+  private final Ring ring = MADE.freshRing();
+
+  @Test
+  void aNodeShowsTheCertificateThatWasReissuedElsewhere(@TempDir Path folder) {
+    TlsFiles files = new TlsFiles(MADE, DEVICE, folder);
+    TlsKeys keys = files.keys();
+    X509Certificate reissued = reissued(DEVICE);
+
+    files.pin(ring, reissued, true);
+
+    assertThat(keys.inForce(ring).map(TlsIdentity::certificate)).contains(reissued);
+    assertThat(reissued.getNotAfter().toInstant()).isEqualTo(UNTIL);
+  }
+
+  @Test
+  void aCertificateReissuedWithItsOwnKeyIsSelfSigned() {
+    TlsIdentity own = TlsIdentity.fresh(DEVICE, NOW, Duration.ofDays(1));
+    X509Certificate reissued = own.reissue(own.certificate(), UNTIL);
+
+    assertThatCode(() -> reissued.verify(own.certificate().getPublicKey()))
+        .doesNotThrowAnyException();
+    assertThat(reissued.getExtensionValue("2.5.29.17"))
+        .isEqualTo(own.certificate().getExtensionValue("2.5.29.17"));
+  }
+
+  @Test
+  void aNodeThatMissedTheRenewalAcceptsItsPeersAndARequesterFetchesRecords() throws Exception {
+    X509Certificate reissued = reissued(COORDINATOR);
+
+    assertThat(trust(PeerPolicy.cluster(ring).telling(e -> {}), NOW).party(reissued).name())
+        .isEqualTo(COORDINATOR);
+    assertThatThrownBy(() -> trust(PeerPolicy.apiOf(COORDINATOR), NOW).party(reissued))
+        .hasMessageStartingWith("tls:pin");
+  }
+
+  @Test
+  void aRevokedKeyStaysRefusedUnderAnyCertificate() {
+    X509Certificate reissued = reissued(DEVICE);
+    MADE.take(ring, RingChange.of(ring).revoke(DEVICE));
+
+    assertThatThrownBy(() -> trust(PeerPolicy.cluster(ring), NOW).party(reissued))
+        .hasMessageStartingWith("tls:revoked");
+  }
+
+  @Test
+  void anExpiredFormerKeyIsRefusedOnceItsProvenSuccessorIsEstablished() throws Exception {
+    X509Certificate former = ring.party(DEVICE).orElseThrow().tls();
+    MADE.take(ring, RingChange.of(ring).renew(DEVICE, newKey(DEVICE, DEVICE), true));
+    PeerPolicy cluster = PeerPolicy.cluster(ring);
+
+    assertThat(trust(cluster, NOW.plus(Duration.ofDays(59))).party(former).name())
+        .isEqualTo(DEVICE);
+    assertThatThrownBy(() -> trust(cluster, NOW.plus(Duration.ofDays(61))).party(former))
+        .isInstanceOf(CertificateException.class)
+        .hasMessageStartingWith("tls:validity");
+  }
+
+  @Test
+  void onlyALaterCertificateForThePinnedKeyIsARenewal() {
+    X509Certificate pinned = ring.party(DEVICE).orElseThrow().tls();
+    X509Certificate earlier = oneTime().reissue(pinned, NOW.plusSeconds(60));
+
+    assertThat(name(reissued(DEVICE), true)).isEqualTo("renewal-1-of-test");
+    assertThat(name(reissued(DEVICE), false)).isEqualTo("record-1-of-test");
+    assertThat(name(earlier, true)).isEqualTo("record-1-of-test");
+    assertThat(name(newKey(DEVICE, DEVICE), true)).isEqualTo("record-1-of-test");
+  }
+
+  @Test
+  void theLoneCoordinatorLosesItsKeyOnlyForOneThatItProvablyHolds() {
+    X509Certificate unproven = TestRing.freshCertificate(COORDINATOR);
+
+    assertThatThrownBy(() -> propose(COORDINATOR, unproven, false))
+        .hasMessageContaining("cannot do without " + COORDINATOR)
+        .hasMessageContaining("node new-certificate");
+    assertThatThrownBy(() -> propose(COORDINATOR, newKey(COORDINATOR, DEVICE), false))
+        .hasMessageContaining("no proof");
+    assertThatCode(
+            () -> {
+              propose(COORDINATOR, newKey(COORDINATOR, COORDINATOR), false);
+              propose(COORDINATOR, unproven, true);
+              propose(DEVICE, TestRing.freshCertificate(DEVICE), false);
+            })
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void storedHistoryIsNotHeldToTheProof() {
+    MADE.take(
+        ring,
+        RingChange.of(ring).renew(COORDINATOR, TestRing.freshCertificate(COORDINATOR), false));
+
+    assertThat(ring.sequence()).isOne();
+  }
+
+  @Test
+  void refusesAnotherPartysKeyAndACertificateThatIsNotValidNow() {
+    assertThatThrownBy(() -> propose(COORDINATOR, reissued(DEVICE), true))
+        .hasMessageContaining("has the key of " + DEVICE);
+    for (int days : new int[] {-2, 1}) {
+      X509Certificate untimely =
+          TlsIdentity.fresh(DEVICE, NOW.plus(Duration.ofDays(days)), Duration.ofDays(1))
+              .certificate();
+      assertThatThrownBy(() -> propose(DEVICE, untimely, true))
+          .hasMessageStartingWith("ring-record:date");
+    }
+  }
+
+  /** The fixtures' certificates start a minute before they are made, by the real clock. */
+  private void propose(String party, X509Certificate certificate, boolean keepFormer) {
+    Instant now = NOW.plus(Duration.ofHours(12));
+    ProposedRecord.check(
+        RingChange.of(ring).renew(party, certificate, keepFormer).record(now), ring, now);
+  }
+
+  private String name(X509Certificate certificate, boolean keepFormer) {
+    return Renewal.requestName(
+        ring, RingChange.of(ring).renew(DEVICE, certificate, keepFormer).record(NOW));
+  }
+
+  private PinnedTrust trust(PeerPolicy policy, Instant now) {
+    return new PinnedTrust(ring, policy, Clock.fixed(now, ZoneOffset.UTC));
+  }
+
+  private X509Certificate reissued(String party) {
+    return oneTime().reissue(ring.party(party).orElseThrow().tls(), UNTIL);
+  }
+
+  private static TlsIdentity oneTime() {
+    return TlsIdentity.fresh("renewal", NOW, Duration.ofDays(1));
+  }
+
+  private static X509Certificate newKey(String party, String provenBy) {
+    return SelfSigned.create(
+            party,
+            "of a test".toCharArray(),
+            NOW,
+            Duration.ofDays(825),
+            Optional.of(MADE.identity(provenBy)))
+        .certificate();
+  }
+}
