@@ -1,10 +1,10 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -204,7 +204,8 @@ final class Situation {
   }
 
   private boolean isValid(Ring.Agent agent) {
-    return !ring.revokes(agent) && Renewal.cardEnd(agent, stored.about().request()) >= moment.sure().getEpochSecond();
+    return !ring.revokes(agent)
+        && Renewal.cardEnd(agent, stored.about().request()) >= moment.sure().getEpochSecond();
   }
 
   private Candidate candidate(KeyRecord.Device device) {

@@ -1,8 +1,8 @@
 package io.countersign.device;
 
-import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -130,7 +130,8 @@ final class AttemptCheck {
   private void requireApproved(Attempt attempt, SigningRequest asked, Instant now) {
     long until = attempt.basis().approvedUntil();
     for (String name : attempt.basis().approvers()) {
-      until = Math.min(until, ring.agent(name).map(agent -> Renewal.cardEnd(agent, asked)).orElse(0L));
+      until =
+          Math.min(until, ring.agent(name).map(agent -> Renewal.cardEnd(agent, asked)).orElse(0L));
     }
     if (now.getEpochSecond() > until) {
       throw new Refusing(

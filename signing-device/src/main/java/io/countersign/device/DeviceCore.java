@@ -1,11 +1,11 @@
 package io.countersign.device;
 
-import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.device.DeviceRecord.HopAnswered;
 import io.countersign.device.DeviceRecord.Proved;
 import io.countersign.device.DeviceRecord.Voted;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignedOctets;

@@ -1,7 +1,7 @@
 package io.countersign.device;
 
-import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
@@ -31,7 +31,12 @@ final class Refusing extends RuntimeException {
 
   /** What is no fault of who sends it on: the time of it is over, or has not come. */
   private static final Set<String> OUT_OF_TIME =
-      Set.of("request:expired", "request:not-yet", "request:revoked", "ring-record:sequence", ProposedRecord.DATE);
+      Set.of(
+          "request:expired",
+          "request:not-yet",
+          "request:revoked",
+          "ring-record:sequence",
+          ProposedRecord.DATE);
 
   /** What a failed check of evidence is to its sender. */
   static Refusal of(EvidenceException failed) {

@@ -72,7 +72,10 @@ class ExpiredCardsTest {
     Bench.TEST_RING.take(ring, RingChange.of(ring).revoke("agent-1-1"));
 
     assertRefuses(
-        device, prepare("renewal-2-of-test", renewal().record(LATER)), Code.NOT_AUTHORIZED, "quorum");
+        device,
+        prepare("renewal-2-of-test", renewal().record(LATER)),
+        Code.NOT_AUTHORIZED,
+        "quorum");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RenewedTls;
@@ -115,8 +115,7 @@ final class NodeCommands {
       throws IOException {
     NodeConfig config = NodeConfigReader.read(conf);
     X509Certificate made =
-        RenewedTls.make(
-            NodeKeys.Sources.of(config), Clock.systemUTC().instant(), validity);
+        RenewedTls.make(NodeKeys.Sources.of(config), Clock.systemUTC().instant(), validity);
     Console.print(PublicKeyFile.pem("CERTIFICATE", encoded(made)).stripTrailing());
     return ExitCode.DONE.code();
   }

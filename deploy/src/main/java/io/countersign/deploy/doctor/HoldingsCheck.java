@@ -5,6 +5,7 @@ import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.device.ShareVault;
@@ -65,11 +66,7 @@ final class HoldingsCheck {
 
   private static Diagnosis ending(String subject, Instant end) {
     return Diagnosis.of(
-        subject,
-        Verdict.NOTE,
-        "it counts until "
-            + end
-            + ": countersign admin extend, before too few count to approve even that");
+        subject, Verdict.NOTE, "it is valid until " + end + ": " + ExpiryWarnings.NEXT_STEP);
   }
 
   private static Diagnosis card(NodeConfig.CardFiles files, Ring ring, Instant soon) {
@@ -79,8 +76,8 @@ final class HoldingsCheck {
       pin = PinFile.read(files.pinFile());
       Card.open(files.card(), files.agent(), pin).close();
       return ring.agent(files.agent())
+          .filter(agent -> !ring.revokes(agent) && agent.notAfter() < soon.getEpochSecond())
           .map(agent -> Instant.ofEpochSecond(agent.notAfter()))
-          .filter(end -> end.isBefore(soon))
           .map(end -> ending(subject, end))
           .orElse(Diagnosis.good(subject, "opens with its PIN"));
     } catch (CardException e) {

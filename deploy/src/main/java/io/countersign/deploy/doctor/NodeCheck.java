@@ -8,6 +8,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
@@ -21,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,6 @@ import java.util.Optional;
  * <p>Secrets: the node's identity, agreement and TLS keys while it looks, closed after.
  */
 final class NodeCheck {
-  private static final Duration SOON = Duration.ofDays(30);
 
   private final RingFolder.NodeFolder folder;
   private final Clock clock;
@@ -90,9 +89,9 @@ final class NodeCheck {
       parts.add(
           keys.tls()
               .inForce(ring)
-              .map(this::certificate)
+              .map(own -> certificate(own, ring.party(config.node()).orElseThrow()))
               .orElseGet(() -> Diagnosis.good("keys", "they are those of the ring's record")));
-      parts.addAll(HoldingsCheck.of(config, ring, clock.instant().plus(SOON)));
+      parts.addAll(HoldingsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
         coordinator.database().map(part -> database(part, ring)).ifPresent(parts::add);
       }
@@ -114,15 +113,28 @@ final class NodeCheck {
     }
   }
 
-  private Diagnosis certificate(TlsIdentity own) {
+  private Diagnosis certificate(TlsIdentity own, Ring.Party party) {
+    if (!own.certificate().equals(party.tls())) {
+      return Diagnosis.wrong(
+          "keys",
+          "it does not hold the TLS key that the ring's record pins, and the next renewal drops its"
+              + " former key: run 'countersign node new-certificate' here, then 'countersign admin"
+              + " renew "
+              + party.name()
+              + " --certificate FILE'");
+    }
     Instant end = own.certificate().getNotAfter().toInstant();
-    if (clock.instant().plus(SOON).isBefore(end)) {
+    if (clock.instant().isAfter(end)) {
+      return Diagnosis.wrong(
+          "keys", "the TLS certificate expired at " + end + ": " + ExpiryWarnings.NEXT_STEP);
+    }
+    if (clock.instant().plus(ExpiryWarnings.AHEAD).isBefore(end)) {
       return Diagnosis.good("keys", "they are those of the ring's record, valid until " + end);
     }
     return Diagnosis.of(
         "keys",
         Verdict.NOTE,
-        "the TLS certificate expires at " + end + ": countersign admin renew " + folder.name());
+        "the TLS certificate is valid until " + end + ": " + ExpiryWarnings.NEXT_STEP);
   }
 
   private Diagnosis log(NodeConfig config, Ring ring) {
@@ -149,7 +161,7 @@ final class NodeCheck {
   private boolean process() {
     NodeProcess node = new NodeProcess(folder);
     try {
-      Optional<ProcessHandle> alive = node.alive();
+      Optional<ProcessHandle> alive = node.find();
       Optional<String> givenUp = node.whyGivenUp();
       if (alive.isPresent()) {
         parts.add(Diagnosis.good("process", "runs as " + alive.get().pid()));

@@ -53,15 +53,22 @@ public final class RingCheck {
         "folder", ring.path() + " is missing: make a ring with countersign up, or give --home");
   }
 
-  /** Somebody must start nodes again that end; not seen here are systemd and Kubernetes. */
+  /** Somebody must restart nodes that end. */
   private Diagnosis supervisor() {
     try {
       if (new LocalRing(ring).supervisor().isPresent()) {
         return Diagnosis.good("supervisor", "runs");
       }
       boolean any = false;
-      for (String node : ring.nodeNames()) {
-        any |= new NodeProcess(ring.node(node)).alive().isPresent();
+      boolean external = false;
+      for (String name : ring.nodeNames()) {
+        NodeProcess node = new NodeProcess(ring.node(name));
+        boolean supervised = node.alive().isPresent();
+        any |= supervised;
+        external |= !supervised && node.find().isPresent();
+      }
+      if (external && !any) {
+        return Diagnosis.good("supervisor", "nodes are started from outside, as by systemd");
       }
       return Diagnosis.of(
           "supervisor",

@@ -9,6 +9,7 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
 import java.time.Clock;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The ring as a requester meets it: his configuration and keys, whether the coordinator answers,
@@ -23,6 +25,9 @@ import java.util.List;
  */
 final class ServiceCheck {
   private static final Duration SOON = Duration.ofDays(14);
+
+  /** States of an agent that need no note of their own: expiry has one for the whole ring. */
+  private static final Set<String> SETTLED = Set.of("up", "revoked", "expired");
 
   private ServiceCheck() {}
 
@@ -36,6 +41,9 @@ final class ServiceCheck {
       try (NodeKeys keys = NodeKeys.open(config.sources(), clock)) {
         parts.add(Diagnosis.good("requester", config.requester() + "'s keys fit the ring"));
         parts.addAll(answers(config, keys, clock));
+        for (String warning : ExpiryWarnings.of(keys.ring(), clock.instant())) {
+          parts.add(Diagnosis.of("expiry", Verdict.NOTE, warning));
+        }
       }
     } catch (ConfigException e) {
       e.problems().forEach(problem -> parts.add(Diagnosis.wrong("requester", problem)));
@@ -69,19 +77,19 @@ final class ServiceCheck {
     }
   }
 
-  private static List<Diagnosis> of(StatusView status) {
+  static List<Diagnosis> of(StatusView status) {
     List<Diagnosis> parts = new ArrayList<>();
     parts.add(
         status.halted().isEmpty()
             ? Diagnosis.good("coordinator", status.coordinator() + " answers")
             : Diagnosis.of("coordinator", Verdict.AWAY, "is halted: " + status.halted()));
     for (StatusView.DeviceView device : status.devices()) {
-      if (!device.state().equals("up")) {
+      if (!device.state().equals("up") && !device.state().equals("revoked")) {
         parts.add(Diagnosis.of("device " + device.name(), Verdict.AWAY, device(device)));
       }
     }
     for (StatusView.AgentView agent : status.agents()) {
-      if (!agent.state().equals("up")) {
+      if (!SETTLED.contains(agent.state())) {
         parts.add(
             Diagnosis.of(
                 "agent " + agent.name(),
@@ -90,7 +98,7 @@ final class ServiceCheck {
       }
     }
     for (StatusView.KeyView key : status.keys()) {
-      boolean enough = key.usable() >= key.threshold();
+      boolean enough = key.usable() >= key.threshold() || key.text().equals("deleted");
       parts.add(
           Diagnosis.of(
               "key " + key.name(),

@@ -31,6 +31,11 @@ public final class NodeProcess {
     return ProcessId.read(pidFile()).flatMap(ProcessId::alive);
   }
 
+  /** Returns the living process, also one that systemd or a person started without a pid file. */
+  public Optional<ProcessHandle> find() throws IOException {
+    return alive().or(() -> NodeSearch.visible(folder.config()).stream().findFirst());
+  }
+
   /** Whether it is down on purpose. */
   public boolean held() {
     return Files.exists(heldFile());

@@ -14,25 +14,34 @@ import java.util.stream.Stream;
  * supervisor can be killed between starting a process and writing its file.
  */
 final class NodeSearch {
-  private static final List<String> RUN = List.of(JavaCommand.MAIN, "node", "run", "--conf");
+  private static final List<String> RUN = List.of(JavaCommand.MAIN, "node", "run");
+  private static final String CONF = "--conf";
 
   private NodeSearch() {}
 
   /** All processes that run the node of a configuration file. */
   static List<ProcessHandle> running(Path config) {
     return ProcessHandle.allProcesses()
-        .filter(process -> runs(words(process), config) && isOurs(process, config))
+        .filter(process -> runs(process, config) && isOurs(process, config, false))
+        .toList();
+  }
+
+  /** The same, and also those of the file's owner: a service runs under its own account. */
+  static List<ProcessHandle> visible(Path config) {
+    return ProcessHandle.allProcesses()
+        .filter(process -> runs(process, config) && isOurs(process, config, true))
         .toList();
   }
 
   /**
    * Anybody can have these words on his command line, and a container its own file of that name.
    */
-  private static boolean isOurs(ProcessHandle process, Path config) {
+  private static boolean isOurs(ProcessHandle process, Path config, boolean orOwners) {
     Path all = Path.of("/proc");
     Path proc = all.resolve(Long.toString(process.pid()));
     try {
-      if (!user(proc).equals(user(all.resolve("self")))) {
+      String user = user(proc);
+      if (!user.equals(user(all.resolve("self"))) && !(orOwners && owns(user, config))) {
         return false;
       }
       Path root = proc.resolve("root");
@@ -51,19 +60,32 @@ final class NodeSearch {
     }
   }
 
-  private static boolean runs(List<String> words, Path config) {
-    int at = Collections.indexOfSubList(words, RUN);
-    int file = at + RUN.size();
-    return at >= 0 && file < words.size() && isSame(words.get(file), config);
+  /** The line of /proc/PID/status has the real user's number first. */
+  private static boolean owns(String uidLine, Path config) throws IOException {
+    return uidLine.startsWith("Uid:\t" + Files.getAttribute(config, "unix:uid") + "\t");
   }
 
-  private static boolean isSame(String word, Path config) {
+  private static boolean runs(ProcessHandle process, Path config) {
+    List<String> words = words(process);
+    int at = Collections.indexOfSubList(words, RUN);
+    for (int i = at + RUN.size(); at >= 0 && i < words.size(); i++) {
+      if (words.get(i).startsWith(CONF + "=")) {
+        return isSame(words.get(i).substring(CONF.length() + 1), process, config);
+      }
+      if (words.get(i).equals(CONF) && i + 1 < words.size()) {
+        return isSame(words.get(i + 1), process, config);
+      }
+    }
+    return false;
+  }
+
+  private static boolean isSame(String word, ProcessHandle process, Path config) {
     if (word.equals(config.toString())) {
       return true;
     }
     try {
-      Path other = Path.of(word);
-      return other.isAbsolute() && Files.exists(other) && Files.isSameFile(other, config);
+      Path other = Path.of("/proc", Long.toString(process.pid()), "cwd").resolve(word);
+      return Files.exists(other) && Files.isSameFile(other, config);
     } catch (IOException | InvalidPathException e) {
       // A file that is not there, or a name that this system cannot have, is not ours.
       return false;

@@ -1,13 +1,12 @@
 package io.countersign.deploy.local;
 
-import io.countersign.deploy.config.NodeKeys;
-import io.countersign.protocol.engine.SecretFile;
-import io.countersign.protocol.engine.IdentitySigner;
-import java.util.Optional;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A party's next TLS key, put beside the one in use and under the same passphrase; used once the
@@ -61,14 +61,19 @@ public final class RenewedTls {
   }
 
   private static X509Certificate make(
-      NodeConfig.TlsFiles files, String name, Instant now, Duration validity, Optional<IdentitySigner> identity)
+      NodeConfig.TlsFiles files,
+      String name,
+      Instant now,
+      Duration validity,
+      Optional<IdentitySigner> identity)
       throws IOException {
     if (validity.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("a certificate lasts at least a second, got " + validity);
     }
     char[] passphrase = Secrets.chars(files.passphraseFile());
     try {
-      SelfSigned made = SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW), identity);
+      SelfSigned made =
+          SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW), identity);
       String word = Octets.of(made.certificate().getEncoded()).sha256().hex().substring(0, WORD);
       Path keystore = TlsKeys.beside(files.keystore(), word);
       PrivateFiles.create(keystore, made.keystore().toByteArray());

@@ -1,15 +1,15 @@
 package io.countersign.deploy.tls;
 
-import java.security.PublicKey;
-import java.util.Optional;
-import java.util.List;
-import java.time.Duration;
-import io.countersign.protocol.evidence.internal.KeyProof;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.KeyProof;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 

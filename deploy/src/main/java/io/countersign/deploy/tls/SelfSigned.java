@@ -1,10 +1,9 @@
 package io.countersign.deploy.tls;
 
 import io.countersign.protocol.engine.IdentitySigner;
-import java.util.Optional;
-import io.countersign.protocol.evidence.internal.KeyProof;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.evidence.internal.KeyProof;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -19,6 +18,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.Optional;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -80,7 +80,11 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
    */
   @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
   public static SelfSigned create(
-      String name, char[] passphrase, Instant from, Duration validity, Optional<IdentitySigner> identity) {
+      String name,
+      char[] passphrase,
+      Instant from,
+      Duration validity,
+      Optional<IdentitySigner> identity) {
     try (P256KeyPair pair = P256Keys.generate()) {
       X500Name subject = new X500Name("CN=" + name);
       PrivateKey key =
@@ -105,7 +109,8 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
           new GeneralNamesBuilder().addName(new GeneralName(GeneralName.dNSName, name));
       identity
           .map(signer -> KeyProof.uri(name, pair.spki(), signer))
-          .ifPresent(uri -> names.addName(new GeneralName(GeneralName.uniformResourceIdentifier, uri)));
+          .ifPresent(
+              uri -> names.addName(new GeneralName(GeneralName.uniformResourceIdentifier, uri)));
       builder.addExtension(Extension.subjectAlternativeName, false, names.build());
       X509Certificate certificate =
           new JcaX509CertificateConverter()

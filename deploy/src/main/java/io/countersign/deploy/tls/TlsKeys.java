@@ -1,6 +1,5 @@
 package io.countersign.deploy.tls;
 
-import java.util.stream.Stream;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -10,13 +9,15 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A party's TLS keys: the one in the configured file, and those in files beside it that were made
  * to renew it ({@code tls-*.p12} beside {@code tls.p12}, under the same passphrase). Used is the
- * one that the ring's current record pins, shown under the record's certificate. Thread: safe for concurrent use.
+ * one that the ring's current record pins, shown under the record's certificate. Thread: safe for
+ * concurrent use.
  */
 public final class TlsKeys {
   private static final Logger LOG = LoggerFactory.getLogger(TlsKeys.class);

@@ -6,7 +6,8 @@ import java.time.Instant;
 /**
  * An approval together with the octets that the agent's card signed. An instance made by {@link
  * #verified} was signed by a registered, unexpired, unrevoked agent of exactly that device who may
- * approve for that key, for exactly that request (I2). An expired card counts for a {@link Renewal} only.
+ * approve for that key, for exactly that request (I2). An expired card counts for a {@link Renewal}
+ * only.
  */
 public record SignedApproval(Jws jws, Approval approval) {
   public static final int MAX_CHARS = 4 * 1024;

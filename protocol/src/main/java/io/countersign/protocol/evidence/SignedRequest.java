@@ -111,7 +111,8 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
       throw new EvidenceException(
           "request:expired",
           "was valid until %s, and this machine's clock says %s: ask again, or set the clock that is wrong"
-              .formatted(Instant.ofEpochSecond(request.notAfter()), Instant.ofEpochSecond(seconds)));
+              .formatted(
+                  Instant.ofEpochSecond(request.notAfter()), Instant.ofEpochSecond(seconds)));
     }
   }
 

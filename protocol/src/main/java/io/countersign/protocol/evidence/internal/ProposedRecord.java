@@ -184,9 +184,7 @@ public final class ProposedRecord {
             .filter(quorum -> !gone.contains(quorum.getKey() + Ring.MESSAGE_SERVER_SUFFIX))
             .filter(quorum -> approvers(quorum.getKey(), gone) >= quorum.getValue())
             .count();
-    return devices >= swa.threshold()
-        && has(Role.COORDINATOR, gone)
-        && has(Role.REQUESTER, gone);
+    return devices >= swa.threshold() && has(Role.COORDINATOR, gone) && has(Role.REQUESTER, gone);
   }
 
   /** The admin key once the record is applied, which may be a successor of the current one. */

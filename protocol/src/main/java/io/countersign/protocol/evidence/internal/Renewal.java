@@ -80,6 +80,9 @@ public final class Renewal {
     X509Certificate renewed = PinnedKeys.current(next);
     return next.equals(expected)
         && PinnedKeys.of(last).contains(renewed.getPublicKey())
-        && renewed.getNotAfter().toInstant().isAfter(PinnedKeys.current(last).getNotAfter().toInstant());
+        && renewed
+            .getNotAfter()
+            .toInstant()
+            .isAfter(PinnedKeys.current(last).getNotAfter().toInstant());
   }
 }

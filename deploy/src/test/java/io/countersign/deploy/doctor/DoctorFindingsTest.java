@@ -1,0 +1,72 @@
+package io.countersign.deploy.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** States that are no problem: a node that systemd runs, a deleted key, a revoked device. */
+class DoctorFindingsTest {
+  @Test
+  void recognisesANodeWithoutAPidFile(@TempDir Path home) throws Exception {
+    // As installed: the folder lies where the unit looks, and the ring has a link to it.
+    Path installed = Files.createDirectory(home.resolve("amber"));
+    Path conf = Files.writeString(installed.resolve("node.conf"), "");
+    RingFolder ring = RingFolder.of(home, "harbour");
+    Files.createSymbolicLink(Files.createDirectories(ring.nodes()).resolve("amber"), installed);
+    assertThat(findings(ring)).contains("does not run");
+
+    for (List<String> words :
+        List.of(List.of("--conf", conf.toString()), List.of("--conf=amber/node.conf"))) {
+      Process node = standIn(home, words);
+      try {
+        assertThat(findings(ring))
+            .contains("runs as " + node.pid(), "nodes are started from outside, as by systemd");
+      } finally {
+        node.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  @Test
+  void aDeletedKeyAndARevokedDeviceAreNoProblem() {
+    StatusView.DeviceView revoked =
+        new StatusView.DeviceView(
+            "amber", "revoked", "", List.of(), "", false, 0, "", 0, 0, 0, -1, List.of(), List.of());
+
+    assertThat(verdict(List.of(revoked), "deleted")).isEqualTo(Verdict.GOOD);
+    assertThat(verdict(List.of(), "devices 0 of 3")).isEqualTo(Verdict.AWAY);
+  }
+
+  private static Verdict verdict(List<StatusView.DeviceView> devices, String keyText) {
+    StatusView.KeyView key =
+        new StatusView.KeyView("old", "document", 2048, 2, 3, 0, false, keyText);
+    StatusView status =
+        new StatusView("local", 1, "c", "", 0, devices, List.of(), List.of(key), 0, List.of());
+    return Diagnosis.group("service", ServiceCheck.of(status)).verdict();
+  }
+
+  private static List<String> findings(RingFolder ring) throws InterruptedException {
+    return new RingCheck(ring, Clock.systemUTC()).examine().leaves().map(Diagnosis::text).toList();
+  }
+
+  /** A process with a node's command line that waits for its standard input. */
+  private static Process standIn(Path folder, List<String> options) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("sh", "-c", "echo; read -r line", "io.countersign.deploy.Main", "node", "run"));
+    command.addAll(options);
+    Process process = new ProcessBuilder(command).directory(folder.toFile()).start();
+    assertThat(process.getInputStream().read()).isEqualTo('\n');
+    return process;
+  }
+}
