@@ -67,4 +67,63 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>pit</id>
+      <properties>
+        <pit.skip>false</pit.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.countersign.protocol.thresholdrsa.*Check</param>
+                <param>io.countersign.protocol.thresholdrsa.Combiner</param>
+                <param>io.countersign.protocol.thresholdrsa.CorrectnessStatement</param>
+                <param>io.countersign.protocol.thresholdrsa.DealChain</param>
+                <param>io.countersign.protocol.thresholdrsa.Emsa</param>
+                <param>io.countersign.protocol.thresholdrsa.HopChain</param>
+                <param>io.countersign.protocol.thresholdrsa.PartialSigner</param>
+                <param>io.countersign.protocol.thresholdrsa.ProofOfCorrectness</param>
+                <param>io.countersign.protocol.thresholdrsa.SerialSigner</param>
+                <param>io.countersign.protocol.thresholdrsa.Signature</param>
+                <param>io.countersign.protocol.thresholdrsa.SignatureVerifier</param>
+                <param>io.countersign.protocol.thresholdrsa.SignedQuadraticResidues</param>
+                <param>io.countersign.protocol.evidence.Hex</param>
+                <param>io.countersign.protocol.evidence.Json</param>
+                <param>io.countersign.protocol.evidence.Jws</param>
+                <param>io.countersign.protocol.evidence.Name</param>
+                <param>io.countersign.protocol.evidence.SignedApproval</param>
+                <param>io.countersign.protocol.evidence.SignedRequest</param>
+                <param>io.countersign.protocol.wire.SealedEnvelopeSerializer</param>
+                <param>io.countersign.protocol.wire.Wire</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.countersign.protocol.thresholdrsa.CombinerTest</param>
+                <param>io.countersign.protocol.thresholdrsa.HeaderCheckTest</param>
+                <param>io.countersign.protocol.thresholdrsa.PartialSignerTest</param>
+                <param>io.countersign.protocol.thresholdrsa.PolynomialTest</param>
+                <param>io.countersign.protocol.thresholdrsa.ProofOfCorrectnessTest</param>
+                <param>io.countersign.protocol.thresholdrsa.RecordCheckTest</param>
+                <param>io.countersign.protocol.thresholdrsa.SerialSignerTest</param>
+                <param>io.countersign.protocol.thresholdrsa.SessionTest</param>
+                <param>io.countersign.protocol.thresholdrsa.SignatureTest</param>
+                <param>io.countersign.protocol.thresholdrsa.SignatureAlgorithmTest</param>
+                <param>io.countersign.protocol.thresholdrsa.SignedQuadraticResiduesTest</param>
+                <param>io.countersign.protocol.thresholdrsa.ToyKnownAnswerTest</param>
+                <param>io.countersign.protocol.thresholdrsa.WycheproofTest</param>
+                <param>io.countersign.protocol.evidence.*Test</param>
+                <param>io.countersign.protocol.wire.SealedEnvelopeSerializerTest</param>
+                <param>io.countersign.protocol.wire.WireTest</param>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -48,4 +48,38 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>pit</id>
+      <properties>
+        <pit.skip>false</pit.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.countersign.device.HopGate</param>
+                <param>io.countersign.device.PrepareChecks</param>
+                <param>io.countersign.device.QuorumCheck</param>
+                <param>io.countersign.device.VoteCheck</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.countersign.device.ChainTest</param>
+                <param>io.countersign.device.ContentRuleTest</param>
+                <param>io.countersign.device.FurtherKeyCheckTest</param>
+                <param>io.countersign.device.PrepareTest</param>
+                <param>io.countersign.device.QuorumTest</param>
+                <param>io.countersign.device.ReleaseTest</param>
+                <param>io.countersign.device.RevocationTest</param>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,17 +1,15 @@
 #!/usr/bin/env bash
 # Issue 7, item 1: whole rings on virtual time, each seed another; then protocol bugs are planted, and found within 1,000 seeds each.
-# SEEDS runs and a sample of 3 bugs; FULL=1: 20,000 runs (about 40 minutes on two cores) and all bugs.
+# SEEDS runs; FULL=1: 20,000 runs (about 40 minutes on two cores).
 . "$(dirname "$0")/lib.sh"
 seeds=${SEEDS:-400}
-sample=3
 if [ "${FULL:-}" = 1 ]; then
   seeds=${SEEDS:-20000}
-  sample=100
 fi
 say "seed $seed"
 "$countersign" drill simulate --seeds "$seeds" --from "$seed" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: countersign drill simulate --from SEED --trace shows it"
 java -Xmx1500m \
-  -Dplanted.folder=deploy/acceptance/planted-simulate "-Dplanted.sample=$sample" "-Dplanted.seed=$seed" -Dcountersign.seeds=20 "-Dcountersign.seed=$seed" \
+  -Dplanted.folder=deploy/acceptance/planted-simulate \
   -cp "$(test_classpath)" io.countersign.deploy.planted.PlantedBugs "$root" "$@" >"$work/planted" 2>"$work/talk" || {
   grep -E '^(found|MISSED|[0-9]+ planted)' "$work/planted"
   fail "a planted bug was not found"

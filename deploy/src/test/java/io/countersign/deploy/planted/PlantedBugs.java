@@ -94,7 +94,6 @@ public final class PlantedBugs {
         }
       }
     }
-    bugs = sample(bugs);
     int missed = 0;
     for (Bug bug : bugs) {
       String outcome = hunt(bug);
@@ -110,26 +109,6 @@ public final class PlantedBugs {
     System.out.printf(
         "%d planted bugs, %d found, %d missed%n", bugs.size(), bugs.size() - missed, missed);
     return missed == 0 && !bugs.isEmpty() ? 0 : 1;
-  }
-
-  /**
-   * With {@code -Dplanted.sample=K}: K bugs of the seed {@code planted.seed}, every row among them
-   * as far as K goes.
-   */
-  private static List<Bug> sample(List<Bug> bugs) {
-    int wanted = Integer.getInteger("planted.sample", bugs.size());
-    long seed = Long.getLong("planted.seed", 1);
-    if (wanted >= bugs.size()) {
-      return bugs;
-    }
-    List<Bug> shuffled = new ArrayList<>(bugs);
-    Collections.shuffle(shuffled, new Random(seed));
-    Set<String> rows = new HashSet<>();
-    List<Bug> chosen = new ArrayList<>(shuffled.stream().filter(b -> rows.add(b.row())).toList());
-    shuffled.stream().filter(b -> !chosen.contains(b)).forEach(chosen::add);
-    System.out.printf(
-        "   seed %d: %d of %d planted bugs, %d rows%n", seed, wanted, bugs.size(), rows.size());
-    return chosen.subList(0, wanted);
   }
 
   private String hunt(Bug bug) throws IOException, InterruptedException {
