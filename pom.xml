@@ -39,6 +39,8 @@
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:DoNotCallSuggester:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:CanonicalDuration:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.options>
+    <errorprone.tests>-Xep:NullAway:OFF</errorprone.tests>
     <nullaway.version>0.12.10</nullaway.version>
     <!-- -Dcountersign.ci=true turns every skipped check into a failure. -->
     <countersign.ci>false</countersign.ci>
@@ -301,7 +303,7 @@
             <!-- Else each kind of concatenation generates code as a node starts. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:DoNotCallSuggester:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:CanonicalDuration:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+            <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -318,15 +320,16 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Tests compile with javac's own warnings alone: Error Prone and NullAway are for what is shipped. -->
+            <!-- Error Prone checks the tests too. NullAway is for what is shipped. -->
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-processing,-serial</arg>
                 <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.tests}</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
             </configuration>
           </execution>
         </executions>
@@ -339,6 +342,10 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <countersign.ci>${countersign.ci}</countersign.ci>
+            <!-- Akka's default of 3 s lets a slow machine fail a correct test. -->
+            <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>
+            <akka.actor.testkit.typed.default-timeout>60s</akka.actor.testkit.typed.default-timeout>
+            <akka.actor.testkit.typed.system-shutdown-default>60s</akka.actor.testkit.typed.system-shutdown-default>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -365,4 +372,106 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- A build that runs no tests, as the launcher's first one, does not wait for their lint. -->
+      <id>skip-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <errorprone.tests>-XepDisableAllChecks</errorprone.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Mutation testing of conditions: mvn -Ppit -pl protocol,signing-device package. Each module names its classes and tests. -->
+      <id>pit</id>
+      <properties>
+        <pit.skip>true</pit.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <skip>${pit.skip}</skip>
+              <!-- A negated condition fails nearly every test. A removed one is what a missing check looks like. -->
+              <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY</mutators>
+              <threads>2</threads>
+              <timeoutConstant>20000</timeoutConstant>
+              <outputFormats>HTML,CSV</outputFormats>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The built jars against those of the release: RELEASED=CHECKOUT mvn -N -Preleased-api japicmp:cmp. -->
+      <id>released-api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <inherited>false</inherited>
+            <configuration>
+              <oldVersions>
+                <oldVersion><file><path>${env.RELEASED}/protocol/target/protocol-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
+                <oldVersion><file><path>${env.RELEASED}/signing-device/target/signing-device-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
+                <oldVersion><file><path>${env.RELEASED}/authorizing-agent/target/authorizing-agent-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
+                <oldVersion><file><path>${env.RELEASED}/coordinator/target/coordinator-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
+                <oldVersion><file><path>${env.RELEASED}/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
+              </oldVersions>
+              <newVersions>
+                <newVersion><file><path>${project.basedir}/protocol/target/protocol-${project.version}.jar</path></file></newVersion>
+                <newVersion><file><path>${project.basedir}/signing-device/target/signing-device-${project.version}.jar</path></file></newVersion>
+                <newVersion><file><path>${project.basedir}/authorizing-agent/target/authorizing-agent-${project.version}.jar</path></file></newVersion>
+                <newVersion><file><path>${project.basedir}/coordinator/target/coordinator-${project.version}.jar</path></file></newVersion>
+                <newVersion><file><path>${project.basedir}/deploy/target/deploy-${project.version}.jar</path></file></newVersion>
+              </newVersions>
+              <parameter>
+                <skipPomModules>false</skipPomModules>
+                <accessModifier>protected</accessModifier>
+                <onlyModified>true</onlyModified>
+                <!-- The libraries are not compared. -->
+                <ignoreMissingClasses>true</ignoreMissingClasses>
+                <excludes>
+                  <exclude>*.internal</exclude>
+                </excludes>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              </parameter>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** One test for each line of the table in {@link RequestCore}; the number is in its name. */
 class RequestCoreTest {
+  @SuppressWarnings("UnnecessaryLambda") // The name says more than a method reference would.
   private static final Supplier<ReleasedEvidence> NO_EVIDENCE =
       () -> {
         throw new AssertionError("nobody asks for it here");

@@ -19,7 +19,7 @@ class FinishedRequestsTest {
 
   /** The hour follows from the id, as a request's validity does. */
   private static long notAfter(int number) {
-    return NOW + number % 48 * (HOUR / 2);
+    return NOW + number % 48L * (HOUR / 2);
   }
 
   @Test

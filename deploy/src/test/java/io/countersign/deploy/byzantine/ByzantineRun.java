@@ -147,7 +147,7 @@ public final class ByzantineRun {
   private static Played attempt(Opening opening, Stage stage, Random random) {
     List<String> signers = List.copyOf(opening.votes().keySet());
     int bad = 1 + random.nextInt(signers.size());
-    Map<String, Liar> liars = liars(stage, signers, bad, Way.FALSE_VOTE.ordinal(), random);
+    Map<String, Liar> liars = liars(stage, signers, bad, List.of(Way.values()).indexOf(Way.FALSE_VOTE), random);
     Trial trial = new Trial(stage, opening, liars, ask -> List.of(), random);
     return new Played(trial.run(1), liars);
   }
@@ -158,7 +158,7 @@ public final class ByzantineRun {
     Collections.shuffle(shuffled, random);
     Map<String, Liar> liars = new HashMap<>();
     for (String device : shuffled.subList(0, bad)) {
-      Way way = Way.values()[random.nextInt(ways)];
+      Way way = List.of(Way.values()).get(random.nextInt(ways));
       Forger forger = new Forger(stage.ring(), device, stage.people.identity(device));
       liars.put(device, new Liar(way, forger, stage.loot, new Random(random.nextLong())));
     }

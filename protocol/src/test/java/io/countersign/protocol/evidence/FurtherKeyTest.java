@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class FurtherKeyTest {
   private static final TestRing RING = Rings.SMALL;
   private static final RingForge FORGE = new RingForge(RING);
-  private static final Instant NOW = Instant.now();
+  private final Instant now = Instant.now();
   private static final FurtherKey RELEASE = FurtherKey.of(RING.ring(), "release", "document");
   private static final List<String> PEOPLE =
       List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2", "agent-3-1", "agent-3-2");
@@ -58,7 +58,7 @@ class FurtherKeyTest {
 
   @Test
   void theSwaKeyIsReplacedByOneThatItSignedAndNeverDeleted() {
-    refused("never deleted", () -> RingChange.of(ring).deleteKey("swa").record(NOW));
+    refused("never deleted", () -> RingChange.of(ring).deleteKey("swa").record(now));
     Ring.KeySet former = ring.swa();
     FurtherKey successor = FurtherKey.of(ring, "swa", "admin");
     RING.take(ring, successor.addedTo(RING, ring, PEOPLE, asking));
@@ -68,7 +68,7 @@ class FurtherKeyTest {
     // Its shares are destroyed, though what its devices said of them is still signed.
     FurtherKey again = new FurtherKey(former.record(), RING.dealing("swa"));
     refused(
-        "had a key with the modulus", () -> again.addedTo(RING, ring, PEOPLE, asking).record(NOW));
+        "had a key with the modulus", () -> again.addedTo(RING, ring, PEOPLE, asking).record(now));
     // What the former key signs is no record any more.
     RingChange change = RingChange.of(ring).revoke(TestRing.VISITOR);
     assertThatThrownBy(() -> RING.take(ring, change))
@@ -78,7 +78,7 @@ class FurtherKeyTest {
 
   @Test
   void nobodyAddsAKeyWithoutAPartysWordOrWithAPurposeThatIsNotItsOwn() {
-    RingRecord good = RELEASE.addedTo(RING, ring, PEOPLE, asking).record(NOW);
+    RingRecord good = RELEASE.addedTo(RING, ring, PEOPLE, asking).record(now);
     KeyEntry entry = good.keys().get(2);
     KeyEntry bySwa =
         new KeyEntry(FORGE.signedKey(RELEASE.record()), entry.families(), entry.holders(), false);
@@ -86,7 +86,7 @@ class FurtherKeyTest {
         .isInstanceOfSatisfying(
             EvidenceException.class, e -> assertThat(e.check()).isEqualTo("key-record:signature"));
     FurtherKey wrong = FurtherKey.of(ring, "swa", "document");
-    refused("purpose must be admin", () -> wrong.addedTo(RING, ring, PEOPLE, asking).record(NOW));
+    refused("purpose must be admin", () -> wrong.addedTo(RING, ring, PEOPLE, asking).record(now));
   }
 
   /** Whoever asks could have made it himself, and would be the swa key from then on. */
@@ -94,17 +94,17 @@ class FurtherKeyTest {
   void nobodyPassesAKeyOffThatItsDevicesDoNotHold() {
     FurtherKey own = FurtherKey.of(ring, "swa", "admin");
     refused(
-        "the word of 0 devices", () -> own.addedTo(ring, List.of(), PEOPLE, asking).record(NOW));
+        "the word of 0 devices", () -> own.addedTo(ring, List.of(), PEOPLE, asking).record(now));
     List<String> good = own.receipts(RING);
     for (int i = 0; i < good.size(); i++) {
       List<String> forged = new ArrayList<>(good);
       String device = own.record().devices().get(i).name();
       byte[] receipt = own.record().receipt(ring.name(), device).toByteArray();
       forged.set(i, Octets.of(asking.sign(receipt)).hex());
-      refused(device, () -> own.addedTo(ring, forged, PEOPLE, asking).record(NOW));
+      refused(device, () -> own.addedTo(ring, forged, PEOPLE, asking).record(now));
     }
     List<String> another = RELEASE.receipts(RING);
-    refused("device-1 has not", () -> own.addedTo(ring, another, PEOPLE, asking).record(NOW));
+    refused("device-1 has not", () -> own.addedTo(ring, another, PEOPLE, asking).record(now));
   }
 
   @Test
@@ -119,7 +119,7 @@ class FurtherKeyTest {
     for (String agent : List.of("agent-1-3", "agent-1-1")) {
       List<String> others = List.of("swa", "main");
       List<String> rights = agent.equals("agent-1-3") ? List.of("swa", "main", "release") : others;
-      RingRecord next = RingChange.of(owned).revoke(TestRing.VISITOR).record(NOW);
+      RingRecord next = RingChange.of(owned).revoke(TestRing.VISITOR).record(now);
       List<AgentEntry> agents =
           Rings.change(
               next.agents(), a -> a.name().equals(agent), a -> RingForge.entitled(a, rights));
@@ -150,7 +150,7 @@ class FurtherKeyTest {
   private Ring.Next next(Change change) {
     List<KeyEntry> keys = new ArrayList<>(ring.record().keys());
     change.of(keys);
-    RingRecord next = RingChange.of(ring).revoke(TestRing.VISITOR).record(NOW);
+    RingRecord next = RingChange.of(ring).revoke(TestRing.VISITOR).record(now);
     return ring.next(
         signed(
             new RingRecord(
