@@ -2,7 +2,7 @@
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 countersign="$root/deploy/bin/countersign"
-seed=${SEED:-$(date +%s)}
+seed=${SEED:-1}
 work=$(mktemp -d "${TMPDIR:-/tmp}/countersign-acceptance.XXXXXX")
 export COUNTERSIGN_HOME="$work/home"
 

@@ -11,7 +11,10 @@ as_postgres() {
   fi
 }
 pg=$(mktemp -d "${TMPDIR:-/tmp}/countersign-postgres.XXXXXX")
-pg_port=$((21000 + RANDOM % 9000))
+# Below the ports of local rings.
+for pg_port in $(seq 15432 15531); do
+  (: <"/dev/tcp/127.0.0.1/$pg_port") 2>/dev/null || break
+done
 db_password="$work/db.password"
 db_url="jdbc:postgresql://127.0.0.1:$pg_port/countersign"
 pg_start() { as_postgres "$bins/pg_ctl" -D "$pg/data" -l "$pg/log" -w -o "-p $pg_port -k $pg" start >/dev/null || fail "PostgreSQL does not start: $(tail -3 "$pg/log")"; }

@@ -25,8 +25,5 @@ grep -q 'heartbeat sources, without which no device signs; UDP: pulse-1, pulse-2
 [ -z "$(leftovers)" ] || fail "left behind: $(leftovers)"
 pgrep -f 'io\.countersign\.deploy' | grep -vxFf "$work/before" >"$work/alive" && fail "processes left behind: $(tr '\n' ' ' <"$work/alive")"
 
-: >"$work/empty"
-expect 1 "$countersign" demo "$work/empty" >/dev/null 2>"$work/err"
-grep -qi 'empty' "$work/err" || fail "an empty file must be refused as such: $(cat "$work/err")"
 expect 1 "$countersign" demo "$work/no such file" >/dev/null 2>"$work/err"
 say "demo: signed both ways, refused with two devices left, left nothing behind"

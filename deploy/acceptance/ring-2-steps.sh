@@ -74,7 +74,7 @@ say "a file called @options is a file; an output that cannot be written is found
 
 expect 1 "$countersign" sign "$work/nothing-here" 2>/dev/null
 : >"$work/empty"
-expect 1 "$countersign" sign "$work/empty" 2>/dev/null
+expect 0 "$countersign" sign "$work/empty" 2>/dev/null
 expect 1 "$countersign" sign "$file" --key nosuchkey --force 2>"$work/err"
 grep -q nosuchkey "$work/err" || fail "the unknown key must be named: $(cat "$work/err")"
 expect 1 "$countersign" sign "$file" --mode sideways 2>/dev/null

@@ -147,7 +147,8 @@ public final class ByzantineRun {
   private static Played attempt(Opening opening, Stage stage, Random random) {
     List<String> signers = List.copyOf(opening.votes().keySet());
     int bad = 1 + random.nextInt(signers.size());
-    Map<String, Liar> liars = liars(stage, signers, bad, List.of(Way.values()).indexOf(Way.FALSE_VOTE), random);
+    Map<String, Liar> liars =
+        liars(stage, signers, bad, List.of(Way.values()).indexOf(Way.FALSE_VOTE), random);
     Trial trial = new Trial(stage, opening, liars, ask -> List.of(), random);
     return new Played(trial.run(1), liars);
   }
