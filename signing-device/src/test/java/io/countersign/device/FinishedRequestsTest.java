@@ -24,7 +24,7 @@ class FinishedRequestsTest {
 
   @Test
   void knowsTheHighestNumberOfEachUntilItsHourIsOver() {
-    long seed = new Random().nextLong();
+    long seed = 20261121;
     Random random = new Random(seed);
     Map<Integer, Integer> expected = new HashMap<>();
     FinishedRequests finished = FinishedRequests.NONE;

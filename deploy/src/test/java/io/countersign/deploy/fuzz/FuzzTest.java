@@ -10,7 +10,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A little of {@link FuzzRun} with every build. */
 class FuzzTest {
   private static final int INPUTS = 300;
-  private static final Duration MOST = Duration.ofSeconds(2);
+
+  /** Never reached, so that every machine tries the same inputs. */
+  private static final Duration MOST = Duration.ofHours(1);
 
   static Iterable<String> names() {
     return Entries.all().keySet();

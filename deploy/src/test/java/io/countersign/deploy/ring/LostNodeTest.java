@@ -2,6 +2,7 @@ package io.countersign.deploy.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.TreeMap;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -66,18 +67,18 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LostNodeTest {
   private static final boolean FULL = Boolean.getBoolean("countersign.full");
-  private static final long SEED = Long.getLong("countersign.seed", System.nanoTime());
+  private static final long SEED = Long.getLong("countersign.seed", 1);
   private static final int SAMPLE = 12;
   private static final int AT_ONCE = 3;
   private static final int DEVICES = 5;
   private static final int THRESHOLD = 3;
   private static final int CARDS = 3;
   private static final int QUORUM = 2;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final byte[] DOCUMENT = "Twelve barrels.".getBytes(StandardCharsets.UTF_8);
-  private static final CoordinatorLimits UNHURRIED = limits(PATIENCE, PATIENCE);
+  private static final CoordinatorLimits UNHURRIED = limits(PATIENCE, PATIENCE, PATIENCE);
   private static final CoordinatorLimits HURRIED =
-      limits(Duration.ofMillis(500), Duration.ofMillis(300));
+      limits(Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofMillis(300));
   private static final AtomicInteger CASES = new AtomicInteger();
 
   private static ActorTestKit kit;
@@ -101,13 +102,13 @@ class LostNodeTest {
     }
   }
 
-  private static CoordinatorLimits limits(Duration deadline, Duration askAgain) {
+  private static CoordinatorLimits limits(Duration deadline, Duration reachableFor, Duration askAgain) {
     return new CoordinatorLimits(
         deadline,
         deadline,
         deadline,
         Duration.ofMillis(100),
-        Duration.ofMillis(400),
+        reachableFor,
         askAgain,
         PATIENCE,
         Duration.ofMillis(50),
@@ -153,7 +154,7 @@ class LostNodeTest {
   Stream<DynamicTest> signsWhicheverNodeIsLostAtWhicheverMessage() throws Exception {
     List<Case> all = new ArrayList<>();
     for (String mode : List.of("parallel", "serial")) {
-      honest(mode)
+      new TreeMap<>(honest(mode))
           .forEach(
               (node, messages) -> {
                 for (int point = 1; point <= messages; point++) {

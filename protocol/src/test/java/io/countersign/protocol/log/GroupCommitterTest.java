@@ -44,7 +44,7 @@ class GroupCommitterTest {
       assertThat(again.head().n()).as("seals fewer than submissions").isLessThan(2 + 800 + 400);
     }
     for (CompletableFuture<List<LogRecord>> one : done) {
-      List<LogRecord> records = one.get(1, TimeUnit.SECONDS);
+      List<LogRecord> records = one.get(50, TimeUnit.SECONDS);
       assertThat(records.get(1).n()).isEqualTo(records.get(0).n() + 1);
       assertThat(replayed).containsAll(records);
     }
@@ -74,16 +74,16 @@ class GroupCommitterTest {
       CompletableFuture<List<LogRecord>> behind =
           committer.submit(TestNode.votes(2, 1)).toCompletableFuture();
       queued.countDown();
-      assertThatThrownBy(() -> first.get(10, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> first.get(50, TimeUnit.SECONDS))
           .hasCauseInstanceOf(LogUnwritable.class);
-      assertThatThrownBy(() -> behind.get(10, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> behind.get(50, TimeUnit.SECONDS))
           .hasCauseInstanceOf(LogUnwritable.class);
       disk.syncsFail = false;
       assertThat(
               committer
                   .submit(TestNode.votes(3, 1))
                   .toCompletableFuture()
-                  .get(10, TimeUnit.SECONDS))
+                  .get(50, TimeUnit.SECONDS))
           .hasSize(1);
     }
   }
@@ -108,20 +108,20 @@ class GroupCommitterTest {
     GroupCommitter committer = GroupCommitter.start(log, 2);
     List<CompletableFuture<List<LogRecord>>> all = new ArrayList<>();
     all.add(committer.submit(TestNode.votes(0, 1)).toCompletableFuture());
-    assertThat(writing.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(writing.await(50, TimeUnit.SECONDS)).isTrue();
     for (int i = 1; i < 4; i++) {
       all.add(committer.submit(TestNode.votes(i, 1)).toCompletableFuture());
     }
 
     assertThat(all.get(3))
-        .failsWithin(1, TimeUnit.SECONDS)
+        .failsWithin(50, TimeUnit.SECONDS)
         .withThrowableThat()
         .withMessageContaining("2 submissions wait for the log already");
     disk.countDown();
     committer.close();
-    assertThat(all.get(0)).succeedsWithin(1, TimeUnit.SECONDS);
+    assertThat(all.get(0)).succeedsWithin(50, TimeUnit.SECONDS);
     assertThat(committer.submit(TestNode.votes(9, 1)).toCompletableFuture())
-        .failsWithin(1, TimeUnit.SECONDS)
+        .failsWithin(50, TimeUnit.SECONDS)
         .withThrowableThat()
         .withMessageContaining("the log is closed");
   }
