@@ -19,7 +19,7 @@ final class EffectRunner {
   void run(List<RequestEffect> effects) {
     for (RequestEffect effect : effects) {
       if (effect instanceof RequestEffect.ToDevice e) {
-        parts.switchboard().tell(new Switchboard.Send(e.device(), e.message()));
+        toDevice(e);
       } else if (effect instanceof RequestEffect.ToAgents e) {
         parts.switchboard().tell(new Switchboard.Send(e.node(), e.message()));
       } else if (effect instanceof RequestEffect.Compute e) {
@@ -31,6 +31,16 @@ final class EffectRunner {
       } else if (effect instanceof RequestEffect.Note e) {
         context.getLog().warn("request {}: {}", id, e.text());
       }
+    }
+  }
+
+  /**
+   * An attempt that is resumed after a restart may name a device that has not yet checked its log
+   * for a rollback (see {@link Liveness}). The attempt asks it again before its deadline.
+   */
+  private void toDevice(RequestEffect.ToDevice effect) {
+    if (parts.board().latest().device(effect.device()).filter(Health.Device::reachable).isPresent()) {
+      parts.switchboard().tell(new Switchboard.Send(effect.device(), effect.message()));
     }
   }
 

@@ -71,6 +71,20 @@ final class LastAnswers {
     }
   }
 
+  /** True if the device or agents' node is reachable and has answered lately. */
+  boolean isPresent(String party) {
+    Health.Device device = devices.get(party);
+    if (device != null) {
+      return device.reachable() && answeredLately(party, device.lastAnswer());
+    }
+    Health.Node node = nodes.get(party);
+    return node != null && node.reachable() && answeredLately(party, node.lastAnswer());
+  }
+
+  private boolean answeredLately(String party, Instant lastAnswer) {
+    return isWithin(limits.reachableFor(), silentSince(party, lastAnswer), steady.instant());
+  }
+
   /** Since when a party's silence counts. */
   private Instant silentSince(String name, Instant lastAnswer) {
     return lastAnswer.plus(forgiven.getOrDefault(name, Duration.ZERO));

@@ -1,5 +1,10 @@
 package io.countersign.coordinator;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import java.time.Instant;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -27,6 +32,10 @@ import java.util.stream.Collectors;
  * Asks every device and agents' node how it is, and writes down who answers. Who does not answer is
  * down, which is never blame. Now and then it tells each where the others' logs stand, as they last
  * said themselves, and where its own does.
+ *
+ * <p>A node that was away may have been restored from an old copy. It counts as up only after it
+ * has been shown the greatest head that it signed and has answered, which a rolled-back node does
+ * not. A device that has worked is asked for its head at once, so that this head is recent.
  */
 final class Liveness extends AbstractBehavior<Liveness.Message> {
   sealed interface Message {}
@@ -61,6 +70,9 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
 
   private static final Duration ARMING = Duration.ofMillis(80);
 
+  /** A node signs a new head once a second, and the {@link Scribe} records one once a second. */
+  private static final Duration HEAD_SETTLES = Duration.ofSeconds(2);
+
   private final TimerScheduler<Message> timers;
   private final String self;
   private final Ring ring;
@@ -73,6 +85,13 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
   private final LogHeads heads;
   private final CoordinatorLog log;
   private final HeadSpeaker speaker;
+
+  /** The latest answer to a probe of each returning node, until it has checked its log. */
+  private final Map<String, Answered> returning = new HashMap<>();
+
+  /** The devices that have worked lately, each with the time at which its head has settled. */
+  private final Map<String, Instant> working = new TreeMap<>();
+
   private Set<String> usable = Set.of();
   private long ticks;
   private long probe;
@@ -147,7 +166,10 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
     }
     if (probe % PROBES_PER_HEADS == 1) {
       tellHeads();
+    } else {
+      working.keySet().forEach(this::askForHead);
     }
+    working.values().removeIf(steady.instant()::isAfter);
     publish(true);
     return this;
   }
@@ -170,9 +192,24 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
     }
   }
 
+  private void askForHead(String node) {
+    List<HeadStatement> own = heads.greatestOf(node);
+    switchboard.tell(
+        new Switchboard.Send(
+            node, isDevice(node) ? new DeviceProtocol.Heads(own) : new AgentProtocol.AgentHeads(own)));
+  }
+
+  private boolean isDevice(String party) {
+    return ring.party(party).filter(known -> known.role() == Role.DEVICE).isPresent();
+  }
+
   private Behavior<Message> onHeadTold(HeadTold message) {
     heads.told(message.from(), message.head());
     board.headTold(message.from(), steady.instant());
+    Answered held = returning.remove(message.from());
+    if (held != null) {
+      take(held);
+    }
     return this;
   }
 
@@ -188,17 +225,34 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
   }
 
   private Behavior<Message> onAnswered(Answered message) {
+    String from = message.from();
+    boolean ready =
+        message.state() instanceof DeviceProtocol.DeviceState
+            || message.state() instanceof AgentProtocol.AgentState;
+    if (ready && !answers.isPresent(from)) {
+      returning.put(from, message);
+      askForHead(from);
+    } else {
+      returning.remove(from);
+      take(message);
+    }
+    return this;
+  }
+
+  private void take(Answered message) {
     if (answers.answered(message.from(), message.state(), probe)) {
       publish(false);
       if (answers.mayBeArming(message.from())) {
         timers.startSingleTimer(new ProbeAgain(message.from()), ARMING);
       }
     }
-    return this;
   }
 
   private Behavior<Message> onHeard(Heard message) {
     answers.heard(message.from());
+    if (isDevice(message.from())) {
+      working.put(message.from(), steady.instant().plus(HEAD_SETTLES));
+    }
     return this;
   }
 

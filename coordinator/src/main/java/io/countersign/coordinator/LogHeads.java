@@ -38,6 +38,11 @@ final class LogHeads {
     }
   }
 
+  /** The greatest head that the node ever told, if it told one. */
+  List<HeadStatement> greatestOf(String node) {
+    return Stream.ofNullable(greatest.get(node)).toList();
+  }
+
   /**
    * The greatest head that the node itself ever told, if it told one, by which it finds out whether
    * it was rolled back ({@link io.countersign.protocol.wire.OwnHead}), and the heads of all others;
@@ -51,7 +56,7 @@ final class LogHeads {
     if (others.size() > HeadStatement.MOST) {
       Collections.rotate(others, (int) (turn * HeadStatement.MOST % others.size()));
     }
-    return Stream.concat(Stream.ofNullable(greatest.get(node)), others.stream())
+    return Stream.concat(greatestOf(node).stream(), others.stream())
         .limit(HeadStatement.MOST)
         .toList();
   }

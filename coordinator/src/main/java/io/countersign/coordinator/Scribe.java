@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.evidence.Role;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -30,6 +31,12 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
 
   /** How often at most a head of one other node's log is recorded. */
   static final Duration WITNESS_EVERY = Duration.ofMinutes(10);
+
+  /**
+   * The same for devices and agents' nodes. They check their logs against these entries, so a
+   * rollback is found only as far as they reach.
+   */
+  static final Duration WITNESS_SIGNER_EVERY = Duration.ofSeconds(1);
 
   private static final String REFUSED = "submit-refused";
   private static final String BAD_MESSAGE = "bad-message";
@@ -133,8 +140,13 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
     if (!head.node().equals(told.from())) {
       return wrong(told.from() + " told the head of another node as its own");
     }
+    boolean signer =
+        setup.ring().party(told.from())
+            .filter(party -> party.role() == Role.DEVICE || party.role() == Role.AGENTS)
+            .isPresent();
+    Duration every = signer ? WITNESS_SIGNER_EVERY : WITNESS_EVERY;
     HeadWitness.Taken taken =
-        heads.take(List.of(head), setup.ring(), setup.name(), clock.instant(), WITNESS_EVERY);
+        heads.take(List.of(head), setup.ring(), setup.name(), clock.instant(), every, WITNESS_EVERY);
     heads = taken.witness();
     for (HeadWitness.Finding finding : taken.findings()) {
       if (finding.alarm()) {

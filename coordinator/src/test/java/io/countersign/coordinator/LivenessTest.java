@@ -52,10 +52,11 @@ class LivenessTest {
   void hearsOneAnswerToAProbeHoweverManyAreSent() {
     ActorRef<Liveness.Message> liveness = start();
 
+    arrive(liveness, "device-1");
     for (int i = 0; i < 10_000; i++) {
       liveness.tell(answer("device-1", i % 2 == 0 ? "main/add" : "main/mult"));
     }
-    liveness.tell(answer("device-2", "main/add"));
+    arrive(liveness, "device-2");
 
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
@@ -65,17 +66,62 @@ class LivenessTest {
     assertThat(board.latest().couldUse("device-2", "main/add")).isTrue();
   }
 
+  /** It may have been restored from an old copy, and then it halts instead of answering. */
+  @Test
+  void aReturningDeviceIsUsedOnlyAfterItHasCheckedItsLog() {
+    ActorRef<Liveness.Message> liveness = start();
+    liveness.tell(new Liveness.HeadTold("device-1", head("device-1", 7)));
+
+    liveness.tell(answer("device-1", "main/add"));
+    arrive(liveness, "device-2");
+
+    awaitSent("device-1", new DeviceProtocol.Heads(List.of(head("device-1", 7))));
+    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    assertThat(board.latest().devices()).containsOnlyKeys("device-2");
+
+    liveness.tell(new Liveness.HeadTold("device-1", head("device-1", 9)));
+    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    assertThat(board.latest().couldUse("device-1", "main/add")).isTrue();
+  }
+
+  @Test
+  void asksADeviceThatHasWorkedForItsHeadWithTheNextProbe() {
+    ActorRef<Liveness.Message> liveness = start();
+    liveness.tell(new Liveness.HeadTold("device-1", head("device-1", 7)));
+
+    liveness.tell(new Liveness.Heard("device-1"));
+    liveness.tell(new Liveness.Serve());
+
+    awaitSent("device-1", new DeviceProtocol.Heads(List.of(head("device-1", 7))));
+  }
+
+  private void awaitSent(String to, DeviceProtocol message) {
+    List<Switchboard.Message> unused =
+        switchboard.fishForMessage(
+            Duration.ofSeconds(30),
+            sent ->
+                sent.equals(new Switchboard.Send(to, message))
+                    ? FishingOutcomes.complete()
+                    : FishingOutcomes.continueAndIgnore());
+  }
+
+  /** The device answers a probe and then the question for its head. */
+  private static void arrive(ActorRef<Liveness.Message> liveness, String device) {
+    liveness.tell(answer(device, "main/add"));
+    liveness.tell(new Liveness.HeadTold(device, HeadStatement.NONE));
+  }
+
   /** I3: it believes those whom this coordinator believes no more, or the other way round. */
   @Test
   void aDeviceThatObeysAnotherRecordIsUsedForNothing() {
     Ring ring = Rings.SMALL.freshRing();
     ActorRef<Liveness.Message> liveness = start(Duration.ofMinutes(1), ring);
-    liveness.tell(answer("device-1", "main/add"));
+    arrive(liveness, "device-1");
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
     assertThat(board.latest().couldUse("device-1", "main/add")).isTrue();
 
     Rings.SMALL.take(ring, RingChange.of(ring).revoke(TestRing.VISITOR));
-    liveness.tell(answer("device-2", "main/add"));
+    arrive(liveness, "device-2");
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
     assertThat(board.latest().device("device-2").orElseThrow().reachable()).isTrue();
     assertThat(board.latest().couldUse("device-2", "main/add")).isFalse();
@@ -85,11 +131,11 @@ class LivenessTest {
   void aRevokedDeviceIsNotThereAtOnce() {
     Ring ring = Rings.SMALL.freshRing();
     ActorRef<Liveness.Message> liveness = start(Duration.ofMinutes(1), ring);
-    liveness.tell(answer("device-1", "main/add"));
+    arrive(liveness, "device-1");
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
 
     Rings.SMALL.take(ring, RingChange.of(ring).revoke("device-1"));
-    liveness.tell(answer("device-2", "main/add"));
+    arrive(liveness, "device-2");
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
     assertThat(board.latest().device("device-1").orElseThrow().reachable()).isFalse();
     assertThat(board.latest().couldUse("device-1", "main/add")).isFalse();
@@ -99,7 +145,7 @@ class LivenessTest {
   @Test
   void whoIsHaltedIsUsedForNothingAndShownWithHisReason() {
     ActorRef<Liveness.Message> liveness = start();
-    liveness.tell(answer("device-1", "main/add"));
+    arrive(liveness, "device-1");
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
 
     String full = "its log cannot be written (No space left on device)";
@@ -109,7 +155,7 @@ class LivenessTest {
         new Liveness.Answered("device-2", new DeviceProtocol.Halted(1, "device-2", full)));
     liveness.tell(
         new Liveness.Answered("agents-1", new AgentProtocol.AgentHalted(1, "agents-1", full)));
-    liveness.tell(answer("device-3", "main/add"));
+    arrive(liveness, "device-3");
     guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
 
     Health health = board.latest();
@@ -137,12 +183,12 @@ class LivenessTest {
       AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
       Duration interval = Duration.ofSeconds(10);
       ActorRef<Liveness.Message> liveness = start(kit, now::get, interval, Rings.SMALL.ring());
-      liveness.tell(answer("device-1", "main/add"));
+      arrive(liveness, "device-1");
       guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
 
       now.updateAndGet(then -> then.plus(Duration.ofMinutes(10)));
       time.timePasses(interval);
-      liveness.tell(answer("device-2", "main/add"));
+      arrive(liveness, "device-2");
       guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
       Health.Device forgiven = board.latest().device("device-1").orElseThrow();
       assertThat(forgiven.reachable()).isTrue();

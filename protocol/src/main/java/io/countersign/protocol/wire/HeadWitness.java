@@ -117,6 +117,16 @@ public final class HeadWitness {
    * @param every the period: a positive time
    */
   public Taken take(List<HeadStatement> told, Ring ring, String self, Instant now, Duration every) {
+    return take(told, ring, self, now, every, every);
+  }
+
+  /**
+   * As {@link #take(List, Ring, String, Instant, Duration)}, with a period for each kind of entry.
+   *
+   * @param every the period of {@link #WITNESS} entries
+   * @param forkEvery the period of {@link #FORK_SEEN} entries
+   */
+  public Taken take(List<HeadStatement> told, Ring ring, String self, Instant now, Duration every, Duration forkEvery) {
     HeadWitness witness = this;
     List<Finding> findings = new ArrayList<>();
     for (HeadStatement statement : told) {
@@ -127,7 +137,7 @@ public final class HeadWitness {
           String wrong = "a head of '" + Name.printable(node) + "' that is none";
           return new Taken(witness, findings, Optional.of(wrong));
         }
-        if (witness.isNews(statement, now, every)) {
+        if (witness.isNews(statement, now, every, forkEvery)) {
           if (!statement.saidBy(party.get())) {
             String wrong = "a head of " + node + " with a wrong signature";
             return new Taken(witness, findings, Optional.of(wrong));
@@ -153,12 +163,12 @@ public final class HeadWitness {
   }
 
   /** Whether it would be recorded. */
-  private boolean isNews(HeadStatement told, Instant now, Duration every) {
+  private boolean isNews(HeadStatement told, Instant now, Duration every, Duration forkEvery) {
     Known known = known(told.node());
     long last = known.last.n();
     Instant before =
         told.n() > last ? known.witnessed : told.n() == last ? known.proven : known.suspected;
-    return !told.sameHead(known.last) && isDue(before, now, every);
+    return !told.sameHead(known.last) && isDue(before, now, told.n() > last ? every : forkEvery);
   }
 
   /** With news that the node signed. */
