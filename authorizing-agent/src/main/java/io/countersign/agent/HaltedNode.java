@@ -101,7 +101,7 @@ final class HaltedNode {
       send(to, new AgentProtocol.AgentHalted(probe.id(), setup.name(), halt.reason()));
     } else if (message instanceof AgentProtocol.AgentHeads told) {
       OwnHead.require(
-          told.heads(), setup.ring().party(setup.name()).orElseThrow(), setup.log().head());
+          to, told.heads(), setup.ring().party(setup.name()).orElseThrow(), setup.log());
       Duration monotonic = NodeClock.monotonic(setup.clock());
       send(to, new AgentProtocol.AgentHeadTold(speaker.state(setup.log().head(), monotonic)));
     } else if (message instanceof AgentProtocol.AskApproval ask) {

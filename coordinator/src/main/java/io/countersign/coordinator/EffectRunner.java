@@ -39,7 +39,12 @@ final class EffectRunner {
    * for a rollback (see {@link Liveness}). The attempt asks it again before its deadline.
    */
   private void toDevice(RequestEffect.ToDevice effect) {
-    if (parts.board().latest().device(effect.device()).filter(Health.Device::reachable).isPresent()) {
+    if (parts
+        .board()
+        .latest()
+        .device(effect.device())
+        .filter(Health.Device::reachable)
+        .isPresent()) {
       parts.switchboard().tell(new Switchboard.Send(effect.device(), effect.message()));
     }
   }

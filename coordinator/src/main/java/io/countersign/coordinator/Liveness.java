@@ -1,10 +1,5 @@
 package io.countersign.coordinator;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import java.time.Instant;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -23,9 +18,14 @@ import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -196,7 +196,8 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
     List<HeadStatement> own = heads.greatestOf(node);
     switchboard.tell(
         new Switchboard.Send(
-            node, isDevice(node) ? new DeviceProtocol.Heads(own) : new AgentProtocol.AgentHeads(own)));
+            node,
+            isDevice(node) ? new DeviceProtocol.Heads(own) : new AgentProtocol.AgentHeads(own)));
   }
 
   private boolean isDevice(String party) {

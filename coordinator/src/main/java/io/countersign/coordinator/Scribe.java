@@ -1,6 +1,5 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.evidence.Role;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -8,6 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -141,12 +141,15 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
       return wrong(told.from() + " told the head of another node as its own");
     }
     boolean signer =
-        setup.ring().party(told.from())
+        setup
+            .ring()
+            .party(told.from())
             .filter(party -> party.role() == Role.DEVICE || party.role() == Role.AGENTS)
             .isPresent();
     Duration every = signer ? WITNESS_SIGNER_EVERY : WITNESS_EVERY;
     HeadWitness.Taken taken =
-        heads.take(List.of(head), setup.ring(), setup.name(), clock.instant(), every, WITNESS_EVERY);
+        heads.take(
+            List.of(head), setup.ring(), setup.name(), clock.instant(), every, WITNESS_EVERY);
     heads = taken.witness();
     for (HeadWitness.Finding finding : taken.findings()) {
       if (finding.alarm()) {

@@ -36,7 +36,8 @@ class LargeRingTest {
     TestRing ring = TestRing.polynomial(t, n);
     Set<String> liars = ConcurrentHashMap.newKeySet(); // Several threads send.
     try (FakeNet net = new FakeNet(ring);
-        TestCoordinator coordinator = TestCoordinator.start(ring, net, folder, PatientLimits.DEFAULT, disk -> disk)) {
+        TestCoordinator coordinator =
+            TestCoordinator.start(ring, net, folder, PatientLimits.DEFAULT, disk -> disk)) {
       net.watch(
           message -> {
             if (message instanceof DeviceProtocol.Prepare prepare

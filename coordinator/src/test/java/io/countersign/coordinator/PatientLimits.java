@@ -7,7 +7,9 @@ final class PatientLimits {
   private static final Duration LONG = Duration.ofMinutes(5);
 
   static final CoordinatorLimits DEFAULT =
-      of(CoordinatorLimits.defaults().openRequests(), CoordinatorLimits.defaults().openContentOctets());
+      of(
+          CoordinatorLimits.defaults().openRequests(),
+          CoordinatorLimits.defaults().openContentOctets());
 
   private PatientLimits() {}
 

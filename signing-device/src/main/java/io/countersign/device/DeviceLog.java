@@ -14,7 +14,9 @@ import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.log.TornEnd;
+import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.HeadWitness;
+import io.countersign.protocol.wire.OwnHead;
 import io.countersign.protocol.wire.RecordMark;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +121,11 @@ public final class DeviceLog implements AutoCloseable {
   /** The last seal: where the log stands. */
   public LogHead head() {
     return log.head();
+  }
+
+  /** As {@link OwnHead#require(String, List, Ring.Party, NodeLog)}. */
+  void requireOwnHead(String from, List<HeadStatement> told, Ring.Party self) {
+    OwnHead.require(from, told, self, log);
   }
 
   /**

@@ -13,7 +13,6 @@ import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
-import io.countersign.protocol.wire.OwnHead;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Subject;
 import java.time.Duration;
@@ -108,7 +107,7 @@ final class HaltedDevice {
     if (message instanceof DeviceProtocol.Probe probe) {
       answer(asked.from(), halted(probe.id()));
     } else if (message instanceof DeviceProtocol.Heads told) {
-      OwnHead.require(told.heads(), setup.self(), setup.log().head());
+      setup.log().requireOwnHead(asked.from(), told.heads(), setup.self());
       answer(asked.from(), head());
     } else {
       answer(asked.from(), refused(Subject.of(message)));

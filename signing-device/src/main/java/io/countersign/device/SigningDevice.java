@@ -171,7 +171,7 @@ public final class SigningDevice {
   private Behavior<CoreMessage> onAsked(Asked asked) {
     front.tell(new DeviceFront.Taken(asked.from(), asked.octets()));
     if (asked.message() instanceof DeviceProtocol.Heads told) {
-      OwnHead.require(told.heads(), setup.self(), setup.log().head());
+      setup.log().requireOwnHead(asked.from(), told.heads(), setup.self());
     }
     return step(
         new Input.Received(

@@ -1,6 +1,7 @@
 package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -235,6 +236,8 @@ class SigningDeviceTest {
     old.tell(coordinator.seal("device-1", new Heads(List.of(since))));
 
     assertThat(failed.receiveMessage()).isInstanceOf(OwnHead.RolledBack.class);
+    KIT.createTestProbe().expectTerminated(old);
+    assertThatThrownBy(() -> openLog(1)).hasMessageContaining("node accept-rollback");
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -94,7 +94,8 @@ public final class LogAudit {
   /**
    * Audits a folder against what other nodes recorded of it: every head of this node that stands in
    * their logs, under this node's signature, must stand in its own. The witnesses are read first,
-   * so that a ring may run meanwhile. A log's own statements are no witness.
+   * so that a ring may run meanwhile. A rollback that the log itself records is a finding too, even
+   * after an operator has accepted it.
    *
    * @param others folders of other nodes' logs
    * @throws IllegalArgumentException as {@link #audit(Path, Optional)}, also for the others, and if

@@ -10,6 +10,7 @@ import io.countersign.protocol.log.LogVerification.Damaged;
 import io.countersign.protocol.log.LogVerification.Result;
 import io.countersign.protocol.log.LogVerification.Sound;
 import io.countersign.protocol.log.NodeIdentity;
+import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.HeadWitness;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Holds what others recorded of one node's heads against that node's log. So many heads are held at
@@ -78,12 +80,10 @@ final class WitnessCheck {
       heads++;
       newest = Math.max(newest, said.n());
       if (missing.size() >= lot) {
-        compare();
+        report(read(ignored -> {}));
       }
-      String hash = said.hash().hex();
-      missing.putIfAbsent(
-          new LogHead(said.n(), hash),
-          new Contradiction(Kind.FORKED, witness, record, said.n(), hash));
+      LogHead head = new LogHead(said.n(), said.hash().hex());
+      missing.putIfAbsent(head, forked(witness, record, head));
     }
 
     long heads() {
@@ -103,35 +103,55 @@ final class WitnessCheck {
     return new Hearing(witness);
   }
 
-  /** Reads the log for what was heard last, and says what it is by itself. */
+  /**
+   * Reads the log for what was heard last, and says what it is by itself. A head that the node
+   * itself found missing counts too, with the node as its witness.
+   */
   Result finish() {
-    return compare();
+    Map<LogHead, Contradiction> own = new HashMap<>();
+    Result result =
+        read(
+            record ->
+                Rollback.of(record)
+                    .map(Rollback::missing)
+                    .ifPresent(head -> own.put(head, forked(party.name(), record.n(), head))));
+    own.forEach(missing::putIfAbsent);
+    report(result);
+    return result;
+  }
+
+  private static Contradiction forked(String witness, long record, LogHead head) {
+    return new Contradiction(Kind.FORKED, witness, record, head.n(), head.hash());
   }
 
   Contradictions contradictions() {
     return new Contradictions(shown, count);
   }
 
-  private Result compare() {
-    Result result;
+  /** Verifies the log, and strikes the heads that it contains from the missing ones. */
+  private Result read(Consumer<LogRecord> reader) {
     try {
-      result =
-          LogVerification.of(
-              folder,
-              new NodeIdentity(party.name(), party.serial()),
-              party::verify,
-              new LogVerification.Visitor() {
-                @Override
-                public void record(LogRecord record) {}
+      return LogVerification.of(
+          folder,
+          new NodeIdentity(party.name(), party.serial()),
+          party::verify,
+          new LogVerification.Visitor() {
+            @Override
+            public void record(LogRecord record) {
+              reader.accept(record);
+            }
 
-                @Override
-                public void seal(LogHead head) {
-                  missing.remove(head);
-                }
-              });
+            @Override
+            public void seal(LogHead head) {
+              missing.remove(head);
+            }
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void report(Result result) {
     // Of a damaged log nothing is known from its first bad record on.
     long end = result instanceof Sound sound ? sound.head().n() : ((Damaged) result).lastGood().n();
     boolean whole = result instanceof Sound;
@@ -140,7 +160,6 @@ final class WitnessCheck {
         .sorted(Comparator.comparingLong(Contradiction::n))
         .forEach(head -> add(head.n() > end ? truncated(head) : head));
     missing.clear();
-    return result;
   }
 
   private void add(Contradiction contradiction) {

@@ -73,6 +73,9 @@ final class AuditText {
     if (more > 0) {
       lines.add("  missing   " + more + " more heads");
     }
+    if (finding.contradictions().count() > 0) {
+      lines.add("  do        see \"Restoring a node's folder\" in deploy/docs/node-log.md");
+    }
   }
 
   private static String of(LogAudit.WitnessLog witness) {

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.audit.Contradictions.Kind;
 import io.countersign.deploy.audit.LogAudit;
@@ -12,9 +13,11 @@ import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.LogOwner;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.HeadWitness;
+import io.countersign.protocol.wire.OwnHead;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +108,27 @@ class AuditWitnessTest {
     assertThat(audit(older, witness).contradictions().shown())
         .singleElement()
         .satisfies(missing -> assertThat(missing.kind()).isEqualTo(Kind.FORKED));
+  }
+
+  @Test
+  void aRollbackThatTheNodeFoundShowsWithAnyWitnessAndAfterItWasAccepted() throws IOException {
+    Path unaware = folder.resolve("unaware");
+    witness(unaware, "device-2");
+    List<HeadStatement> lost = HeadWitness.statements(last(witness));
+    try (NodeLog open = NodeLog.open(older, owner(NODE), Clock.systemUTC(), r -> {})) {
+      assertThatThrownBy(
+              () ->
+                  OwnHead.require("coordinator", lost, RING.ring().party(NODE).orElseThrow(), open))
+          .isInstanceOf(OwnHead.RolledBack.class);
+    }
+    assertThat(run(older, "--witness", unaware.toString())).isEqualTo(6);
+
+    Rollback.accept(FileLogStore.open(older), owner(NODE), Clock.systemUTC(), "ada", "disk died");
+
+    assertThat(run(older)).isEqualTo(6);
+    assertThat(audit(older, unaware, witness).contradictions().shown())
+        .singleElement()
+        .satisfies(missing -> assertThat(missing.n()).isEqualTo(8));
   }
 
   @Test

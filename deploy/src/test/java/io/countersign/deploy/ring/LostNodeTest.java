@@ -2,7 +2,6 @@ package io.countersign.deploy.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.TreeMap;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
@@ -39,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -102,7 +102,8 @@ class LostNodeTest {
     }
   }
 
-  private static CoordinatorLimits limits(Duration deadline, Duration reachableFor, Duration askAgain) {
+  private static CoordinatorLimits limits(
+      Duration deadline, Duration reachableFor, Duration askAgain) {
     return new CoordinatorLimits(
         deadline,
         deadline,

@@ -36,6 +36,8 @@ public final class NodeLog implements Closeable {
   private final Clock clock;
   private final long segmentOctets;
   private final Optional<TornEnd> torn;
+  private final RecentSeals seals;
+  private final Optional<Rollback> rollback;
   private volatile LogHead head;
   private int segment;
   private long length;
@@ -59,6 +61,8 @@ public final class NodeLog implements Closeable {
     this.clock = clock;
     this.segmentOctets = segmentOctets;
     this.torn = recovered.torn();
+    this.seals = recovered.seals();
+    this.rollback = recovered.rollback();
     this.head = recovered.head();
     this.segment = recovered.segment();
     this.length = recovered.length();
@@ -109,7 +113,15 @@ public final class NodeLog implements Closeable {
                   owner,
                   clock,
                   segmentOctets,
-                  new Recovery.Recovered(none, 1, 0, 0, clock.instant(), Optional.empty()));
+                  new Recovery.Recovered(
+                      none,
+                      1,
+                      0,
+                      0,
+                      clock.instant(),
+                      Optional.empty(),
+                      new RecentSeals(),
+                      Optional.empty()));
           log.begin();
           return log;
         });
@@ -122,7 +134,8 @@ public final class NodeLog implements Closeable {
    * @param replay receives every record but genesis and seals, in order, or first what was
    *     remembered of those before. It is called while the log is being verified: if this method
    *     throws, what was built from the records is void.
-   * @throws LogDamaged if the log is missing, altered or of another node; the node must not act
+   * @throws LogDamaged if the log is missing, altered or of another node, or records a {@link
+   *     Rollback} that nobody has accepted; the node must not act
    * @throws LogInUse if another process has the log
    */
   public static NodeLog open(Path folder, LogOwner owner, Clock clock, Consumer<LogRecord> replay)
@@ -145,8 +158,45 @@ public final class NodeLog implements Closeable {
                 }
               };
           Recovery.Recovered recovered = new Recovery(store, owner, clock).run(withoutGenesis);
+          if (recovered.rollback().isPresent()) {
+            String cause = recovered.rollback().get().cause(owner.identity().name());
+            throw new LogDamaged(store.name(0), 0, cause, Rollback.remedy());
+          }
           return new NodeLog(store, owner, clock, segmentOctets, recovered);
         });
+  }
+
+  /** Opens the log even if it records a rollback; the store is closed if that fails. */
+  static NodeLog openForRepair(LogStore store, LogOwner owner, Clock clock) throws IOException {
+    return orClose(
+        store,
+        () -> {
+          owner.requireOneKey();
+          Recovery.Recovered recovered = new Recovery(store, owner, clock).run(record -> {});
+          return new NodeLog(store, owner, clock, LogLimits.SEGMENT_OCTETS, recovered);
+        });
+  }
+
+  /** The rollback that was pending when the log was opened. */
+  Optional<Rollback> rollback() {
+    return rollback;
+  }
+
+  /**
+   * True if this head is certainly not a seal of this log. Heads that are older than the recent
+   * seals, or than an accepted rollback, are not judged. Any thread; never waits for the disk.
+   */
+  public boolean lacks(LogHead other) {
+    return seals.lacks(other);
+  }
+
+  /**
+   * Records a rollback durably, so that the log does not open again until it is accepted. The node
+   * must stop acting, whether or not this succeeds. Any thread; waits for the disk.
+   */
+  public synchronized void halt(Rollback found) throws LogUnwritable {
+    memory = null; // A later memory would let the next start skip this entry.
+    commit(List.of(found.entry()));
   }
 
   /** What an interrupted write had left and opening set aside; never acknowledged. */
@@ -271,6 +321,7 @@ public final class NodeLog implements Closeable {
           doubtful = false;
         });
     length += batch.octets;
+    seals.add(sealed);
     head = sealed;
   }
 

@@ -30,6 +30,7 @@ final class Recovery {
    *
    * @param remembered octets at the beginning of the tail that are its memory
    * @param at when it was read
+   * @param rollback one that was found and not yet accepted
    */
   record Recovered(
       LogHead head,
@@ -37,7 +38,9 @@ final class Recovery {
       long length,
       long remembered,
       Instant at,
-      Optional<TornEnd> torn) {}
+      Optional<TornEnd> torn,
+      RecentSeals seals,
+      Optional<Rollback> rollback) {}
 
   Recovered run(Consumer<LogRecord> replay) throws IOException {
     Instant now = clock.instant();
@@ -52,7 +55,8 @@ final class Recovery {
     store.resume(segment, walk.lastBatchStart(), length);
     known.requireWhole(store.name(beginning.segment()));
     long remembered = segment == beginning.segment() ? beginning.remembered() : 0;
-    return new Recovered(walk.head(), segment, length, remembered, now, torn);
+    return new Recovered(
+        walk.head(), segment, length, remembered, now, torn, known.seals, known.rollback);
   }
 
   /**
@@ -63,7 +67,9 @@ final class Recovery {
     private final Consumer<LogRecord> reader;
     private final Instant now;
     private final long first;
+    private final RecentSeals seals = new RecentSeals();
     private boolean recalls;
+    private Optional<Rollback> rollback = Optional.empty();
 
     Replay(Consumer<LogRecord> reader, Beginning beginning, Instant now) {
       this.reader = reader;
@@ -78,8 +84,19 @@ final class Recovery {
         if (recalls) {
           recall(record);
         } else if (!record.isMemory()) {
+          noteRollback(record);
           reader.accept(record);
         }
+      }
+      seals.add(head);
+    }
+
+    private void noteRollback(LogRecord record) {
+      if (record.kind().equals(Rollback.FOUND)) {
+        rollback = Rollback.of(record);
+      } else if (record.kind().equals(Rollback.ACCEPTED)) {
+        rollback = Optional.empty();
+        seals.clear();
       }
     }
 

@@ -126,7 +126,13 @@ public final class HeadWitness {
    * @param every the period of {@link #WITNESS} entries
    * @param forkEvery the period of {@link #FORK_SEEN} entries
    */
-  public Taken take(List<HeadStatement> told, Ring ring, String self, Instant now, Duration every, Duration forkEvery) {
+  public Taken take(
+      List<HeadStatement> told,
+      Ring ring,
+      String self,
+      Instant now,
+      Duration every,
+      Duration forkEvery) {
     HeadWitness witness = this;
     List<Finding> findings = new ArrayList<>();
     for (HeadStatement statement : told) {

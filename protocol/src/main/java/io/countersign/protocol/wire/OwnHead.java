@@ -2,18 +2,57 @@ package io.countersign.protocol.wire;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.log.LogUnwritable;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Rollback;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a node's log is the one that it had (I6, I7). What it signed of its log earlier is passed
- * back to it, so that an old copy of its folder finds out that it is one, and forgot what it
- * promised. A coordinator that keeps it back hides that; none can make it up.
+ * A node's check that its log was not rolled back (I6, I7). Coordinators pass back the greatest
+ * head that the node signed, and the log must contain it. A coordinator can hide a rollback by
+ * withholding that head, but cannot fake one: a node signs only heads that are durable.
  */
 public final class OwnHead {
   private OwnHead() {}
 
   /**
+   * Checks the log against the head that a coordinator passed back, and records a rollback in it.
+   *
+   * @param from name of that coordinator
+   * @param told heads of all nodes; an honest coordinator passes on one of this node, so at most
+   *     one signature is verified
+   * @throws RolledBack if this node signed a head that its log does not contain
+   */
+  public static void require(String from, List<HeadStatement> told, Ring.Party self, NodeLog log) {
+    Optional<HeadStatement> lost =
+        told.stream()
+            .filter(head -> head.node().equals(self.name()))
+            .findFirst()
+            .filter(head -> head.formed() && log.lacks(logHead(head)) && head.saidBy(self));
+    if (lost.isEmpty()) {
+      return;
+    }
+    Rollback rollback =
+        new Rollback(logHead(lost.get()), lost.get().signature().hex(), from, log.head().n());
+    RolledBack halt = new RolledBack(rollback.cause(self.name()) + ". " + Rollback.remedy());
+    try {
+      log.halt(rollback);
+    } catch (LogUnwritable e) {
+      // The coordinator keeps the head and shows it again after the next start.
+      halt.addSuppressed(e);
+    }
+    throw halt;
+  }
+
+  private static LogHead logHead(HeadStatement head) {
+    return new LogHead(head.n(), head.hash().hex());
+  }
+
+  /**
+   * Checks the last seal only, and records nothing. Nodes use {@link #require(String, List,
+   * Ring.Party, NodeLog)}, which also finds a fork that has outgrown the lost head.
+   *
    * @param told what was passed on, of all nodes; of this one an honest coordinator passes on one,
    *     so no more than one signature is verified
    * @param own where the log stands, no earlier than what was said of it
