@@ -13,7 +13,8 @@ import java.util.Set;
  * The open connections of the door, of which there are never too many: for each new one that would
  * be, another ends, which is the one that has been of least use for longest. So whoever opens
  * thousands and says nothing keeps nobody out. First go those that never asked anything, if they
- * are more than a quarter of all, and of them the oldest from the address that has most; then those
+ * are more than a quarter of all, and of them the oldest of the largest group (by address, and by
+ * whether the TLS handshake has begun); then those
  * that ask nothing now; then those that wait for an answer, which they can ask for again. Thread:
  * safe for concurrent use.
  */
@@ -33,6 +34,7 @@ final class Callers {
   static final class Caller {
     private final InetAddress from;
     private final Runnable end;
+    private boolean handshaking;
 
     /**
      * @param end ends the connection at once
@@ -42,6 +44,8 @@ final class Callers {
       this.end = end;
     }
   }
+
+  private record Group(InetAddress from, boolean handshaking) {}
 
   Callers(int most) {
     this.most = most;
@@ -61,6 +65,11 @@ final class Callers {
       }
     }
     over.forEach(old -> old.end.run());
+  }
+
+  /** Its first byte arrived. */
+  synchronized void handshakes(Caller caller) {
+    caller.handshaking = true;
   }
 
   /** It asked something. */
@@ -84,12 +93,12 @@ final class Callers {
     }
   }
 
-  /** Those from the address that has most. */
+  /** The largest group. */
   private static Set<Caller> ofTheBusiest(Set<Caller> callers) {
-    Map<InetAddress, Set<Caller>> byAddress = new LinkedHashMap<>();
+    Map<Group, Set<Caller>> groups = new LinkedHashMap<>();
     Set<Caller> most = Set.of();
     for (Caller caller : callers) {
-      Set<Caller> same = byAddress.computeIfAbsent(caller.from, from -> new LinkedHashSet<>());
+      Set<Caller> same = groups.computeIfAbsent(new Group(caller.from, caller.handshaking), group -> new LinkedHashSet<>());
       same.add(caller);
       most = same.size() > most.size() ? same : most;
     }

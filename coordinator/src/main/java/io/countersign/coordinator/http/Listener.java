@@ -28,23 +28,29 @@ import java.util.concurrent.CompletionStage;
  * when there are too many, and whoever opens them and says nothing would keep everybody out; this
  * one accepts and ends others ({@link Callers}), from below TLS, so that it needs no word of
  * theirs.
+ *
+ * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its
+ * TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
  */
 final class Listener {
   private static final int BACKLOG = 1024;
 
   private final HttpSetup setup;
-  private final ServerSettings settings;
   private final HttpApi.Answers answers;
-  private final Http http;
+
+  /** HTTP over TLS. Built once and run for each connection, as Akka HTTP's own listener does. */
+  private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers;
+
   private final Materializer materializer;
   private final Callers callers;
 
   Listener(
       ActorSystem<?> system, HttpSetup setup, ServerSettings settings, HttpApi.Answers answers) {
     this.setup = setup;
-    this.settings = settings;
     this.answers = answers;
-    this.http = Http.get(system);
+    BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
+        TLS.create(setup.tls(), session -> {}, TLSClosing.eagerClose());
+    this.layers = Http.get(system).serverLayer(settings).atop(tls);
     this.materializer = Materializer.createMaterializer(system);
     this.callers = new Callers(setup.limits().connections());
   }
@@ -82,11 +88,10 @@ final class Listener {
                       return NotUsed.getInstance();
                     }),
             Flow.of(ByteString.class).via(end.flow()));
-    layers(connection)
-        .atop(BidiFlow.bidirectionalIdleTimeout(setup.limits().idle()))
+    BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(setup.limits().idle())
         .atop(ending)
         .join(connection.flow())
-        .join(Flow.of(HttpRequest.class).mapAsync(1, request -> answer(request, caller)))
+        .join(Flow.lazyFlow(() -> onFirstByte(caller)))
         .run(materializer);
   }
 
@@ -99,11 +104,9 @@ final class Listener {
     }
   }
 
-  private BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers(
-      Tcp.IncomingConnection connection) {
-    BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
-        TLS.create(setup.tls(), session -> {}, TLSClosing.eagerClose());
-    return http.serverLayer(settings, Optional.of(connection.remoteAddress())).atop(tls);
+  private Flow<ByteString, ByteString, NotUsed> onFirstByte(Callers.Caller caller) {
+    callers.handshakes(caller);
+    return Flow.of(HttpRequest.class).mapAsync(1, request -> answer(request, caller)).join(layers);
   }
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, Callers.Caller caller) {

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Tcp.ServerBinding;
@@ -45,6 +46,7 @@ final class ApiFixture {
   private final TestCoordinator coordinator;
   private final ServerBinding binding;
   private final HttpClient terminal;
+  private final AtomicInteger engines = new AtomicInteger();
 
   /**
    * @param document what is to be signed
@@ -78,7 +80,13 @@ final class ApiFixture {
     this.terminal = HttpClient.newBuilder().sslContext(made.tls(TestRing.REQUESTER)).build();
   }
 
+  /** How many TLS engines the listener has created. */
+  int engines() {
+    return engines.get();
+  }
+
   private SSLEngine engine() {
+    engines.incrementAndGet();
     SSLEngine engine = made.tls(TestRing.COORDINATOR).createSSLEngine();
     engine.setUseClientMode(false);
     engine.setWantClientAuth(true);

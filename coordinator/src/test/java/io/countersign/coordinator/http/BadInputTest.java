@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 class BadInputTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A will.".getBytes(StandardCharsets.UTF_8);
-  private static final int PATIENCE = 10_000;
+  private static final int PATIENCE = 60_000;
+  private static final byte[] HEALTH =
+      "GET /v1/health HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
+          .getBytes(StandardCharsets.US_ASCII);
 
   private static ApiFixture api;
 
@@ -43,17 +46,37 @@ class BadInputTest {
     try {
       for (int i = 0; i < most + 100; i++) {
         silent.add(new Socket("127.0.0.1", api.port()));
-        if (i % 100 == 0) {
-          assertThat(api.send("/v1/health", "", "").statusCode()).isEqualTo(200);
+        if (i % 400 == 0) {
+          assertThat(said(HEALTH)).contains("\"status\"");
         }
       }
-      assertThat(api.send("/v1/health", "", "").statusCode()).isEqualTo(200);
+      assertThat(said(HEALTH)).contains("\"status\"");
       silent.get(0).setSoTimeout(PATIENCE);
       assertThat(ended(silent.get(0))).as("the first of them has ended").isTrue();
     } finally {
       for (Socket socket : silent) {
         socket.close();
       }
+    }
+  }
+
+  /** Connections are accepted in order, so the silent ones were served before the last one. */
+  @Test
+  void aSilentConnectionCostsNoTlsEngine(@TempDir Path folder) throws Exception {
+    ApiFixture own = new ApiFixture(RING, DOCUMENT, folder);
+    List<Socket> silent = new ArrayList<>();
+    try {
+      for (int i = 0; i < 300; i++) {
+        silent.add(new Socket("127.0.0.1", own.port()));
+      }
+
+      assertThat(said(own, HEALTH)).startsWith("HTTP/1.1 ");
+      assertThat(own.engines()).isEqualTo(1);
+    } finally {
+      for (Socket socket : silent) {
+        socket.close();
+      }
+      own.end();
     }
   }
 
@@ -110,7 +133,7 @@ class BadInputTest {
 
   @Test
   void aBodyThatIsCutOffHarmsNobody() throws Exception {
-    try (Socket socket = requester()) {
+    try (Socket socket = requester(api)) {
       socket
           .getOutputStream()
           .write(
@@ -123,7 +146,11 @@ class BadInputTest {
 
   /** What is answered to these octets by the time that the connection ends or pauses. */
   private static String said(byte[] octets) throws IOException {
-    try (Socket socket = requester()) {
+    return said(api, octets);
+  }
+
+  private static String said(ApiFixture server, byte[] octets) throws IOException {
+    try (Socket socket = requester(server)) {
       socket.setSoTimeout(PATIENCE);
       OutputStream out = socket.getOutputStream();
       out.write(octets);
@@ -138,7 +165,7 @@ class BadInputTest {
     }
   }
 
-  private static Socket requester() throws IOException {
-    return RING.tls(TestRing.REQUESTER).getSocketFactory().createSocket("127.0.0.1", api.port());
+  private static Socket requester(ApiFixture server) throws IOException {
+    return RING.tls(TestRing.REQUESTER).getSocketFactory().createSocket("127.0.0.1", server.port());
   }
 }

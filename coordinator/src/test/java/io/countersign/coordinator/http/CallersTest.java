@@ -52,6 +52,17 @@ class CallersTest {
   }
 
   @Test
+  void silentConnectionsDoNotEndAHandshakeFromTheSameAddress() {
+    callers.handshakes(comes(1));
+
+    for (int i = 2; i < 100; i++) {
+      comes(i);
+    }
+
+    assertThat(ended).hasSize(97).doesNotContain(1);
+  }
+
+  @Test
   void thoseThatAskNothingNowGoBeforeThoseThatWait() {
     Callers.Caller waiting = asks(1);
     for (int i = 2; i <= 8; i++) {
