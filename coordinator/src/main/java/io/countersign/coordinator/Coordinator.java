@@ -55,6 +55,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final TokenDesk tokens;
   private final boolean standbys;
   private final RequestActors requests;
+  private final IdSearch search;
 
   private Coordinator(
       ActorContext<Message> context, TimerScheduler<Message> timers, CoordinatorSetup setup) {
@@ -106,6 +107,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             tally,
             self);
     this.requests = new RequestActors(context, timers, registry, parts, standbys);
+    this.search =
+        new IdSearch(
+            context
+                .getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig(IdSearch.DISPATCHER)));
     setup
         .log()
         .unwritable()
@@ -143,6 +150,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.ShowToAgent.class, requests::onShowToAgent)
         .onMessage(CoordinatorCommand.Decide.class, requests::onDecide)
         .onMessage(CoordinatorCommand.Cancel.class, requests::onCancel)
+        .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
         .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
@@ -196,6 +204,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onTakeRecord(CoordinatorCommand.TakeRecord message) {
     registrar.tell(new Registrar.Bring(message.record(), message.replyTo()));
+    return this;
+  }
+
+  private Behavior<Message> onFindIds(CoordinatorCommand.FindIds message) {
+    search.start(message, registry.directory());
     return this;
   }
 

@@ -78,6 +78,23 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   record Cancel(Octets id, String requester, ActorRef<Reply> replyTo)
       implements CoordinatorCommand {}
 
+  /**
+   * A search for the ids of requests, of any requester, by their first digits. The reply is {@link
+   * Ids}; {@link Show} and {@link ShowToAgent} then decide which of them a caller may see.
+   *
+   * @param prefix lower-case hex digits
+   * @param limit the largest number of ids to return
+   */
+  record FindIds(String prefix, int limit, ActorRef<Reply> replyTo) implements CoordinatorCommand {}
+
+  /** The reply to {@link FindIds}. */
+  record Ids(List<Octets> ids) implements Reply {
+    /** Copies the list. */
+    public Ids {
+      ids = List.copyOf(ids);
+    }
+  }
+
   /** Asks what this life of the coordinator counted. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}
 

@@ -67,6 +67,11 @@ public final class EmbeddedDirectory implements RequestDirectory {
   }
 
   @Override
+  public List<String> startingWith(String start, int limit) {
+    return journal.persistenceIds(start, last -> true).stream().limit(limit).toList();
+  }
+
+  @Override
   public Optional<String> whyFull() {
     if (journal.size() < bounds.full()) {
       return Optional.empty();

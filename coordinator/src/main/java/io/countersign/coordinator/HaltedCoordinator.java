@@ -61,6 +61,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.ShowToAgent.class, m -> refuse(List.of(m.replyTo())))
         .onMessage(CoordinatorCommand.Decide.class, m -> refuse(List.of(m.replyTo())))
         .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(List.of(m.replyTo())))
+        .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(List.of(m.replyTo())))
         .onMessage(CoordinatorCommand.GetTally.class, m -> stay(coordinator.onGetTally(m)))
         .onMessage(CoordinatorCommand.ListForAgent.class, m -> stay(coordinator.onListForAgent(m)))
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)

@@ -79,7 +79,12 @@ final class Registry {
     }
   }
 
-  private static List<Octets> requests(Collection<String> persistenceIds) {
+  RequestDirectory directory() {
+    return journal;
+  }
+
+  /** The request ids among persistence ids. */
+  static List<Octets> requests(Collection<String> persistenceIds) {
     return persistenceIds.stream()
         .filter(id -> id.matches("request\\|[0-9a-f]{64}"))
         .map(id -> Octets.ofHex(id.substring(RequestDirectory.PREFIX.length())))

@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -42,5 +43,16 @@ public interface RequestDirectory {
   /** Whether the journal has a request; false where that takes long, and it has to be asked. */
   default boolean holds(String persistenceId) {
     return false;
+  }
+
+  /**
+   * The persistence ids, of open and of ended requests, that begin with a text. May block.
+   *
+   * @param start {@link #PREFIX} and lower-case hex digits
+   * @param limit the largest number to return
+   * @throws IOException if the journal cannot be read
+   */
+  default List<String> startingWith(String start, int limit) throws IOException {
+    return List.of();
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -165,6 +166,11 @@ class SharedDatabaseTest {
       assertThat(found.view().state()).isEqualTo("signed");
       assertThat(new SharedJournal(second).requests().open()).isEmpty();
       assertThat(new SharedJournal(second).requests().ended()).hasSize(1);
+      String prefix = request.id().hex().substring(0, 7);
+      assertThat(
+              TestCoordinator.await(
+                  successor.ask(to -> new CoordinatorCommand.FindIds(prefix, 9, to))))
+          .isEqualTo(new CoordinatorCommand.Ids(List.of(request.id())));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http;
 
+import java.util.function.BiFunction;
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
@@ -87,9 +88,9 @@ final class InboxRoutes {
     String agent = calls.caller(request, Optional.of(evidence));
     return ask(
             id,
+            agent,
             Duration.ZERO,
-            replyTo ->
-                new CoordinatorCommand.Decide(Octets.ofHex(id), agent, type, evidence, replyTo))
+            (full, replyTo) -> new CoordinatorCommand.Decide(full, agent, type, evidence, replyTo))
         .thenApply(InboxRoutes::shown);
   }
 
@@ -97,15 +98,27 @@ final class InboxRoutes {
       String id, String agent, Duration waitFor) {
     return ask(
         id,
+        agent,
         waitFor,
-        replyTo -> new CoordinatorCommand.ShowToAgent(Octets.ofHex(id), agent, waitFor, replyTo));
+        (full, replyTo) -> new CoordinatorCommand.ShowToAgent(full, agent, waitFor, replyTo));
   }
 
   private CompletionStage<CoordinatorCommand.Found> ask(
       String id,
+      String agent,
+      Duration waitFor,
+      BiFunction<Octets, ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> message) {
+    return RequestIds.resolve(
+            asker,
+            id,
+            (full, to) -> new CoordinatorCommand.ShowToAgent(full, agent, Duration.ZERO, to))
+        .thenCompose(full -> ask(full, waitFor, replyTo -> message.apply(full, replyTo)));
+  }
+
+  private CompletionStage<CoordinatorCommand.Found> ask(
+      Octets known,
       Duration waitFor,
       Function<ActorRef<CoordinatorCommand.Reply>, CoordinatorCommand> message) {
-    Octets known = Octets.ofHex(Routes.requireId(id));
     return asker
         .ask(message, waitFor)
         .thenCompose(

@@ -102,6 +102,10 @@ final class Problem extends RuntimeException {
     return new Problem(409, "Not signed", code, code, detail, request, Duration.ZERO);
   }
 
+  static Problem ambiguousId(String detail) {
+    return of(409, "Ambiguous id", "ambiguous-id", detail);
+  }
+
   static Problem tooLarge(String detail) {
     return of(413, "Too large", "too-large", detail);
   }

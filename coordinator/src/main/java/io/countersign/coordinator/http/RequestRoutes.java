@@ -51,6 +51,9 @@ final class RequestRoutes {
   /** The body of {@code GET /v1/requests}. */
   record RequestsBody(List<RequestView> requests) {}
 
+  /** The body of {@code GET /v1/requests/ID/request}. */
+  record SignedRequestBody(String request) {}
+
   /**
    * @param path beginning with {@code v1, requests}
    */
@@ -64,13 +67,24 @@ final class RequestRoutes {
       Routes.requireGet(request);
       return list(request, requester);
     }
-    Octets id = id(path.get(2));
     String what = path.size() == 3 ? "" : path.get(3);
-    if (what.equals("cancel") && posts) {
+    return RequestIds.resolve(
+            asker,
+            path.get(2),
+            (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo))
+        .thenCompose(id -> one(request, id, what, requester, waitFor));
+  }
+
+  private CompletionStage<HttpResponse> one(
+      HttpRequest request, Octets id, String what, String requester, Duration waitFor) {
+    if (what.equals("cancel") && request.method().equals(HttpMethods.POST)) {
       return cancel(request, id, requester);
     }
     Routes.requireGet(request);
     return switch (what) {
+      case "request" ->
+          found(id, requester, Duration.ZERO)
+              .thenApply(found -> Routes.ok(new SignedRequestBody(found.request().jws().text())));
       case "" -> found(id, requester, waitFor).thenApply(found -> Routes.ok(whole(found)));
       case "signature" -> found(id, requester, Duration.ZERO).thenApply(RequestRoutes::signature);
       case "evidence" -> found(id, requester, Duration.ZERO).thenCompose(evidence::show);
@@ -257,10 +271,6 @@ final class RequestRoutes {
                 new CoordinatorCommand.Show(id, requester, waitFor, replyTo),
             waitFor)
         .thenApply(RequestRoutes::found);
-  }
-
-  private static Octets id(String text) {
-    return Octets.ofHex(Routes.requireId(text));
   }
 
   /**

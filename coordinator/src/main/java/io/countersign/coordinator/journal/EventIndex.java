@@ -1,5 +1,6 @@
 package io.countersign.coordinator.journal;
 
+import java.util.NavigableMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * file that it is about.
  */
 final class EventIndex {
-  private Map<String, Entry> entries = new TreeMap<>();
+  private NavigableMap<String, Entry> entries = new TreeMap<>();
 
   /** Sequence numbers of an id are deleted + 1 .. highest, the n-th one in the frame offsets[n]. */
   private static final class Entry {
@@ -94,8 +95,8 @@ final class EventIndex {
 
   /** Ids that begin with a prefix and whose last event has such a manifest, by where it is. */
   synchronized List<String> persistenceIds(String prefix, Predicate<String> last) {
-    return entries.entrySet().stream()
-        .filter(e -> e.getKey().startsWith(prefix) && e.getValue().count() > 0)
+    return entries.subMap(prefix, prefix + Character.MAX_VALUE).entrySet().stream()
+        .filter(e -> e.getValue().count() > 0)
         .filter(e -> last.test(e.getValue().last))
         .sorted(Comparator.comparingLong(e -> e.getValue().lastOffset()))
         .map(Map.Entry::getKey)

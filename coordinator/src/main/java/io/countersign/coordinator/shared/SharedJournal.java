@@ -1,10 +1,11 @@
 package io.countersign.coordinator.shared;
 
+import java.io.IOException;
+import java.sql.PreparedStatement;
 import io.countersign.coordinator.RequestDirectory;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +66,9 @@ public final class SharedJournal {
   /** Which requests it holds now. */
   public RequestDirectory requests() throws SQLException {
     return new Found(
+        this,
         ids(
+            LISTED,
             "SELECT persistence_id FROM event_journal AS first WHERE sequence_number = 1 AND NOT"
                 + " EXISTS (SELECT 1 FROM event_journal AS e WHERE e.persistence_id ="
                 + " first.persistence_id AND "
@@ -76,11 +79,12 @@ public final class SharedJournal {
 
   /** The last requests that ended, for a coordinator that stands by: nobody changes them. */
   public RequestDirectory lastEnded() throws SQLException {
-    return new Found(List.of(), ended());
+    return new Found(this, List.of(), ended());
   }
 
   private List<String> ended() throws SQLException {
     return ids(
+        LISTED,
         "SELECT persistence_id FROM event_journal WHERE "
             + ENDING
             + " ORDER BY ordering DESC LIMIT "
@@ -88,17 +92,36 @@ public final class SharedJournal {
   }
 
   /** Of others the journal is asked when somebody asks for them. */
-  private record Found(List<String> open, List<String> ended) implements RequestDirectory {}
-
-  private List<String> ids(String sql) throws SQLException {
-    try (Connection session = database.connect(LISTED);
-        Statement statement = session.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      List<String> ids = new ArrayList<>();
-      while (rows.next()) {
-        ids.add(rows.getString(1));
+  private record Found(SharedJournal journal, List<String> open, List<String> ended)
+      implements RequestDirectory {
+    @Override
+    public List<String> startingWith(String start, int limit) throws IOException {
+      try {
+        return journal.ids(
+            ANSWER,
+            "SELECT persistence_id FROM event_journal WHERE sequence_number = 1"
+                + " AND persistence_id LIKE ? LIMIT ?",
+            start + "%",
+            limit);
+      } catch (SQLException e) {
+        throw new IOException(e.getMessage(), e);
       }
-      return ids;
+    }
+  }
+
+  private List<String> ids(Duration timeout, String sql, Object... values) throws SQLException {
+    try (Connection session = database.connect(timeout);
+        PreparedStatement statement = session.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      try (ResultSet rows = statement.executeQuery()) {
+        List<String> ids = new ArrayList<>();
+        while (rows.next()) {
+          ids.add(rows.getString(1));
+        }
+        return ids;
+      }
     }
   }
 }

@@ -86,6 +86,7 @@ class ApiDescriptionTest {
           api.call(BORIS, entry + "/approval", api.approval(BORIS, request));
           return api.send(shown + "?wait=30", "", "");
         });
+    calls.put("signedRequest", () -> api.send(shown + "/request", "", ""));
     calls.put("events", () -> api.send(shown + "/events", "", ""));
     calls.put(
         "cancel", () -> api.send("/v1/requests/" + cancelled.id().hex() + "/cancel", "{}", ""));

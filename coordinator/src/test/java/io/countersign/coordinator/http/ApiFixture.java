@@ -176,6 +176,18 @@ final class ApiFixture {
 
   HttpResponse<String> send(String method, String target, String body, String call)
       throws Exception {
+    return send(terminal, method, target, body, call);
+  }
+
+  /** A call with the certificate of another party. */
+  HttpResponse<String> sendAs(String party, String method, String target, String body)
+      throws Exception {
+    HttpClient other = HttpClient.newBuilder().sslContext(made.tls(party)).build();
+    return send(other, method, target, body, "");
+  }
+
+  private HttpResponse<String> send(
+      HttpClient client, String method, String target, String body, String call) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri(target))
             .method(
@@ -186,7 +198,7 @@ final class ApiFixture {
     if (!body.isEmpty()) {
       request.header("Content-Type", "application/json");
     }
-    return terminal.send(request.build(), BodyHandlers.ofString());
+    return client.send(request.build(), BodyHandlers.ofString());
   }
 
   String approval(String agent, SignedRequest request) {
