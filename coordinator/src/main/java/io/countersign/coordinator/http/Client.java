@@ -57,6 +57,16 @@ final class Client {
     }
   }
 
+  /** True if the caller showed a certificate; the handshake accepts only those of the ring. */
+  static boolean hasCertificate(HttpRequest request) {
+    try {
+      Octets unused = certificate(request);
+      return true;
+    } catch (Problem none) {
+      return false;
+    }
+  }
+
   /** Whether the ring believes a party's TLS certificate, which is given by its SHA-256. */
   static boolean isBelieved(String name, Octets sha256, Ring ring) {
     return ring.party(name).stream()
@@ -91,7 +101,8 @@ final class Client {
       Certificate[] chain = info.getSession().getPeerCertificates();
       return Octets.of(chain[0].getEncoded());
     } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
-      throw Problem.notARequester("the connection has no client certificate");
+      throw Problem.notARequester("show a requester's client certificate, or an access token")
+          .unauthenticated(Problem.BEARER);
     }
   }
 }

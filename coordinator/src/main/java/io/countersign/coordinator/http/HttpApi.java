@@ -1,5 +1,7 @@
 package io.countersign.coordinator.http;
 
+import akka.http.javadsl.model.HttpMethods;
+import java.util.List;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.HttpRequest;
@@ -32,14 +34,19 @@ public final class HttpApi {
 
   /**
    * A coordinator that does not answer for its ring, which whoever asks hears at every path: the
-   * problem {@code standby}.
+   * problem {@code standby}, or the same as a metric, so that a monitor does not take it for dead.
    *
    * @param who says who does
    */
   public static Answers standingBy(ActorSystem<?> system, Supplier<String> who) {
     return request -> {
-      request.discardEntityBytes(system);
-      return CompletableFuture.completedFuture(Problem.standby(who.get()).response());
+      boolean metrics =
+          request.method().equals(HttpMethods.GET)
+              && Routes.segments(request).equals(List.of("v1", "metrics"));
+      HttpResponse response =
+          metrics ? Metrics.response(Metrics.standby()) : Problem.standby(who.get()).response();
+      return CompletableFuture.completedFuture(
+          Routes.early(request, response, Client.hasCertificate(request), system));
     };
   }
 
@@ -70,6 +77,7 @@ public final class HttpApi {
     Duration longest = limits.waitMax().plus(limits.answer()).plusSeconds(5);
     return defaults
         .withParsingErrorHandler(BadHead.class.getName())
+        .withTransparentHeadRequests(true)
         .withTimeouts(
             defaults
                 .getTimeouts()
@@ -80,6 +88,7 @@ public final class HttpApi {
                 .getParserSettings()
                 .withIncludeTlsSessionInfoHeader(true)
                 .withMaxContentLength(limits.bodyOctets())
+                .withMaxChunkSize((int) Math.min(limits.bodyOctets(), Integer.MAX_VALUE))
                 .withMaxToStrictBytes(limits.bodyOctets()));
   }
 

@@ -51,13 +51,12 @@ final class InboxRoutes {
    * @param waitFor how long the caller wants to wait for the end of a request
    */
   CompletionStage<HttpResponse> handle(HttpRequest request, List<String> path, Duration waitFor) {
-    if (request.method().equals(HttpMethods.POST) && path.size() == 4) {
-      String type = type(path.get(3));
+    if (request.method().equals(HttpMethods.POST)) {
+      String type = path.get(3).equals("approval") ? Approval.TYPE : Dissent.TYPE;
       return bodies
           .read(request, EvidenceBody.class)
           .thenCompose(body -> decide(request, path.get(2), type, body.evidence()));
     }
-    Routes.requireGet(request);
     String agent = calls.caller(request, Optional.empty());
     if (path.size() == 2) {
       return asker
@@ -69,18 +68,7 @@ final class InboxRoutes {
     if (path.size() == 3) {
       return found(path.get(2), agent, waitFor).thenApply(InboxRoutes::shown);
     }
-    if (path.get(3).equals("content")) {
-      return found(path.get(2), agent, Duration.ZERO).thenApply(InboxRoutes::content);
-    }
-    throw Problem.notFound("a request of an inbox has a content, and nothing else to read");
-  }
-
-  private static String type(String decision) {
-    return switch (decision) {
-      case "approval" -> Approval.TYPE;
-      case "dissent" -> Dissent.TYPE;
-      default -> throw Problem.notFound("a decision is an approval or a dissent");
-    };
+    return found(path.get(2), agent, Duration.ZERO).thenApply(InboxRoutes::content);
   }
 
   private CompletionStage<HttpResponse> decide(

@@ -1,5 +1,8 @@
 package io.countersign.coordinator.http;
 
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -29,9 +32,32 @@ final class Metrics {
   private Metrics() {}
 
   static byte[] text(StatusView status, CountsView counts) {
+    return text(snapshots(status, counts));
+  }
+
+  /** The metrics of a coordinator that stands by: only that fact. */
+  static byte[] standby() {
+    return text(MetricSnapshots.of(serving(0)));
+  }
+
+  static HttpResponse response(byte[] text) {
+    return HttpResponse.create()
+        .withEntity(HttpEntities.create(ContentTypes.parse(CONTENT_TYPE), text));
+  }
+
+  private static GaugeSnapshot serving(int value) {
+    return gauge(
+        "countersign_coordinator_serving",
+        "1 if this coordinator serves the ring, 0 if it stands by.",
+        List.of(value),
+        each -> Labels.EMPTY,
+        each -> each);
+  }
+
+  private static byte[] text(MetricSnapshots snapshots) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      WRITER.write(out, snapshots(status, counts));
+      WRITER.write(out, snapshots);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -41,6 +67,7 @@ final class Metrics {
   private static MetricSnapshots snapshots(StatusView status, CountsView counts) {
     List<StatusView.DeviceView> devices = status.devices();
     List<MetricSnapshot> all = new ArrayList<>();
+    all.add(serving(1));
     all.add(
         gauge(
             "countersign_ring_record",

@@ -1,5 +1,7 @@
 package io.countersign.coordinator.http;
 
+import java.util.List;
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpCharsets;
 import akka.http.javadsl.model.HttpEntities;
@@ -19,7 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** What went wrong, as {@code application/problem+json} (RFC 9457). */
 final class Problem extends RuntimeException {
   private static final String BUSY = "busy";
-  private static final String BAD_TOKEN = "bad-token";
+  private static final int UNAUTHORIZED = 401;
+
+  /** The challenge for a caller without credentials (RFC 6750). */
+  static final String BEARER = "Bearer realm=\"countersign\"";
+
+  /** The challenge for a caller whose token does not count. */
+  static final String INVALID_TOKEN = BEARER + ", error=\"invalid_token\"";
 
   private final int status;
   private final String title;
@@ -27,7 +35,7 @@ final class Problem extends RuntimeException {
   private final String check;
   private final String detail;
   private final @Nullable String request;
-  private final Duration retryAfter;
+  private final transient List<HttpHeader> headers;
 
   /** The document. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -46,7 +54,7 @@ final class Problem extends RuntimeException {
       String check,
       String detail,
       @Nullable String request,
-      Duration retryAfter) {
+      List<HttpHeader> headers) {
     super(code + ": " + detail, null, false, false);
     this.status = status;
     this.title = title;
@@ -54,7 +62,7 @@ final class Problem extends RuntimeException {
     this.check = check;
     this.detail = detail;
     this.request = request;
-    this.retryAfter = retryAfter;
+    this.headers = headers;
   }
 
   static Problem badRequest(String detail) {
@@ -69,7 +77,16 @@ final class Problem extends RuntimeException {
   }
 
   static Problem badToken(String detail) {
-    return of(401, "Not a token", BAD_TOKEN, "the access token does not count: " + detail);
+    return of(UNAUTHORIZED, "Not a token", "bad-token", "the access token does not count: " + detail).unauthenticated(INVALID_TOKEN);
+  }
+
+  /** The same problem with status 401 and a challenge. */
+  Problem unauthenticated(String challenge) {
+    return new Problem(UNAUTHORIZED, title, code, check, detail, request, header("WWW-Authenticate", challenge));
+  }
+
+  boolean isUnauthenticated() {
+    return status == UNAUTHORIZED;
   }
 
   static Problem notForTokens(String detail) {
@@ -82,15 +99,17 @@ final class Problem extends RuntimeException {
 
   static Problem notYourRequest(String detail, Octets request) {
     String code = "not-your-request";
-    return new Problem(403, "Not your request", code, code, detail, request.hex(), Duration.ZERO);
+    return new Problem(403, "Not your request", code, code, detail, request.hex(), List.of());
   }
 
   static Problem notFound(String detail) {
     return of(404, "Not found", "not-found", detail);
   }
 
-  static Problem methodNotAllowed(String detail) {
-    return of(405, "Method not allowed", "method-not-allowed", detail);
+  static Problem methodNotAllowed(String detail, List<String> allowed) {
+    String code = "method-not-allowed";
+    String allow = String.join(", ", allowed);
+    return new Problem(405, "Method not allowed", code, code, detail + "; use " + allow, null, header("Allow", allow));
   }
 
   static Problem slowBody(String detail) {
@@ -99,7 +118,7 @@ final class Problem extends RuntimeException {
 
   static Problem notSigned(String detail, String request) {
     String code = "not-signed";
-    return new Problem(409, "Not signed", code, code, detail, request, Duration.ZERO);
+    return new Problem(409, "Not signed", code, code, detail, request, List.of());
   }
 
   static Problem ambiguousId(String detail) {
@@ -125,22 +144,22 @@ final class Problem extends RuntimeException {
         why.check(),
         String.valueOf(why.getMessage()),
         request.map(Octets::hex).orElse(null),
-        Duration.ZERO);
+        List.of());
   }
 
   static Problem busy(String detail, Duration retryAfter) {
-    return new Problem(503, "Busy", BUSY, BUSY, detail, null, retryAfter);
+    return new Problem(503, "Busy", BUSY, BUSY, detail, null, retry(retryAfter));
   }
 
   static Problem unwritable(String detail, Duration retryAfter) {
     String code = "journal-unwritable";
-    return new Problem(503, "The journal cannot be written", code, code, detail, null, retryAfter);
+    return new Problem(503, "The journal cannot be written", code, code, detail, null, retry(retryAfter));
   }
 
   static Problem standby(String who) {
     String code = "standby";
     String detail = "this coordinator stands by: " + who;
-    return new Problem(503, "Standby", code, code, detail, null, Duration.ofSeconds(1));
+    return new Problem(503, "Standby", code, code, detail, null, retry(Duration.ofSeconds(1)));
   }
 
   static Problem timeout() {
@@ -151,7 +170,7 @@ final class Problem extends RuntimeException {
         "timeout",
         "the coordinator did not answer in time; sending the same request again is safe",
         null,
-        Duration.ofSeconds(1));
+        retry(Duration.ofSeconds(1)));
   }
 
   static Problem internal() {
@@ -159,7 +178,15 @@ final class Problem extends RuntimeException {
   }
 
   private static Problem of(int status, String title, String code, String detail) {
-    return new Problem(status, title, code, code, detail, null, Duration.ZERO);
+    return new Problem(status, title, code, code, detail, null, List.of());
+  }
+
+  private static List<HttpHeader> retry(Duration after) {
+    return header("Retry-After", Long.toString(after.toSeconds()));
+  }
+
+  private static List<HttpHeader> header(String name, String value) {
+    return List.of(RawHeader.create(name, value));
   }
 
   /**
@@ -178,8 +205,8 @@ final class Problem extends RuntimeException {
   }
 
   HttpResponse response() {
-    HttpResponse response =
-        HttpResponse.create()
+    return HttpResponse.create()
+            .addHeaders(headers)
             .withStatus(StatusCodes.get(status))
             .withEntity(
                 HttpEntities.create(
@@ -188,11 +215,5 @@ final class Problem extends RuntimeException {
                     Json.write(
                         new Document(
                             "urn:countersign:" + code, title, status, detail, code, request))));
-    if (code.equals(BAD_TOKEN)) {
-      return response.addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
-    }
-    return retryAfter.isZero()
-        ? response
-        : response.addHeader(RawHeader.create("Retry-After", "" + retryAfter.toSeconds()));
   }
 }

@@ -33,6 +33,9 @@ final class RequestRoutes {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
 
+  /** The id of the event with a request's final state; the others have none. */
+  private static final String LAST_EVENT = "end";
+
   /** Says which request a client means that sends one again; each signed request says it itself. */
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
@@ -59,13 +62,10 @@ final class RequestRoutes {
    */
   CompletionStage<HttpResponse> handle(
       HttpRequest request, List<String> path, String requester, Duration waitFor) {
-    boolean posts = request.method().equals(HttpMethods.POST);
     if (path.size() == 2) {
-      if (posts) {
-        return submit(request, requester, waitFor);
-      }
-      Routes.requireGet(request);
-      return list(request, requester);
+      return request.method().equals(HttpMethods.POST)
+          ? submit(request, requester, waitFor)
+          : list(request, requester);
     }
     String what = path.size() == 3 ? "" : path.get(3);
     return RequestIds.resolve(
@@ -77,25 +77,22 @@ final class RequestRoutes {
 
   private CompletionStage<HttpResponse> one(
       HttpRequest request, Octets id, String what, String requester, Duration waitFor) {
-    if (what.equals("cancel") && request.method().equals(HttpMethods.POST)) {
-      return cancel(request, id, requester);
-    }
-    Routes.requireGet(request);
     return switch (what) {
+      case "cancel" -> cancel(request, id, requester);
       case "request" ->
           found(id, requester, Duration.ZERO)
               .thenApply(found -> Routes.ok(new SignedRequestBody(found.request().jws().text())));
       case "" -> found(id, requester, waitFor).thenApply(found -> Routes.ok(whole(found)));
       case "signature" -> found(id, requester, Duration.ZERO).thenApply(RequestRoutes::signature);
       case "evidence" -> found(id, requester, Duration.ZERO).thenCompose(evidence::show);
-      case "events" -> found(id, requester, Duration.ZERO).thenApply(now -> events(id, requester));
+      case "events" -> found(id, requester, Duration.ZERO).thenApply(now -> isAfterLastEvent(request, now.view()) ? HttpResponse.create().withStatus(StatusCodes.NO_CONTENT) : events(id, requester));
       default -> throw Routes.noSuchPath(request);
     };
   }
 
   private CompletionStage<HttpResponse> submit(
       HttpRequest request, String requester, Duration waitFor) {
-    Optional<String> key = request.getHeader(IDEMPOTENCY_KEY).map(header -> header.value());
+    Optional<String> key = request.getHeader(IDEMPOTENCY_KEY).map(header -> unquoted(header.value()));
     return bodies
         .read(request, SubmitBody.class)
         .thenCompose(
@@ -107,6 +104,11 @@ final class RequestRoutes {
               }
               return submit(signed, body, waitFor);
             });
+  }
+
+  /** The header is a structured field string (RFC 8941); many clients leave out the quotes. */
+  private static String unquoted(String value) {
+    return value.replaceFirst("^\"(.*)\"$", "$1");
   }
 
   /**
@@ -228,6 +230,12 @@ final class RequestRoutes {
                 ContentTypes.APPLICATION_OCTET_STREAM, signed(found).octets().toByteArray()));
   }
 
+  /** An EventSource reconnects whenever a stream ends, until it is answered with 204. */
+  private static boolean isAfterLastEvent(HttpRequest request, RequestView view) {
+    return view.over()
+        && request.getHeader("Last-Event-ID").filter(h -> h.value().equals(LAST_EVENT)).isPresent();
+  }
+
   /** Each state of the request as a server-sent event {@code request}, until it has ended. */
   private HttpResponse events(Octets id, String requester) {
     Source<ByteString, ?> events =
@@ -260,7 +268,8 @@ final class RequestRoutes {
 
   private static ByteString event(RequestView view) {
     String json = new String(Json.write(view), StandardCharsets.UTF_8);
-    return ByteString.fromString("event: request\ndata: " + json + "\n\n");
+    String id = view.over() ? "id: " + LAST_EVENT + "\n" : "";
+    return ByteString.fromString("event: request\ndata: " + json + "\n" + id + "\n");
   }
 
   private CompletionStage<CoordinatorCommand.Found> found(

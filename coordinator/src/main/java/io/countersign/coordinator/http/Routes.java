@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http;
 
+import akka.http.javadsl.model.headers.Connection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -42,6 +43,9 @@ final class Routes {
 
   /** A refused body is read up to here, so that the client gets to read the answer. */
   private static final long DRAINED_MAX = 16L * 1024 * 1024;
+
+  /** Akka HTTP has no exception type for a chunk over the limit, only this text. */
+  private static final String CHUNK_TOO_LARGE = "HTTP chunk size exceeds";
 
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
@@ -87,11 +91,26 @@ final class Routes {
     }
     return answer.exceptionally(
         failure -> {
-          request.entity().withSizeLimit(DRAINED_MAX).discardBytes(system);
           Problem problem = problemOf(failure);
           problem.refusal(Client.name(request, ring)).ifPresent(coordinator::tell);
-          return problem.response();
+          return early(request, problem.response(), !problem.isUnauthenticated(), system);
         });
+  }
+
+  /**
+   * A response that is sent without reading the body. The body is discarded, so that a client that
+   * is still sending gets to read the response. Akka HTTP buffers each chunk whole, so the chunks
+   * of a stranger are left unread and the connection is closed.
+   *
+   * @param known whether the caller has shown credentials of the ring
+   */
+  static HttpResponse early(
+      HttpRequest request, HttpResponse response, boolean known, ActorSystem<?> system) {
+    if (!known && request.entity().isChunked()) {
+      return response.addHeader(Connection.create("close"));
+    }
+    request.entity().withSizeLimit(DRAINED_MAX).discardBytes(system);
+    return response;
   }
 
   static List<String> segments(HttpRequest request) {
@@ -106,9 +125,7 @@ final class Routes {
 
   private CompletionStage<HttpResponse> route(HttpRequest request, String requester) {
     List<String> path = segments(request);
-    if (path.size() < 2 || path.size() > 4 || !path.get(0).equals("v1")) {
-      throw noSuchPath(request);
-    }
+    requireDescribed(request, path);
     String what = path.get(1);
     if (what.equals("requests")) {
       return requests.handle(request, path, requester, waitOf(request));
@@ -122,7 +139,6 @@ final class Routes {
     if (what.equals("inbox")) {
       return inbox.handle(request, path, waitOf(request));
     }
-    requireGet(request);
     if (path.size() == 2 && what.equals("challenge")) {
       return done(inbox.challenge());
     }
@@ -160,11 +176,7 @@ final class Routes {
         .thenCombine(
             asker.ask((ActorRef<CountsView> replyTo) -> new CoordinatorCommand.GetTally(replyTo)),
             Metrics::text)
-        .thenApply(
-            text ->
-                HttpResponse.create()
-                    .withEntity(
-                        HttpEntities.create(ContentTypes.parse(Metrics.CONTENT_TYPE), text)));
+        .thenApply(Metrics::response);
   }
 
   static String requireId(String id) {
@@ -200,10 +212,15 @@ final class Routes {
     return Duration.ofSeconds(Long.parseLong(text));
   }
 
-  static void requireGet(HttpRequest request) {
-    if (!request.method().equals(HttpMethods.GET)) {
+  private void requireDescribed(HttpRequest request, List<String> path) {
+    List<String> allowed = description.methods(path);
+    if (allowed.isEmpty()) {
+      throw noSuchPath(request);
+    }
+    String method = request.method().value();
+    if (!allowed.contains(method)) {
       throw Problem.methodNotAllowed(
-          request.method().value() + " is not for " + Name.printable(request.getUri().path()));
+          method + " is not for " + Name.printable(request.getUri().path()), allowed);
     }
   }
 
@@ -237,7 +254,10 @@ final class Routes {
       return bodies.tooLarge();
     }
     if (cause instanceof EntityStreamException e) {
-      return Problem.badRequest("the body cannot be read: " + Name.printable(e.info().summary()));
+      String why = e.info().summary();
+      return why.startsWith(CHUNK_TOO_LARGE)
+          ? bodies.tooLarge()
+          : Problem.badRequest("the body cannot be read: " + Name.printable(why));
     }
     if (cause instanceof TimeoutException) {
       return bodies.tooSlow();

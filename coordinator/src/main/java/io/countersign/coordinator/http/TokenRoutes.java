@@ -88,7 +88,11 @@ final class TokenRoutes {
       throw Problem.badToken("it is unknown here, or it has ended");
     }
     TokenView token = found.get(0);
-    Client.requireRequester(token.requester(), setup.ring());
+    try {
+      Client.requireRequester(token.requester(), setup.ring());
+    } catch (Problem revoked) {
+      throw revoked.unauthenticated(Problem.INVALID_TOKEN);
+    }
     if (!Client.isBelieved(token.requester(), Octets.ofHex(token.certificate()), setup.ring())) {
       throw Problem.badToken("it was made with a certificate that counts no more: make another");
     }
@@ -129,7 +133,7 @@ final class TokenRoutes {
           .thenCompose(body -> ask(wish(requester, Client.certificate(request), body)))
           .thenApply(made -> Routes.ok(made.get(0)));
     }
-    if (path.size() == 4 && posts && path.get(3).equals("end")) {
+    if (posts) {
       bodies.ignore(request);
       return ask(new TokenQuestion.End(requester, path.get(2)))
           .thenApply(
@@ -140,10 +144,6 @@ final class TokenRoutes {
                 }
                 return Routes.ok(ended.get(0));
               });
-    }
-    Routes.requireGet(request);
-    if (path.size() != 2) {
-      throw Routes.noSuchPath(request);
     }
     return ask(new TokenQuestion.All(requester))
         .thenApply(tokens -> Routes.ok(new TokensBody(tokens)));

@@ -46,6 +46,7 @@ final class ApiFixture {
   private final TestCoordinator coordinator;
   private final ServerBinding binding;
   private final HttpClient terminal;
+  private volatile HttpApi.Answers answers;
   private final AtomicInteger engines = new AtomicInteger();
 
   /**
@@ -61,23 +62,28 @@ final class ApiFixture {
     }
     MemoryRecords records = MemoryRecords.from(made.text());
     this.coordinator = TestCoordinator.start(made, net, folder, records);
+    HttpSetup setup =
+        new HttpSetup(
+            TestRing.COORDINATOR,
+            made.ring(),
+            "127.0.0.1",
+            0,
+            this::engine,
+            Clock.systemUTC(),
+            HttpSetup.Limits.defaults(),
+            records,
+            true);
+    this.answers = HttpApi.serving(coordinator.system(), coordinator.system(), setup);
     this.binding =
-        HttpApi.bind(
-                coordinator.system(),
-                coordinator.system(),
-                new HttpSetup(
-                    TestRing.COORDINATOR,
-                    made.ring(),
-                    "127.0.0.1",
-                    0,
-                    this::engine,
-                    Clock.systemUTC(),
-                    HttpSetup.Limits.defaults(),
-                    records,
-                    true))
+        HttpApi.bind(coordinator.system(), () -> answers, setup)
             .toCompletableFuture()
             .get(30, TimeUnit.SECONDS);
     this.terminal = HttpClient.newBuilder().sslContext(made.tls(TestRing.REQUESTER)).build();
+  }
+
+  /** Answers as a standby from now on. */
+  void standBy() {
+    answers = HttpApi.standingBy(coordinator.system(), () -> "another serves");
   }
 
   /** How many TLS engines the listener has created. */

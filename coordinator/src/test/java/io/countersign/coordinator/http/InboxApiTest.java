@@ -113,7 +113,7 @@ class InboxApiTest {
     assertProblem(api.call(ADA, path + "/approval", mixed), 422, "approval:signature");
     assertProblem(api.call(ADA, path + "/approval", other), 422, "approval:request");
     assertProblem(api.call(ADA, path + "/approval", "nonsense"), 422, "jws");
-    assertProblem(api.call(ADA, path + "/consent", good), 404, "a decision is");
+    assertProblem(api.call(ADA, path + "/consent", good), 404, "no such path");
     assertThat(json(api.call(ADA, path, "")).at("/view/people/approved").toString())
         .doesNotContain(ADA);
   }

@@ -135,7 +135,7 @@ class RecordsApiTest {
     HttpRequest text =
         HttpRequest.newBuilder(uri("/v1/records")).POST(BodyPublishers.ofString("{}")).build();
     assertProblem(operator.send(text, BodyHandlers.ofString()), 415, "unsupported-media-type");
-    assertProblem(get(operator, "/v1/records"), 404, "not-found");
+    assertProblem(get(operator, "/v1/records"), 405, "method-not-allowed");
     assertThat(ring.sequence()).isZero();
   }
 

@@ -85,10 +85,12 @@ class TokenApiTest {
     for (String wrong : List.of(token("4"), token("5"), "a", "countersign_")) {
       HttpResponse<String> refused = api.stranger("GET", "/v1/status", "", wrong);
       assertThat(refused.statusCode()).as(wrong).isEqualTo(401);
-      assertThat(refused.headers().firstValue("WWW-Authenticate")).contains("Bearer");
+      assertThat(refused.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"countersign\", error=\"invalid_token\"");
     }
     HttpResponse<String> nobody = api.stranger("GET", "/v1/status", "", "");
-    assertThat(nobody.statusCode()).isEqualTo(403);
+    assertThat(nobody.statusCode()).isEqualTo(401);
+    assertThat(nobody.headers().firstValue("WWW-Authenticate"))
+        .contains("Bearer realm=\"countersign\"");
     assertThat(nobody.body()).contains("not-a-requester");
   }
 
@@ -114,7 +116,9 @@ class TokenApiTest {
       json(other.send("/v1/tokens", body("orphan", token("8"), "read"), ""));
       own.take(own.ring(), RingChange.of(own.ring()).revoke(TestRing.REQUESTER));
 
-      assertThat(other.stranger("GET", "/v1/status", "", token("8")).body())
+      HttpResponse<String> refused = other.stranger("GET", "/v1/status", "", token("8"));
+      assertThat(refused.statusCode()).isEqualTo(401);
+      assertThat(refused.body())
           .contains("not-a-requester", "is revoked");
     } finally {
       other.end();
