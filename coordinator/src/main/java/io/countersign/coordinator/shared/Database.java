@@ -1,5 +1,7 @@
 package io.countersign.coordinator.shared;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,17 +32,26 @@ public record Database(String url, String user, String password, String life) {
   /** What every URL begins with. */
   public static final String SCHEME = "jdbc:postgresql:";
 
-  /** Name of the setting by which the journal knows who writes. */
-  private static final String LIFE = "countersign.life";
+  private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
   /**
-   * What the server does about a life that is cut off or frozen in the middle of something: it must
+   * The first statement of every session; start-up options would not do, because the URL can
+   * replace them and a pooler drops them. It tells the journal's fence who writes, makes commits
+   * wait for the disk, and has the server end a session that is cut off or frozen, so that it does
    * not keep the others waiting.
    */
-  private static final String LET_GO =
-      " -c idle_in_transaction_session_timeout=3000 -c lock_timeout=4000"
-          + " -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3"
-          + " -c tcp_user_timeout=11000";
+  private static final String SESSION_SETUP =
+      """
+      SELECT set_config('countersign.life', '%s', false),
+        set_config('synchronous_commit',
+          replace(current_setting('synchronous_commit'), 'off', 'on'), false),
+        set_config('idle_in_transaction_session_timeout', '3000', false),
+        set_config('lock_timeout', '4000', false),
+        set_config('tcp_keepalives_idle', '5', false),
+        set_config('tcp_keepalives_interval', '2', false),
+        set_config('tcp_keepalives_count', '3', false),
+        set_config('tcp_user_timeout', '11000', false)
+      """;
 
   private static final int VERSION = 1;
   private static final Duration CONNECT = Duration.ofSeconds(3);
@@ -68,14 +79,29 @@ public record Database(String url, String user, String password, String life) {
     properties.put("user", user);
     properties.put("password", password);
     properties.putAll(properties(answer));
-    return DriverManager.getConnection(url, properties);
+    Connection connection;
+    try {
+      connection = DriverManager.getConnection(url, properties);
+    } catch (SQLException e) {
+      throw DatabaseChecks.explained(e);
+    }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sessionSetup());
+      return connection;
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  /** The statement to run on each new connection. */
+  String sessionSetup() {
+    return SESSION_SETUP.formatted(life.replace("'", "''"));
   }
 
   /** What the driver is told for every connection. */
   Map<String, String> properties(Duration answer) {
     return Map.of(
-        "options",
-        "-c " + LIFE + "=" + life + LET_GO,
         "ApplicationName",
         "countersign",
         "connectTimeout",
@@ -96,15 +122,18 @@ public record Database(String url, String user, String password, String life) {
    * Makes the tables, if they are not there.
    *
    * @param genesis hash of the ring's record number 0
-   * @throws SQLException if the database cannot be used
+   * @throws SQLException if the database cannot be used; a {@link
+   *     java.sql.SQLNonTransientException} names what an operator has to change
    * @throws NotOurDatabase if it belongs to another ring, or to a later version
    */
   public void prepare(String ring, Octets genesis) throws SQLException {
     try (Connection connection = connect(Duration.ofSeconds(30));
         Statement statement = connection.createStatement()) {
+      requireOwnSession(connection);
       connection.setAutoCommit(false);
       statement.execute("SELECT pg_advisory_xact_lock(" + MAKING + ")");
       if (!isThere(statement)) {
+        DatabaseChecks.requireMayCreate(statement);
         statement.execute(script());
         try (PreparedStatement insert =
             connection.prepareStatement("INSERT INTO countersign_ring VALUES (1, ?, ?, ?)")) {
@@ -115,21 +144,35 @@ public record Database(String url, String user, String password, String life) {
         }
       }
       requireOurs(statement, genesis);
+      if (!DatabaseChecks.syncs(statement)) {
+        LOG.warn(
+            "the database runs with fsync = off, so a power cut can lose accepted requests: set"
+                + " fsync = on in postgresql.conf");
+      }
       connection.commit();
+    }
+  }
+
+  private void requireOwnSession(Connection connection) throws SQLException {
+    try (Connection other = connect(CONNECT)) {
+      DatabaseChecks.requireOwnSessions(connection, other);
     }
   }
 
   /**
    * Looks whether a ring could use it, and changes nothing.
    *
-   * @throws SQLException if it cannot be reached
+   * @throws SQLException as {@link #prepare}
    * @throws NotOurDatabase as {@link #prepare}
    */
   public void check(Octets genesis) throws SQLException {
     try (Connection connection = connect(CONNECT);
         Statement statement = connection.createStatement()) {
+      requireOwnSession(connection);
       if (isThere(statement)) {
         requireOurs(statement, genesis);
+      } else {
+        DatabaseChecks.requireMayCreate(statement);
       }
     }
   }
@@ -141,6 +184,7 @@ public record Database(String url, String user, String password, String life) {
   }
 
   private static void requireOurs(Statement statement, Octets genesis) throws SQLException {
+    DatabaseChecks.requireMayUse(statement);
     try (ResultSet row =
         statement.executeQuery("SELECT version, ring, genesis FROM countersign_ring")) {
       if (!row.next()) {

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.shared;
 
+import io.countersign.coordinator.CoordinatorLimits;
 import java.io.IOException;
 import java.sql.PreparedStatement;
 import io.countersign.coordinator.RequestDirectory;
@@ -20,6 +21,12 @@ public final class SharedJournal {
 
   /** Connections of one coordinator, beside that of its lease. */
   private static final int CONNECTIONS = 4;
+
+  /**
+   * The plug-in fails a write that finds its buffer full. Every open request may have one waiting;
+   * the rest is for tokens, and for writes that timed out and were sent again.
+   */
+  private static final int WRITES_WAITING = 2 * CoordinatorLimits.defaults().openRequests();
 
   /** Of the requests that ended, so many are remembered by a coordinator that begins. */
   private static final int ENDED = 200;
@@ -42,6 +49,7 @@ public final class SharedJournal {
     pool.put("password", database.password());
     pool.put("driver", "org.postgresql.Driver");
     pool.put("properties", database.properties(ANSWER));
+    pool.put("connectionInitSql", database.sessionSetup());
     pool.put("connectionTimeout", ANSWER.toMillis());
     pool.put("initializationFailTimeout", -1);
     pool.put("numThreads", CONNECTIONS);
@@ -57,6 +65,8 @@ public final class SharedJournal {
         // After a restart of the database it is tried again at once, and not half a minute later.
         PLUGIN_ID + ".circuit-breaker.reset-timeout",
         "1s",
+        PLUGIN_ID + ".bufferSize",
+        WRITES_WAITING,
         PLUGIN_ID + ".slick.profile",
         "slick.jdbc.PostgresProfile$",
         PLUGIN_ID + ".slick.db",

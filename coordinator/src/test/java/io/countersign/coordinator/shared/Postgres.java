@@ -43,12 +43,26 @@ public final class Postgres implements AutoCloseable {
       }
       Postgres made = new Postgres(binaries.orElseThrow(), folder, freePort());
       made.tool("initdb", "-D", made.data(), "-U", USER, "-A", "trust", "-E", "UTF8", "--locale=C");
-      String options = "-p %d -k %s -c fsync=off".formatted(made.port, folder);
+      made.createCertificate();
+      String options = "-p %d -k %s -c fsync=off -c ssl=on".formatted(made.port, folder);
       made.tool("pg_ctl", "-D", made.data(), "-l", folder + "/log", "-w", "-o", options, "start");
       return made;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void createCertificate() {
+    asOwner(
+        "openssl",
+        "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+        "-subj", "/CN=postgres", "-addext", "subjectAltName=IP:127.0.0.1",
+        "-keyout", data() + "/server.key", "-out", certificate().toString());
+  }
+
+  /** The server's self-signed certificate, for 127.0.0.1. */
+  public Path certificate() {
+    return Path.of(data(), "server.crt");
   }
 
   private static Optional<Path> binaries() {
@@ -83,11 +97,15 @@ public final class Postgres implements AutoCloseable {
   }
 
   private void tool(String name, String... arguments) {
+    asOwner(binaries.resolve(name).toString(), arguments);
+  }
+
+  private static void asOwner(String program, String... arguments) {
     List<String> command = new ArrayList<>();
     if (isRoot()) {
       command.addAll(List.of("runuser", "-u", USER, "--")); // It refuses to run as root.
     }
-    command.add(binaries.resolve(name).toString());
+    command.add(program);
     command.addAll(List.of(arguments));
     run(command);
   }

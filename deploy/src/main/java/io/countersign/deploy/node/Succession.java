@@ -264,7 +264,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     Coordinators seen = seen();
     String who;
     if (message.found() == null) {
-      who = "the coordinators' database cannot be reached: " + cause(message.failure());
+      who = "the coordinators' database cannot be used: " + cause(message.failure());
     } else if (message.found().other().isPresent()) {
       Lease.Holder holder = message.found().other().get();
       who =

@@ -1,0 +1,238 @@
+package io.countersign.coordinator.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.RecoveryCompleted;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import akka.persistence.typed.javadsl.SignalHandler;
+import com.typesafe.config.ConfigFactory;
+import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Databases as their administrators set them up, against a real PostgreSQL. */
+class DatabaseSetupTest {
+  private static final Octets GENESIS = Octets.ofHex("01".repeat(32));
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private static Postgres postgres;
+
+  @BeforeAll
+  static void start() {
+    postgres = Postgres.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (postgres != null) {
+      postgres.close();
+    }
+  }
+
+  @Test
+  void theHolderWritesDurablyWhateverOptionsTheUrlHas() throws SQLException {
+    Database plain = postgres.database();
+    execute(plain, "CREATE SCHEMA own");
+    Database database =
+        with(plain, "options=-c%20search_path%3Down%20-c%20synchronous_commit%3Doff");
+    database.prepare("ring", GENESIS);
+    execute(database, "ALTER TABLE event_journal ADD synced TEXT DEFAULT current_setting('synchronous_commit')");
+    ActorTestKit kit = kit(database);
+    try (Lease lease = new Lease(database, "c-1", "here:1")) {
+      assertThat(lease.take()).isTrue();
+      TestProbe<String> told = kit.createTestProbe();
+
+      kit.spawn(new Writer("one", told.getRef())).tell("event");
+
+      assertThat(told.receiveSeveralMessages(3, PATIENCE)).endsWith("stored");
+      assertThat(value(plain, "SELECT synced FROM own.event_journal")).isEqualTo("on");
+      assertThat(value(database, "SHOW synchronous_commit")).isEqualTo("on");
+      assertThat(value(database, "SHOW lock_timeout")).isEqualTo("4s");
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+
+  @Test
+  void aStricterSynchronousCommitStays() throws SQLException {
+    Database database = with(postgres.database(), "options=-c%20synchronous_commit%3Dremote_apply");
+
+    assertThat(value(database, "SHOW synchronous_commit")).isEqualTo("remote_apply");
+  }
+
+  /** Two clients of a pooler in transaction mode are given the same server session. */
+  @Test
+  void refusesASharedSession() throws SQLException {
+    try (Connection shared = postgres.database().connect(PATIENCE)) {
+      assertThatThrownBy(() -> DatabaseChecks.requireOwnSessions(shared, shared))
+          .isInstanceOf(SQLNonTransientException.class)
+          .hasMessageContaining("pool_mode = session");
+    }
+  }
+
+  @Test
+  void namesTheOptionForTheRootCertificate(@TempDir Path folder) throws SQLException {
+    Database database = postgres.database();
+    String verify = "sslmode=verify-full&sslrootcert=";
+
+    assertFault(with(database, verify + folder.resolve("root.crt")), "add sslrootcert=FILE");
+    assertFault(
+        with(database, "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory"),
+        "check that sslrootcert=FILE");
+    with(database, verify + postgres.certificate()).prepare("ring", GENESIS);
+  }
+
+  @Test
+  void namesTheRightsThatAreMissing() throws SQLException {
+    Database owner = postgres.database();
+    Database user = new Database(owner.url(), "clerk", "", "first");
+    assertFault(user, "check the user, the password file");
+    execute(owner, "CREATE ROLE clerk LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC");
+
+    assertFault(user, "GRANT USAGE, CREATE ON SCHEMA public TO clerk");
+    assertFault(with(user, "currentSchema=none"), "the schema in its search_path");
+    assertFault(new Database(owner.url() + "x", "clerk", "", "first"), "create the database");
+
+    owner.prepare("ring", GENESIS);
+    assertFault(user, "GRANT INSERT ON event_journal TO clerk");
+    assertThatThrownBy(() -> user.check(GENESIS))
+        .satisfies(fault -> execute(owner, String.valueOf(fault.getMessage()).replaceFirst(".* run ", "")));
+    user.prepare("ring", GENESIS);
+  }
+
+  /** The plug-in's own default of 1,000 is passed by far, even with its eight batches under way. */
+  @Test
+  void writesWaitWhileTheDatabaseIsSlow() throws SQLException {
+    int writers = 2_000;
+    Database database = with(postgres.database(), "socketTimeout=0");
+    database.prepare("ring", GENESIS);
+    execute(
+        database,
+        """
+        CREATE TABLE gate ();
+        CREATE FUNCTION wait() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          WHILE NOT EXISTS (SELECT FROM gate) LOOP PERFORM pg_sleep(0.05); END LOOP;
+          RETURN NULL;
+        END $$;
+        CREATE TRIGGER wait BEFORE INSERT ON event_journal EXECUTE FUNCTION wait()
+        """);
+    ActorTestKit kit = kit(database);
+    try (Lease lease = new Lease(database, "c-1", "here:1")) {
+      assertThat(kit.system().settings().config().getInt("jdbc-journal.bufferSize"))
+          .isGreaterThan(CoordinatorLimits.defaults().openRequests());
+      assertThat(lease.take()).isTrue();
+      TestProbe<String> told = kit.createTestProbe();
+      List<ActorRef<String>> all = new ArrayList<>();
+      for (int i = 0; i < writers; i++) {
+        all.add(kit.spawn(new Writer("writer-" + i, told.getRef())));
+      }
+      assertThat(told.receiveSeveralMessages(writers, PATIENCE)).containsOnly("recovered");
+
+      all.forEach(writer -> writer.tell("event"));
+      assertThat(told.receiveSeveralMessages(writers, PATIENCE)).containsOnly("writing");
+      execute(database, "INSERT INTO gate DEFAULT VALUES");
+
+      assertThat(told.receiveSeveralMessages(writers, PATIENCE)).containsOnly("stored");
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+
+  /** A persistent actor that stores each text it is sent, and reports its progress. */
+  private static final class Writer extends EventSourcedBehavior<String, String, String> {
+    private final ActorRef<String> told;
+
+    Writer(String id, ActorRef<String> told) {
+      super(PersistenceId.ofUniqueId(id));
+      this.told = told;
+    }
+
+    @Override
+    public String emptyState() {
+      return "";
+    }
+
+    @Override
+    public SignalHandler<String> signalHandler() {
+      return newSignalHandlerBuilder()
+          .onSignal(RecoveryCompleted.class, (state, signal) -> told.tell("recovered"))
+          .build();
+    }
+
+    @Override
+    public CommandHandler<String, String, String> commandHandler() {
+      return (state, text) -> {
+        told.tell("writing");
+        return Effect().persist(text).thenRun(() -> told.tell("stored"));
+      };
+    }
+
+    @Override
+    public EventHandler<String, String> eventHandler() {
+      return (state, event) -> event;
+    }
+  }
+
+  /** The product's settings, with time-outs that the speed of the machine cannot reach. */
+  private static ActorTestKit kit(Database database) {
+    return ActorTestKit.create(
+        ConfigFactory.parseMap(
+                Map.of(
+                    "jdbc-journal.circuit-breaker.call-timeout", PATIENCE,
+                    "jdbc-journal.recovery-event-timeout", PATIENCE,
+                    "jdbc-journal.slick.db.connectionTimeout", PATIENCE,
+                    "akka.actor.testkit.typed.default-timeout", PATIENCE,
+                    "akka.actor.testkit.typed.system-shutdown-default", PATIENCE))
+            .withFallback(ConfigFactory.parseMap(SharedJournal.settings(database))));
+  }
+
+  private static void assertFault(Database database, String step) {
+    assertThatThrownBy(() -> database.check(GENESIS))
+        .isInstanceOf(SQLNonTransientException.class)
+        .hasMessageContaining(step);
+    assertThatThrownBy(() -> database.prepare("ring", GENESIS))
+        .isInstanceOf(SQLNonTransientException.class)
+        .hasMessageContaining(step);
+  }
+
+  private static Database with(Database database, String query) {
+    return new Database(
+        database.url() + "?" + query, database.user(), database.password(), database.life());
+  }
+
+  private static void execute(Database database, String sql) throws SQLException {
+    try (Connection connection = database.connect(PATIENCE);
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private static String value(Database database, String query) throws SQLException {
+    try (Connection connection = database.connect(PATIENCE);
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      assertThat(row.next()).isTrue();
+      return row.getString(1);
+    }
+  }
+}
