@@ -1,5 +1,12 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.util.Map;
+import java.util.HashMap;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.SignedRequest;
 import java.io.IOException;
@@ -19,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * What the embedded journal holds: of requests that ended only the last are looked into at a
  * coordinator's start, however many there are. Of very many the oldest are left to an archive
  * beside the journal, but for those that are valid still: what was refused, cancelled or signed
- * must not be accepted again. Thread: safe for concurrent use.
+ * must not be accepted again. A revoked requester's may always leave, and one requester of several
+ * leaves a quarter of the journal to the others. Thread: safe for concurrent use.
  */
 public final class EmbeddedDirectory implements RequestDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedDirectory.class);
@@ -27,7 +35,16 @@ public final class EmbeddedDirectory implements RequestDirectory {
   /** How often a full journal is looked through for what may leave it. */
   private static final Duration AGAIN = Duration.ofMinutes(1);
 
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final String NEXT_STEP =
+      " ended but valid still: let new ones be valid for less time, revoke a requester who"
+          + " floods it, or have PostgreSQL";
+
+  /** Admin requests that are taken in an hour from a requester who has no room in the journal. */
+  private static final int ADMIN_PER_HOUR = 60;
+
   private final JournalFile journal;
+  private final Optional<Ring> ring;
   private final Clock clock;
   private final Bounds bounds;
   private final EventSerializer serializer = new EventSerializer();
@@ -36,6 +53,12 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   /** When it looked last for what may leave a full journal, in seconds since 1970. */
   private final AtomicLong looked = new AtomicLong();
+
+  /** By requester, the older ended requests that may not leave; as of the last count. */
+  private volatile Map<String, Integer> held = Map.of();
+
+  private final Map<String, Integer> adminThisHour = new HashMap<>();
+  private Instant hourEnds = Instant.MIN;
 
   /**
    * How many requests that ended stay in a journal.
@@ -50,11 +73,20 @@ public final class EmbeddedDirectory implements RequestDirectory {
     static final Bounds DEFAULT = new Bounds(50_000, 10_000, 5_000, 400_000);
   }
 
+  /** A directory that knows no ring: no requester has a share of its own or counts as revoked. */
   public EmbeddedDirectory(JournalFile journal, Clock clock) {
-    this(journal, clock, Bounds.DEFAULT);
+    this(journal, clock, Optional.empty(), Bounds.DEFAULT);
   }
 
-  EmbeddedDirectory(JournalFile journal, Clock clock, Bounds bounds) {
+  /**
+   * @param ring says who the requesters are, and who is revoked
+   */
+  public EmbeddedDirectory(JournalFile journal, Clock clock, Ring ring) {
+    this(journal, clock, Optional.of(ring), Bounds.DEFAULT);
+  }
+
+  EmbeddedDirectory(JournalFile journal, Clock clock, Optional<Ring> ring, Bounds bounds) {
+    this.ring = ring;
     this.journal = journal;
     this.clock = clock;
     this.bounds = bounds;
@@ -76,16 +108,42 @@ public final class EmbeddedDirectory implements RequestDirectory {
     if (journal.size() < bounds.full()) {
       return Optional.empty();
     }
+    lookAgain();
+    return Optional.of("the journal has " + journal.size() + " requests, most of them" + NEXT_STEP);
+  }
+
+  @Override
+  public Optional<String> whyFull(String requester, boolean admin) {
+    Optional<String> full = whyFull().or(() -> whyOverShare(requester));
+    return full.isPresent() && admin && takeAdminPlace(requester) ? Optional.empty() : full;
+  }
+
+  private Optional<String> whyOverShare(String requester) {
+    int count = held.getOrDefault(requester, 0);
+    if (count < bounds.full() / 4 * 3
+        || ring.filter(r -> r.inForce(Role.REQUESTER).size() > 1).isEmpty()) {
+      return Optional.empty();
+    }
+    lookAgain();
+    return Optional.of("the journal has " + count + " requests of " + requester + NEXT_STEP);
+  }
+
+  private synchronized boolean takeAdminPlace(String requester) {
+    Instant now = clock.instant();
+    if (now.isAfter(hourEnds) || hourEnds.isAfter(now.plus(HOUR))) {
+      hourEnds = now.plus(HOUR);
+      adminThisHour.clear();
+    }
+    return adminThisHour.merge(requester, 1, Integer::sum) <= ADMIN_PER_HOUR;
+  }
+
+  /** Some may have expired or been revoked, and none ends while none is taken. */
+  private void lookAgain() {
     long now = clock.instant().getEpochSecond();
     long last = looked.get();
     if (now > last + AGAIN.toSeconds() && looked.compareAndSet(last, now)) {
-      startArchiving(); // Some may have expired, and none ends while none is taken.
+      startArchiving();
     }
-    return Optional.of(
-        "the journal has "
-            + journal.size()
-            + " requests, most of them ended but valid still: let new ones be valid for less"
-            + " time, or have PostgreSQL");
   }
 
   @Override
@@ -122,7 +180,8 @@ public final class EmbeddedDirectory implements RequestDirectory {
   void archive() {
     try {
       Set<String> over = over();
-      if (over.size() >= (bounds.most() - bounds.kept()) / 2) {
+      boolean full = journal.size() >= bounds.full();
+      if (over.size() >= (full ? bounds.step() : (bounds.most() - bounds.kept()) / 2)) {
         journal
             .leaveOut(over)
             .ifPresent(
@@ -139,29 +198,40 @@ public final class EmbeddedDirectory implements RequestDirectory {
     }
   }
 
-  /** What may leave; empty while there are few. */
+  /** What may leave; empty while there are few. Counts the rest by requester. */
   private Set<String> over() throws IOException {
     List<String> ended = allEnded();
     Set<String> over = new HashSet<>();
+    Map<String, Integer> staying = new HashMap<>();
     if (ended.size() >= bounds.most()) {
       for (String id : ended.subList(0, ended.size() - bounds.kept())) {
-        if (isExpired(id)) {
+        Optional<SigningRequest> request = request(id);
+        if (request.filter(this::cannotReturn).isPresent()) {
           over.add(id);
+        } else {
+          request.ifPresent(r -> staying.merge(r.requester(), 1, Integer::sum));
         }
       }
     }
+    held = Map.copyOf(staying);
     return over;
   }
 
-  private boolean isExpired(String id) throws IOException {
-    long latest = clock.instant().getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
-    AtomicBoolean expired = new AtomicBoolean();
+  /** True if it would be refused if it were submitted again. Revocation is permanent. */
+  private boolean cannotReturn(SigningRequest request) {
+    return request.notAfter() < clock.instant().getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS
+        || ring.filter(r -> r.revokes(request.requester())).isPresent();
+  }
+
+  private Optional<SigningRequest> request(String id) throws IOException {
+    AtomicReference<SigningRequest> request = new AtomicReference<>();
     journal.first(
         id,
-        (manifest, octets) ->
-            expired.set(
-                serializer.fromBinary(octets, manifest) instanceof RequestEvent.Accepted accepted
-                    && SignedRequest.again(accepted.signedRequest()).notAfter() < latest));
-    return expired.get();
+        (manifest, octets) -> {
+          if (serializer.fromBinary(octets, manifest) instanceof RequestEvent.Accepted accepted) {
+            request.set(SignedRequest.again(accepted.signedRequest()));
+          }
+        });
+    return Optional.ofNullable(request.get());
   }
 }

@@ -1,5 +1,7 @@
 package io.countersign.coordinator;
 
+import java.util.Collections;
+import java.util.function.BooleanSupplier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.util.Collection;
@@ -10,14 +12,22 @@ import java.util.Optional;
 
 /**
  * Counts open requests and their documents, together and by requester: no requester can take the
- * whole coordinator for himself, unless he is the only one. Used by the guardian's thread alone.
+ * whole coordinator for himself, unless he is the only one. A few places beyond these limits are kept
+ * for each requester's changes of the ring. Used by the guardian's thread alone.
  */
 final class OpenRequests {
   /** A requester gets one part of so many. */
   private static final int PARTS = 4;
 
+  /** Admin requests that one requester may have open however many other requests are. */
+  private static final int ADMIN_PLACES = 4;
+
+  /** The most by which admin requests may exceed the limit of open requests. */
+  static final int ADMIN_PLACES_IN_ALL = 256;
+
   private final CoordinatorLimits limits;
-  private final boolean shared;
+  private final BooleanSupplier shared;
+  private final Map<Octets, String> adminRequesters = new HashMap<>();
   private final Map<Octets, Entry> entries = new HashMap<>();
   private final Map<String, Sum> byRequester = new HashMap<>();
   private Sum all = Sum.NONE;
@@ -37,9 +47,9 @@ final class OpenRequests {
   }
 
   /**
-   * @param shared whether there is more than one requester
+   * @param shared whether there is more than one requester who is not revoked
    */
-  OpenRequests(CoordinatorLimits limits, boolean shared) {
+  OpenRequests(CoordinatorLimits limits, BooleanSupplier shared) {
     this.limits = limits;
     this.shared = shared;
   }
@@ -48,7 +58,7 @@ final class OpenRequests {
   Optional<String> whyFull(String requester, long octets) {
     Optional<String> full =
         whyFull("", all, octets, limits.openRequests(), limits.openContentOctets());
-    if (full.isPresent() || !shared) {
+    if (full.isPresent() || !shared.getAsBoolean()) {
       return full;
     }
     long oneDocument = Math.min(limits.openContentOctets(), Wire.MAX_CONTENT);
@@ -77,8 +87,17 @@ final class OpenRequests {
     return Optional.empty();
   }
 
-  void put(Octets id, String requester, long octets) {
+  /** True if one of the places kept for this requester's admin requests is free. */
+  boolean hasAdminPlace(String requester) {
+    return size() - ADMIN_PLACES_IN_ALL < limits.openRequests()
+        && Collections.frequency(adminRequesters.values(), requester) < ADMIN_PLACES;
+  }
+
+  void put(Octets id, String requester, long octets, boolean admin) {
     remove(id);
+    if (admin) {
+      adminRequesters.put(id, requester);
+    }
     entries.put(id, new Entry(requester, octets));
     all = all.with(octets);
     byRequester.put(requester, byRequester.getOrDefault(requester, Sum.NONE).with(octets));
@@ -89,6 +108,7 @@ final class OpenRequests {
     if (entry == null) {
       return;
     }
+    adminRequesters.remove(id);
     all = all.without(entry.octets);
     Sum left = byRequester.getOrDefault(entry.requester, Sum.NONE).without(entry.octets);
     if (left.requests <= 0) {

@@ -1,5 +1,7 @@
 package io.countersign.coordinator;
 
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import akka.actor.typed.ActorRef;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -53,10 +55,10 @@ final class Registry {
   private RequestDirectory journal = List::of;
 
   /**
-   * @param shared whether there is more than one requester
+   * @param shared whether there is more than one requester who is not revoked
    * @param asksJournal whether requests that ended long ago need not be known
    */
-  Registry(CoordinatorLimits limits, boolean shared, boolean asksJournal) {
+  Registry(CoordinatorLimits limits, BooleanSupplier shared, boolean asksJournal) {
     this.limits = limits;
     this.asksJournal = asksJournal;
     this.open = new OpenRequests(limits, shared);
@@ -136,12 +138,17 @@ final class Registry {
 
   /**
    * Why no other request of this requester can be taken; empty if one can. Whoever fills the
-   * journal can be revoked yet.
+   * journal or the places for open requests can be revoked yet.
    */
   Optional<String> whyFull(SigningRequest request, long octets) {
-    Optional<String> full =
-        request.key().equals(RingRecord.SWA) ? Optional.empty() : journal.whyFull();
-    return full.isPresent() ? full : whyFull(request.requester(), octets);
+    boolean admin = isAdmin(request.key());
+    boolean reserved = admin && unread.isEmpty() && open.hasAdminPlace(request.requester());
+    Optional<String> full = reserved ? Optional.empty() : whyFull(request.requester(), octets);
+    return full.or(() -> journal.whyFull(request.requester(), admin));
+  }
+
+  private static boolean isAdmin(String key) {
+    return key.equals(RingRecord.SWA);
   }
 
   Optional<String> whyFull(String requester, long octets) {
@@ -151,10 +158,10 @@ final class Registry {
   }
 
   /** Counts a request as open from before it is stored. */
-  void admit(Octets id, String requester, long octets) {
+  void admit(Octets id, String requester, String key, long octets) {
     known.add(id);
     admitted.add(id);
-    open.put(id, requester, octets);
+    open.put(id, requester, octets, isAdmin(key));
   }
 
   int open() {
@@ -192,7 +199,7 @@ final class Registry {
     boolean recovered = recovering.remove(id);
     admitted.remove(id);
     if (!view.over()) {
-      open.put(id, view.requester(), octets);
+      open.put(id, view.requester(), octets, isAdmin(view.key()));
       openViews.put(id, view);
       return List.of();
     }
@@ -268,21 +275,30 @@ final class Registry {
    * The requests of a requester, newest first; if there are more, ended ones are left out first.
    */
   List<RequestView> views(String requester, int max) {
-    return views(view -> view.requester().equals(requester), NEWEST, max);
+    Predicate<RequestView> own = view -> view.requester().equals(requester);
+    return views(openViews.values().stream().filter(own).sorted(NEWEST), own, max);
   }
 
   /**
    * The requests that concern an agent, newest first. If there are more, those that wait longest
-   * stay: they would end before he sees them.
+   * stay: they would end before he sees them. Requesters and keys take turns, so that a flood of
+   * requests hides no other.
    */
   List<RequestView> inbox(String agent, Ring ring, int max) {
-    return views(view -> Matter.concerns(agent, view.key(), ring), NEWEST.reversed(), max);
+    Predicate<RequestView> concerns = view -> Matter.concerns(agent, view.key(), ring);
+    Map<List<String>, Integer> taken = new HashMap<>();
+    Map<Integer, List<RequestView>> turns = new TreeMap<>();
+    for (RequestView view : openViews.values().stream().filter(concerns).sorted(NEWEST.reversed()).toList()) {
+      int turn = taken.merge(List.of(view.requester(), view.key()), 1, Integer::sum);
+      turns.computeIfAbsent(turn, unused -> new ArrayList<>()).add(view);
+    }
+    return views(turns.values().stream().flatMap(List::stream), concerns, max);
   }
 
   private List<RequestView> views(
-      Predicate<RequestView> kind, Comparator<RequestView> openFirst, int max) {
+      Stream<RequestView> waiting, Predicate<RequestView> kind, int max) {
     return Stream.concat(
-            openViews.values().stream().filter(kind).sorted(openFirst),
+waiting,
             endedViews.values().stream().filter(kind).sorted(NEWEST))
         .limit(max)
         .sorted(NEWEST)

@@ -70,7 +70,7 @@ final class RequestActors {
         message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Coordinator.BUSY_RETRY));
         return Behaviors.same();
       }
-      registry.admit(id, requester, octets);
+      registry.admit(id, requester, message.request().request().key(), octets);
     }
     var submitted = new RequestInput.Submitted(message.request(), content, message.approvals());
     child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));

@@ -40,6 +40,16 @@ public interface RequestDirectory {
     return Optional.empty();
   }
 
+  /**
+   * Why the journal takes no further request of this requester; empty if it takes one, which the
+   * caller then submits.
+   *
+   * @param admin true for a change of the ring
+   */
+  default Optional<String> whyFull(String requester, boolean admin) {
+    return admin ? Optional.empty() : whyFull();
+  }
+
   /** Whether the journal has a request; false where that takes long, and it has to be asked. */
   default boolean holds(String persistenceId) {
     return false;

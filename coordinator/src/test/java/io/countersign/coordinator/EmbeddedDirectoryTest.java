@@ -1,5 +1,9 @@
 package io.countersign.coordinator;
 
+import java.time.ZoneOffset;
+import java.util.Optional;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.journal.JournalFile;
@@ -65,6 +69,44 @@ class EmbeddedDirectoryTest {
     }
   }
 
+  @Test
+  void oneRequesterCannotFillItAndRevokingFreesTheirPlaces(@TempDir Path folder) throws IOException {
+    try (FakeNet net = new FakeNet(RING);
+        TestCoordinator coordinator = TestCoordinator.start(RING, net, folder)) {
+      net.agents.forEachName(net::kill);
+      for (int i = 0; i < 7; i++) {
+        SignedRequest request = request();
+        coordinator.submit(request, DOCUMENT);
+        TestCoordinator.await(
+            coordinator.ask(
+                to -> new CoordinatorCommand.Cancel(request.id(), TestRing.REQUESTER, to)));
+      }
+    }
+    Ring ring = RING.freshRing();
+    // In 1970 no look is due and nothing has expired, so only this thread archives.
+    Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
+    try (JournalFile journal = JournalFile.open(folder, Clock.systemUTC())) {
+      EmbeddedDirectory directory =
+          new EmbeddedDirectory(
+              journal, clock, Optional.of(ring), new EmbeddedDirectory.Bounds(3, 1, 1, 8));
+      directory.archive();
+
+      assertThat(directory.whyFull(TestRing.REQUESTER, false))
+          .hasValueSatisfying(why -> assertThat(why).contains("6 requests of operator"));
+      assertThat(directory.whyFull(TestRing.VISITOR, false)).isEmpty();
+      for (int i = 0; i < 60; i++) {
+        assertThat(directory.whyFull(TestRing.REQUESTER, true)).isEmpty();
+      }
+      assertThat(directory.whyFull(TestRing.REQUESTER, true)).as("nor with admin ones").isPresent();
+      assertThat(journal.size()).isEqualTo(7);
+
+      RING.take(ring, RingChange.of(ring).revoke(TestRing.REQUESTER));
+      directory.archive();
+
+      assertThat(journal.size()).isEqualTo(1);
+    }
+  }
+
   private static void assertEvidence(Path folder, Octets id) throws IOException {
     MemoryRecords records = MemoryRecords.from(RING.text());
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(folder, "archive-*")) {
@@ -81,10 +123,10 @@ class EmbeddedDirectoryTest {
       Path folder, Clock clock, EmbeddedDirectory.Bounds bounds, Octets oldest, boolean held)
       throws IOException {
     try (JournalFile journal = JournalFile.open(folder, Clock.systemUTC())) {
-      EmbeddedDirectory directory = new EmbeddedDirectory(journal, clock, bounds);
+      EmbeddedDirectory directory = new EmbeddedDirectory(journal, clock, Optional.empty(), bounds);
       assertThat(directory.whyFull()).isEmpty();
       assertThat(
-              new EmbeddedDirectory(journal, clock, new EmbeddedDirectory.Bounds(7, 2, 1, 3))
+              new EmbeddedDirectory(journal, clock, Optional.empty(), new EmbeddedDirectory.Bounds(7, 2, 1, 3))
                   .whyFull())
           .hasValueSatisfying(why -> assertThat(why).contains("valid for less"));
       directory.archive();

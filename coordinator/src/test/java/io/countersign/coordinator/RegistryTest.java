@@ -19,7 +19,7 @@ class RegistryTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Octets ID = id(1);
 
-  private final Registry registry = new Registry(CoordinatorLimits.defaults(), true, false);
+  private final Registry registry = new Registry(CoordinatorLimits.defaults(), () -> true, false);
   private final TestProbe<RequestEntity.Message> actor = KIT.createTestProbe();
 
   @AfterAll
@@ -118,7 +118,7 @@ class RegistryTest {
 
   @Test
   void forgetsARequestThatWasNeverStored() {
-    registry.admit(ID, "operator", 100);
+    registry.admit(ID, "operator", "main", 100);
     registry.started(ID, actor.getRef());
 
     assertThat(registry.stopped(ID, actor.getRef())).isFalse();
@@ -128,7 +128,7 @@ class RegistryTest {
 
   @Test
   void forgetsARequestThatCouldNotBeStored() {
-    registry.admit(ID, "operator", 100);
+    registry.admit(ID, "operator", "main", 100);
     registry.started(ID, actor.getRef());
 
     registry.notStored(ID, actor.getRef());
@@ -141,7 +141,7 @@ class RegistryTest {
 
   @Test
   void resumesARequestThatWasStoredBeforeItsActorStopped() {
-    registry.admit(ID, "operator", 100);
+    registry.admit(ID, "operator", "main", 100);
     registry.started(ID, actor.getRef());
     registry.notStored(ID, actor.getRef());
     registry.seen(ID, RequestBench.voting("parallel").view(), 100);
@@ -152,7 +152,7 @@ class RegistryTest {
 
   @Test
   void wantsAnOpenRequestToRunAgain() {
-    registry.admit(ID, "operator", 100);
+    registry.admit(ID, "operator", "main", 100);
     registry.started(ID, actor.getRef());
     registry.seen(ID, RequestBench.voting("parallel").view(), 100);
 
@@ -164,8 +164,8 @@ class RegistryTest {
   @Test
   void boundsTheOctetsOfOpenDocuments() {
     long most = CoordinatorLimits.defaults().openContentOctets();
-    Registry ofOne = new Registry(CoordinatorLimits.defaults(), false, false);
-    ofOne.admit(ID, "operator", most - 10);
+    Registry ofOne = new Registry(CoordinatorLimits.defaults(), () -> false, false);
+    ofOne.admit(ID, "operator", "main", most - 10);
 
     assertThat(ofOne.whyFull("operator", 10)).isEqualTo(Optional.empty());
     assertThat(ofOne.whyFull("operator", 11).orElseThrow())
@@ -175,7 +175,7 @@ class RegistryTest {
   @Test
   void leavesRoomForOtherRequesters() {
     long quarter = CoordinatorLimits.defaults().openContentOctets() / 4;
-    registry.admit(ID, "greedy", quarter);
+    registry.admit(ID, "greedy", "main", quarter);
 
     assertThat(registry.whyFull("greedy", 0)).isEmpty();
     assertThat(registry.whyFull("greedy", 1).orElseThrow())
@@ -187,7 +187,7 @@ class RegistryTest {
   @Test
   void boundsTheRequestsOfOneRequester() {
     int quarter = CoordinatorLimits.defaults().openRequests() / 4;
-    IntStream.range(0, quarter).forEach(i -> registry.admit(id(i), "greedy", 0));
+    IntStream.range(0, quarter).forEach(i -> registry.admit(id(i), "greedy", "main", 0));
 
     assertThat(registry.whyFull("greedy", 0).orElseThrow())
         .isEqualTo(quarter + " requests of greedy are open, at most " + quarter);
@@ -238,16 +238,55 @@ class RegistryTest {
     assertThat(registry.inbox("nobody", ring, 2)).isEmpty();
   }
 
+  @Test
+  void waitingRequestsDoNotKeepTheRingsAdministrationOut() {
+    Registry ofOne = new Registry(CoordinatorLimits.defaults(), () -> false, false);
+    SigningRequest admin = Rings.LARGE.adminRequest(new byte[1], Instant.now()).request();
+    for (int i = 0; i < 10_000; i++) {
+      assertThat(ofOne.whyFull("operator", 100)).isEmpty();
+      ofOne.admit(id(i), "operator", "main", 100);
+    }
+    assertThat(ofOne.whyFull("operator", 100)).isPresent();
+    IntStream.range(0, 4).forEach(i -> ofOne.admit(id(20_000 + i), "greedy", admin.key(), 1));
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(ofOne.whyFull(admin, 1)).isEmpty();
+      ofOne.admit(id(30_000 + i), admin.requester(), admin.key(), 1);
+    }
+
+    assertThat(ofOne.whyFull(admin, 1)).as("these places are bounded too").isPresent();
+    ofOne.notStored(id(30_000), actor.getRef());
+    assertThat(ofOne.whyFull(admin, 1)).isEmpty();
+  }
+
+  @Test
+  void aFloodHidesNoOtherRequestInAnInbox() {
+    RequestView open = RequestBench.voting("parallel").view();
+    for (int i = 1; i <= 5; i++) {
+      registry.seen(id(i), accepted(open, "greedy", "main", i), 0);
+    }
+    registry.seen(id(6), accepted(open, "greedy", "swa", 6), 0);
+    registry.seen(id(7), accepted(open, "operator", "main", 7), 0);
+
+    assertThat(registry.inbox("agent-1-1", Rings.SMALL.ring(), 4))
+        .extracting(RequestView::accepted)
+        .containsExactly(7L, 6L, 2L, 1L);
+  }
+
   private static RequestView accepted(RequestView v, long when) {
+    return accepted(v, v.requester(), v.key(), when);
+  }
+
+  private static RequestView accepted(RequestView v, String requester, String key, long when) {
     return new RequestView(
         v.id(),
         v.name(),
-        v.key(),
+        key,
         v.algorithm(),
         v.mode(),
         v.digest(),
         v.size(),
-        v.requester(),
+        requester,
         v.state(),
         v.people(),
         v.devices(),

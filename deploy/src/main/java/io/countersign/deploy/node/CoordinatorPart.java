@@ -131,7 +131,7 @@ final class CoordinatorPart implements NodePart {
           }
           JournalFile journal = SyncedJournal.get(context.getSystem()).file();
           CoordinatorSetup setup =
-              setup(outbox, new EmbeddedDirectory(journal, clock), keys.records());
+              setup(outbox, new EmbeddedDirectory(journal, clock, keys.ring()), keys.records());
           ActorRef<CoordinatorCommand> coordinator =
               context.spawn(Coordinator.create(setup), "coordinator");
           context.watch(coordinator);
