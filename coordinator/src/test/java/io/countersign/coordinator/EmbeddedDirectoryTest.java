@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.journal.JournalArchive;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import io.countersign.protocol.evidence.Ring;
@@ -111,6 +112,9 @@ class EmbeddedDirectoryTest {
     MemoryRecords records = MemoryRecords.from(RING.text());
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(folder, "archive-*")) {
       Path archive = archives.iterator().next();
+      String whole = RequestDirectory.PREFIX + id.hex();
+      assertThat(JournalArchive.persistenceIds(archive, whole.substring(0, 30)))
+          .containsExactly(whole);
       EvidenceFile file = ArchivedRequest.evidence(archive, id, RING.ring(), records).orElseThrow();
       assertThat(
               EvidenceCheck.combine(file, RING.pin(), TestEvidence.subject(DOCUMENT)).requestId())

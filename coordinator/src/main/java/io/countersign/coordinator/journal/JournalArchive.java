@@ -1,5 +1,8 @@
 package io.countersign.coordinator.journal;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
@@ -23,6 +26,33 @@ public final class JournalArchive {
    * @throws IOException if the file is no journal or cannot be read
    */
   public static void read(Path file, String persistenceId, Reader reader) throws IOException {
+    scan(
+        file,
+        write -> {
+          if (write.persistenceId().equals(persistenceId)) {
+            write.events().forEach(e -> reader.event(e.serializerManifest(), e.octets()));
+          }
+        });
+  }
+
+  /**
+   * The persistence ids in a file that begin with a prefix.
+   *
+   * @throws IOException as {@link #read}
+   */
+  public static SortedSet<String> persistenceIds(Path file, String prefix) throws IOException {
+    SortedSet<String> ids = new TreeSet<>();
+    scan(
+        file,
+        write -> {
+          if (write.persistenceId().startsWith(prefix)) {
+            ids.add(write.persistenceId());
+          }
+        });
+    return ids;
+  }
+
+  private static void scan(Path file, Consumer<FramePayload.Write> writes) throws IOException {
     try (SeekableByteChannel in = Files.newByteChannel(file)) {
       Optional<Integer> version = Frame.version(JournalScan.read(in, 0, Frame.FILE_HEADER_OCTETS));
       if (version.isEmpty() || version.get() != JournalLimits.VERSION) {
@@ -39,9 +69,8 @@ public final class JournalArchive {
           }
           return;
         }
-        if (frame.payload() instanceof FramePayload.Write write
-            && write.persistenceId().equals(persistenceId)) {
-          write.events().forEach(event -> reader.event(event.serializerManifest(), event.octets()));
+        if (frame.payload() instanceof FramePayload.Write write) {
+          writes.accept(write);
         }
         at += Frame.HEADER_OCTETS + frame.octets().length;
       }
