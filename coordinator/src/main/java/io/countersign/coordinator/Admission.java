@@ -1,7 +1,7 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.evidence.AdminDocument;
-import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -36,8 +36,8 @@ public final class Admission {
     SignedRequest request = SignedRequest.verified(text, ring);
     request.requireRequesterIn(ring);
     request.requireValidAt(now);
-    Matter.of(request, content, ring);
-    if (request.request().purpose().equals(ContentKind.ADMIN.purpose()) && content.isPresent()) {
+    Matter.admitted(request, content, ring);
+    if (SigningRule.isRingRecord(request.request()) && content.isPresent()) {
       AdminDocument.read(request.request(), content.get().toByteArray(), ring); // I3
     }
     return request;

@@ -14,6 +14,7 @@ import io.countersign.coordinator.journal.FaultyStore;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
@@ -268,12 +269,13 @@ class HttpApiTest {
   }
 
   @Test
-  void refusesTheDigestOfADocumentThatCouldHaveTravelled() throws Exception {
-    HttpResponse<String> response =
-        post(operator, "{\"request\": \"" + digestOnly(Wire.MAX_CONTENT).jws().text() + "\"}");
+  void takesADigestWhoseSizeIsUnknown() throws Exception {
+    SignedRequest request = digestOnly(SigningRequest.SIZE_UNKNOWN);
 
-    assertProblem(response, 422, "refused");
-    assertThat(json(response).get("detail").asText()).contains("with its content only");
+    HttpResponse<String> response =
+        post(operator, "{\"request\": \"" + request.jws().text() + "\"}");
+
+    assertThat(response.statusCode()).isEqualTo(202);
   }
 
   @Test
