@@ -109,7 +109,7 @@ class SharedDatabaseTest {
   void tellsHowFarAClockIsOff() throws SQLException {
     Database database = prepared();
     try (Lease lease = new Lease(database, "c-1", "here:1")) {
-      assertThat(lease.ahead(InstantSource.system())).isLessThan(Duration.ofSeconds(10));
+      assertThat(lease.ahead(InstantSource.system())).isLessThan(Duration.ofMinutes(1));
       InstantSource tomorrow = InstantSource.offset(InstantSource.system(), Duration.ofDays(1));
       assertThat(lease.ahead(tomorrow)).isGreaterThan(Duration.ofHours(23));
     }

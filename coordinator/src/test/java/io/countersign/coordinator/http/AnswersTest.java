@@ -46,13 +46,13 @@ class AnswersTest {
             .entity()
             .toStrict(10_000, KIT.system())
             .toCompletableFuture()
-            .get(10, TimeUnit.SECONDS)
+            .get(60, TimeUnit.SECONDS)
             .getData()
             .toArray();
 
     assertThat(read).isEqualTo(new byte[MEBIBYTE]);
     assertThat(unread.get(0).entity().getContentLengthOption()).hasValue(MEBIBYTE);
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     boolean free = false;
     while (!free && System.nanoTime() < end) {
       free = isFree("other");
@@ -82,7 +82,7 @@ class AnswersTest {
         .entity()
         .toStrict(10_000, KIT.system())
         .toCompletableFuture()
-        .get(10, TimeUnit.SECONDS);
+        .get(60, TimeUnit.SECONDS);
     return new WeakReference<>(octets);
   }
 

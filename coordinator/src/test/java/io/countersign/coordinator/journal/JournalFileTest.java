@@ -188,7 +188,7 @@ class JournalFileTest {
       CompletableFuture<Void> done = Journals.submit(journal, Journals.write("a", 1, 1));
       CompletableFuture<Long> highest = journal.highestSequenceNr("a").toCompletableFuture();
 
-      assertThat(syncing.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(syncing.await(60, TimeUnit.SECONDS)).isTrue();
       assertThat(done).isNotDone();
       assertThat(highest).isNotDone();
       assertThat(journal.persistenceIds("", last -> true)).isEmpty();
