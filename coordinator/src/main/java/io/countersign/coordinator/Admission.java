@@ -1,6 +1,5 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
@@ -8,6 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.LinkedHashMap;

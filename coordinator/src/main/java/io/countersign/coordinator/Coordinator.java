@@ -66,7 +66,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.tokens = new TokenDesk(setup.clock());
     this.registry =
         new Registry(
-            setup.limits(), () -> setup.ring().inForce(Role.REQUESTER).size() > 1, setup.standbys());
+            setup.limits(),
+            () -> setup.ring().inForce(Role.REQUESTER).size() > 1,
+            setup.standbys());
     InstantSource steady =
         new SteadyTime(setup.clock().instant(), () -> NodeClock.nanosOf(setup.clock()));
     this.statusViews = new StatusViews(setup, steady);
@@ -79,7 +81,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             "liveness");
     // A request waits for one record at a time, so that a slow disk never finds this queue full.
     CoordinatorLimits limits = setup.limits();
-    int most = limits.openRequests() + OpenRequests.ADMIN_PLACES_IN_ALL + limits.recoveries() + Scribe.NOTES_WAITING + 1;
+    int most =
+        limits.openRequests()
+            + OpenRequests.ADMIN_PLACES_IN_ALL
+            + limits.recoveries()
+            + Scribe.NOTES_WAITING
+            + 1;
     this.log = GroupCommitter.start(setup.log().log(), most);
     Tally tally = new Tally();
     this.scribe = context.spawn(Scribe.create(setup, log, tally, self), "scribe");

@@ -1,24 +1,24 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
-import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

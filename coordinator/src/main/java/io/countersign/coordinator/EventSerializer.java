@@ -42,6 +42,7 @@ final class EventSerializer extends SerializerWithStringManifest {
   static final Map<String, Class<? extends RequestEvent>> TYPES =
       Map.ofEntries(
           Map.entry("accepted/1", RequestEvent.Accepted.class),
+          Map.entry("accepted/2", RequestEvent.AcceptedWithoutDocument.class),
           Map.entry("approvals-gathered/1", RequestEvent.ApprovalsGathered.class),
           Map.entry("agent-declined/1", RequestEvent.AgentDeclined.class),
           Map.entry("dissented/1", RequestEvent.Dissented.class),

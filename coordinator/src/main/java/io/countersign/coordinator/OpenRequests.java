@@ -1,19 +1,19 @@
 package io.countersign.coordinator;
 
-import java.util.Collections;
-import java.util.function.BooleanSupplier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Counts open requests and their documents, together and by requester: no requester can take the
- * whole coordinator for himself, unless he is the only one. A few places beyond these limits are kept
- * for each requester's changes of the ring. Used by the guardian's thread alone.
+ * whole coordinator for himself, unless he is the only one. A few places beyond these limits are
+ * kept for each requester's changes of the ring. Used by the guardian's thread alone.
  */
 final class OpenRequests {
   /** A requester gets one part of so many. */

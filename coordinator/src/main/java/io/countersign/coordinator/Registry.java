@@ -1,7 +1,5 @@
 package io.countersign.coordinator;
 
-import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import akka.actor.typed.ActorRef;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -288,7 +288,8 @@ final class Registry {
     Predicate<RequestView> concerns = view -> Matter.concerns(agent, view.key(), ring);
     Map<List<String>, Integer> taken = new HashMap<>();
     Map<Integer, List<RequestView>> turns = new TreeMap<>();
-    for (RequestView view : openViews.values().stream().filter(concerns).sorted(NEWEST.reversed()).toList()) {
+    for (RequestView view :
+        openViews.values().stream().filter(concerns).sorted(NEWEST.reversed()).toList()) {
       int turn = taken.merge(List.of(view.requester(), view.key()), 1, Integer::sum);
       turns.computeIfAbsent(turn, unused -> new ArrayList<>()).add(view);
     }
@@ -297,9 +298,7 @@ final class Registry {
 
   private List<RequestView> views(
       Stream<RequestView> waiting, Predicate<RequestView> kind, int max) {
-    return Stream.concat(
-waiting,
-            endedViews.values().stream().filter(kind).sorted(NEWEST))
+    return Stream.concat(waiting, endedViews.values().stream().filter(kind).sorted(NEWEST))
         .limit(max)
         .sorted(NEWEST)
         .toList();

@@ -25,6 +25,17 @@ sealed interface RequestEvent {
       implements RequestEvent {}
 
   /**
+   * The replacement of {@link Accepted} in a shared database once the request has ended: the same
+   * without the document.
+   */
+  record AcceptedWithoutDocument(String signedRequest, long at) implements Old {
+    @Override
+    public Accepted today() {
+      return new Accepted(signedRequest, null, at);
+    }
+  }
+
+  /**
    * All approvals that count at a device: its quorum, or as many as there were when a person gave
    * his.
    *
@@ -134,7 +145,7 @@ sealed interface RequestEvent {
     }
   }
 
-  /** An event as an earlier version kept it. */
+  /** A stored form of an event that is read as another one. */
   sealed interface Old extends RequestEvent {
     /** The same as this version has it. */
     RequestEvent today();

@@ -1,13 +1,11 @@
 package io.countersign.coordinator;
 
-import io.countersign.coordinator.journal.JournalArchive;
-import java.time.ZoneOffset;
-import java.util.Optional;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.coordinator.journal.JournalFile;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -23,8 +21,10 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,7 +71,8 @@ class EmbeddedDirectoryTest {
   }
 
   @Test
-  void oneRequesterCannotFillItAndRevokingFreesTheirPlaces(@TempDir Path folder) throws IOException {
+  void oneRequesterCannotFillItAndRevokingFreesTheirPlaces(@TempDir Path folder)
+      throws IOException {
     try (FakeNet net = new FakeNet(RING);
         TestCoordinator coordinator = TestCoordinator.start(RING, net, folder)) {
       net.agents.forEachName(net::kill);
@@ -130,7 +131,8 @@ class EmbeddedDirectoryTest {
       EmbeddedDirectory directory = new EmbeddedDirectory(journal, clock, Optional.empty(), bounds);
       assertThat(directory.whyFull()).isEmpty();
       assertThat(
-              new EmbeddedDirectory(journal, clock, Optional.empty(), new EmbeddedDirectory.Bounds(7, 2, 1, 3))
+              new EmbeddedDirectory(
+                      journal, clock, Optional.empty(), new EmbeddedDirectory.Bounds(7, 2, 1, 3))
                   .whyFull())
           .hasValueSatisfying(why -> assertThat(why).contains("valid for less"));
       directory.archive();

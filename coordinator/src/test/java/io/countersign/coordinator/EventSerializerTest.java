@@ -28,6 +28,7 @@ class EventSerializerTest {
 
   static {
     SAMPLES.put("accepted/1", new RequestEvent.Accepted("a.b.c", Octets.ofHex("00ff"), 1795254000));
+    SAMPLES.put("accepted/2", new RequestEvent.AcceptedWithoutDocument("a.b.c", 1795254000));
     SAMPLES.put(
         "approvals-gathered/1",
         new RequestEvent.ApprovalsGathered("cobalt", List.of("d.e.f", "g.h.i"), 1795254001));

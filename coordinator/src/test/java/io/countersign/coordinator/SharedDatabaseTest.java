@@ -1,6 +1,5 @@
 package io.countersign.coordinator;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,19 +8,26 @@ import io.countersign.coordinator.shared.Lease;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.coordinator.shared.Postgres;
 import io.countersign.coordinator.shared.SharedJournal;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -171,6 +177,90 @@ class SharedDatabaseTest {
               TestCoordinator.await(
                   successor.ask(to -> new CoordinatorCommand.FindIds(prefix, 9, to))))
           .isEqualTo(new CoordinatorCommand.Ids(List.of(request.id())));
+    }
+  }
+
+  @Test
+  void dropsTheDocumentsOfEndedRequestsOnceAllCoordinatorsCanReadThat()
+      throws IOException, SQLException {
+    TestRing three = TestRing.withThreeCoordinators(2, 3);
+    Ring ring = three.ring();
+    Database database = postgres.database();
+    database.prepare(ring.name(), ring.genesis());
+    SharedJournal journal = new SharedJournal(database);
+    SignedRequest signed = request(three);
+    SignedRequest cancelled = request(three);
+    SignedRequest open = request(three);
+    try (Lease lease = new Lease(database, TestRing.COORDINATOR, "here:1")) {
+      assertThat(lease.take()).isTrue();
+      CoordinatorCommand.Found before;
+      try (FakeNet net = new FakeNet(three);
+          TestCoordinator first = TestCoordinator.standby(three, net, folder, database)) {
+        first.system().tell(new CoordinatorCommand.Serve(journal.requests()));
+        first.submit(signed, DOCUMENT);
+        before = first.found(signed.id(), PATIENCE);
+        net.cut();
+        first.submit(open, DOCUMENT);
+        first.submit(cancelled, DOCUMENT);
+        TestCoordinator.await(
+            first.ask(to -> new CoordinatorCommand.Cancel(cancelled.id(), TestRing.REQUESTER, to)));
+      }
+      Runnable cleaner = journal.documentCleaner(TestRing.COORDINATOR, ring);
+
+      for (Ring.Party other : ring.parties(Role.COORDINATOR)) {
+        if (!other.name().equals(TestRing.COORDINATOR)) {
+          cleaner.run();
+          assertThat(withDocument(database)).as(other.name() + " is not upgraded yet").hasSize(3);
+          new SharedJournal(life(database, other.name())).documentCleaner(other.name(), ring).run();
+        }
+      }
+      cleaner.run();
+
+      assertThat(withDocument(database)).containsExactly(RequestDirectory.PREFIX + open.id().hex());
+      try (FakeNet net = new FakeNet(three);
+          TestCoordinator next = TestCoordinator.standby(three, net, folder, database)) {
+        next.system().tell(new CoordinatorCommand.Serve(journal.requests()));
+
+        CoordinatorCommand.Found after = next.found(signed.id(), Duration.ZERO);
+        assertThat(after.view().state()).isEqualTo("signed");
+        assertThat(evidence(three, after).octets()).isEqualTo(evidence(three, before).octets());
+        assertThat(after.signature().orElseThrow().octets())
+            .isEqualTo(before.signature().orElseThrow().octets());
+        assertThat(next.found(open.id(), PATIENCE).view().state()).isEqualTo("signed");
+        assertThat(next.submit(cancelled, DOCUMENT))
+            .isInstanceOfSatisfying(
+                CoordinatorCommand.Found.class,
+                again -> assertThat(again.view().state()).isEqualTo("refused"));
+      }
+      cleaner.run();
+      assertThat(withDocument(database)).isEmpty();
+    }
+  }
+
+  private static SignedRequest request(TestRing ring) {
+    return ring.request(
+        DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "parallel", Instant.now());
+  }
+
+  private static EvidenceFile evidence(TestRing ring, CoordinatorCommand.Found found)
+      throws IOException {
+    return found.signature().orElseThrow().evidence().complete(MemoryRecords.from(ring.text()));
+  }
+
+  /** The persistence ids that have the document's bytes in any event. */
+  private static List<String> withDocument(Database database) throws SQLException {
+    try (Connection connection =
+            DriverManager.getConnection(database.url(), database.user(), database.password());
+        Statement statement = connection.createStatement();
+        ResultSet rows =
+            statement.executeQuery(
+                "SELECT persistence_id FROM event_journal"
+                    + " WHERE position('Nine crates.'::bytea IN event_payload) > 0")) {
+      List<String> ids = new ArrayList<>();
+      while (rows.next()) {
+        ids.add(rows.getString(1));
+      }
+      return ids;
     }
   }
 

@@ -14,9 +14,8 @@ import java.util.Set;
  * be, another ends, which is the one that has been of least use for longest. So whoever opens
  * thousands and says nothing keeps nobody out. First go those that never asked anything, if they
  * are more than a quarter of all, and of them the oldest of the largest group (by address, and by
- * whether the TLS handshake has begun); then those
- * that ask nothing now; then those that wait for an answer, which they can ask for again. Thread:
- * safe for concurrent use.
+ * whether the TLS handshake has begun); then those that ask nothing now; then those that wait for
+ * an answer, which they can ask for again. Thread: safe for concurrent use.
  */
 final class Callers {
   /** Those that never asked anything are one part of so many, at most. */
@@ -98,7 +97,9 @@ final class Callers {
     Map<Group, Set<Caller>> groups = new LinkedHashMap<>();
     Set<Caller> most = Set.of();
     for (Caller caller : callers) {
-      Set<Caller> same = groups.computeIfAbsent(new Group(caller.from, caller.handshaking), group -> new LinkedHashSet<>());
+      Set<Caller> same =
+          groups.computeIfAbsent(
+              new Group(caller.from, caller.handshaking), group -> new LinkedHashSet<>());
       same.add(caller);
       most = same.size() > most.size() ? same : most;
     }

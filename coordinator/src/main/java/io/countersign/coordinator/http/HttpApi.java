@@ -1,15 +1,15 @@
 package io.countersign.coordinator.http;
 
-import akka.http.javadsl.model.HttpMethods;
-import java.util.List;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import io.countersign.coordinator.CoordinatorCommand;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

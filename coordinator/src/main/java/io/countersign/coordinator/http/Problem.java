@@ -1,10 +1,9 @@
 package io.countersign.coordinator.http;
 
-import java.util.List;
-import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpCharsets;
 import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
@@ -15,6 +14,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -77,12 +77,15 @@ final class Problem extends RuntimeException {
   }
 
   static Problem badToken(String detail) {
-    return of(UNAUTHORIZED, "Not a token", "bad-token", "the access token does not count: " + detail).unauthenticated(INVALID_TOKEN);
+    return of(
+            UNAUTHORIZED, "Not a token", "bad-token", "the access token does not count: " + detail)
+        .unauthenticated(INVALID_TOKEN);
   }
 
   /** The same problem with status 401 and a challenge. */
   Problem unauthenticated(String challenge) {
-    return new Problem(UNAUTHORIZED, title, code, check, detail, request, header("WWW-Authenticate", challenge));
+    return new Problem(
+        UNAUTHORIZED, title, code, check, detail, request, header("WWW-Authenticate", challenge));
   }
 
   boolean isUnauthenticated() {
@@ -109,7 +112,14 @@ final class Problem extends RuntimeException {
   static Problem methodNotAllowed(String detail, List<String> allowed) {
     String code = "method-not-allowed";
     String allow = String.join(", ", allowed);
-    return new Problem(405, "Method not allowed", code, code, detail + "; use " + allow, null, header("Allow", allow));
+    return new Problem(
+        405,
+        "Method not allowed",
+        code,
+        code,
+        detail + "; use " + allow,
+        null,
+        header("Allow", allow));
   }
 
   static Problem slowBody(String detail) {
@@ -153,7 +163,8 @@ final class Problem extends RuntimeException {
 
   static Problem unwritable(String detail, Duration retryAfter) {
     String code = "journal-unwritable";
-    return new Problem(503, "The journal cannot be written", code, code, detail, null, retry(retryAfter));
+    return new Problem(
+        503, "The journal cannot be written", code, code, detail, null, retry(retryAfter));
   }
 
   static Problem standby(String who) {
@@ -206,14 +217,14 @@ final class Problem extends RuntimeException {
 
   HttpResponse response() {
     return HttpResponse.create()
-            .addHeaders(headers)
-            .withStatus(StatusCodes.get(status))
-            .withEntity(
-                HttpEntities.create(
-                    ContentTypes.create(
-                        MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8)),
-                    Json.write(
-                        new Document(
-                            "urn:countersign:" + code, title, status, detail, code, request))));
+        .addHeaders(headers)
+        .withStatus(StatusCodes.get(status))
+        .withEntity(
+            HttpEntities.create(
+                ContentTypes.create(
+                    MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8)),
+                Json.write(
+                    new Document(
+                        "urn:countersign:" + code, title, status, detail, code, request))));
   }
 }

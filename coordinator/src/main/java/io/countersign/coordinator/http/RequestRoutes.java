@@ -85,14 +85,21 @@ final class RequestRoutes {
       case "" -> found(id, requester, waitFor).thenApply(found -> Routes.ok(whole(found)));
       case "signature" -> found(id, requester, Duration.ZERO).thenApply(RequestRoutes::signature);
       case "evidence" -> found(id, requester, Duration.ZERO).thenCompose(evidence::show);
-      case "events" -> found(id, requester, Duration.ZERO).thenApply(now -> isAfterLastEvent(request, now.view()) ? HttpResponse.create().withStatus(StatusCodes.NO_CONTENT) : events(id, requester));
+      case "events" ->
+          found(id, requester, Duration.ZERO)
+              .thenApply(
+                  now ->
+                      isAfterLastEvent(request, now.view())
+                          ? HttpResponse.create().withStatus(StatusCodes.NO_CONTENT)
+                          : events(id, requester));
       default -> throw Routes.noSuchPath(request);
     };
   }
 
   private CompletionStage<HttpResponse> submit(
       HttpRequest request, String requester, Duration waitFor) {
-    Optional<String> key = request.getHeader(IDEMPOTENCY_KEY).map(header -> unquoted(header.value()));
+    Optional<String> key =
+        request.getHeader(IDEMPOTENCY_KEY).map(header -> unquoted(header.value()));
     return bodies
         .read(request, SubmitBody.class)
         .thenCompose(

@@ -1,13 +1,13 @@
 package io.countersign.coordinator.journal;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** The file of a journal that nobody has open, or a copy; it is read through each time. */
 public final class JournalArchive {

@@ -1,7 +1,5 @@
 package io.countersign.coordinator.shared;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +14,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The PostgreSQL database that the coordinators of a ring share, as one life of one of them sees
@@ -177,13 +177,13 @@ public record Database(String url, String user, String password, String life) {
     }
   }
 
-  private static boolean isThere(Statement statement) throws SQLException {
+  static boolean isThere(Statement statement) throws SQLException {
     try (ResultSet found = statement.executeQuery("SELECT to_regclass('countersign_ring')")) {
       return found.next() && found.getString(1) != null;
     }
   }
 
-  private static void requireOurs(Statement statement, Octets genesis) throws SQLException {
+  static void requireOurs(Statement statement, Octets genesis) throws SQLException {
     DatabaseChecks.requireMayUse(statement);
     try (ResultSet row =
         statement.executeQuery("SELECT version, ring, genesis FROM countersign_ring")) {

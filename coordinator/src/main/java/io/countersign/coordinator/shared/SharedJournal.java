@@ -1,10 +1,11 @@
 package io.countersign.coordinator.shared;
 
 import io.countersign.coordinator.CoordinatorLimits;
-import java.io.IOException;
-import java.sql.PreparedStatement;
 import io.countersign.coordinator.RequestDirectory;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,7 +32,8 @@ public final class SharedJournal {
   /** Of the requests that ended, so many are remembered by a coordinator that begins. */
   private static final int ENDED = 200;
 
-  private static final String ENDING =
+  /** The condition for the last event of a request. */
+  static final String ENDING =
       "(event_ser_manifest LIKE 'signed/%' OR event_ser_manifest LIKE 'failed/%'"
           + " OR event_ser_manifest LIKE 'expired/%')";
 
@@ -71,6 +73,16 @@ public final class SharedJournal {
         "slick.jdbc.PostgresProfile$",
         PLUGIN_ID + ".slick.db",
         pool);
+  }
+
+  /**
+   * A task that removes the documents of ended requests. Every coordinator runs it regularly, one
+   * run at a time, on a thread that may wait; it logs its own failures.
+   *
+   * @param coordinator the name of this one
+   */
+  public Runnable documentCleaner(String coordinator, Ring ring) {
+    return new DocumentCleaner(database, coordinator, ring);
   }
 
   /** Which requests it holds now. */

@@ -8,6 +8,7 @@
  *   {@link Lease}          held by one coordinator's life; the journal takes events from nobody else
  *   {@link SharedJournal}  Akka's settings of the journal, and which requests it holds
  *   {@link SharedRecords}  the ring's records after number 0
+ *   {@link DocumentCleaner}  removes the documents of ended requests
  * </pre>
  */
 @NullMarked

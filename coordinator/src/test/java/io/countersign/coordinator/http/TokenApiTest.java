@@ -85,7 +85,8 @@ class TokenApiTest {
     for (String wrong : List.of(token("4"), token("5"), "a", "countersign_")) {
       HttpResponse<String> refused = api.stranger("GET", "/v1/status", "", wrong);
       assertThat(refused.statusCode()).as(wrong).isEqualTo(401);
-      assertThat(refused.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"countersign\", error=\"invalid_token\"");
+      assertThat(refused.headers().firstValue("WWW-Authenticate"))
+          .contains("Bearer realm=\"countersign\", error=\"invalid_token\"");
     }
     HttpResponse<String> nobody = api.stranger("GET", "/v1/status", "", "");
     assertThat(nobody.statusCode()).isEqualTo(401);
@@ -118,8 +119,7 @@ class TokenApiTest {
 
       HttpResponse<String> refused = other.stranger("GET", "/v1/status", "", token("8"));
       assertThat(refused.statusCode()).isEqualTo(401);
-      assertThat(refused.body())
-          .contains("not-a-requester", "is revoked");
+      assertThat(refused.body()).contains("not-a-requester", "is revoked");
     } finally {
       other.end();
     }

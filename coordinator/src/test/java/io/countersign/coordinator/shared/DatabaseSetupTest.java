@@ -56,7 +56,9 @@ class DatabaseSetupTest {
     Database database =
         with(plain, "options=-c%20search_path%3Down%20-c%20synchronous_commit%3Doff");
     database.prepare("ring", GENESIS);
-    execute(database, "ALTER TABLE event_journal ADD synced TEXT DEFAULT current_setting('synchronous_commit')");
+    execute(
+        database,
+        "ALTER TABLE event_journal ADD synced TEXT DEFAULT current_setting('synchronous_commit')");
     ActorTestKit kit = kit(database);
     try (Lease lease = new Lease(database, "c-1", "here:1")) {
       assertThat(lease.take()).isTrue();
@@ -116,7 +118,9 @@ class DatabaseSetupTest {
     owner.prepare("ring", GENESIS);
     assertFault(user, "GRANT INSERT ON event_journal TO clerk");
     assertThatThrownBy(() -> user.check(GENESIS))
-        .satisfies(fault -> execute(owner, String.valueOf(fault.getMessage()).replaceFirst(".* run ", "")));
+        .satisfies(
+            fault ->
+                execute(owner, String.valueOf(fault.getMessage()).replaceFirst(".* run ", "")));
     user.prepare("ring", GENESIS);
   }
 

@@ -55,9 +55,21 @@ public final class Postgres implements AutoCloseable {
   private void createCertificate() {
     asOwner(
         "openssl",
-        "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-        "-subj", "/CN=postgres", "-addext", "subjectAltName=IP:127.0.0.1",
-        "-keyout", data() + "/server.key", "-out", certificate().toString());
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:P-256",
+        "-nodes",
+        "-subj",
+        "/CN=postgres",
+        "-addext",
+        "subjectAltName=IP:127.0.0.1",
+        "-keyout",
+        data() + "/server.key",
+        "-out",
+        certificate().toString());
   }
 
   /** The server's self-signed certificate, for 127.0.0.1. */

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import com.typesafe.config.Config;
@@ -37,6 +38,7 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A coordinator: its log, its requests from the journal, and {@code /v1}. */
 final class CoordinatorPart implements NodePart {
+  /** How often the documents of ended requests are removed from a shared database. */
+  private static final Duration CLEANING = Duration.ofSeconds(15);
+
   private final String name;
   private final NodeConfig.CoordinatorPart config;
   private final NodeKeys keys;
@@ -127,6 +132,7 @@ final class CoordinatorPart implements NodePart {
             ActorRef<Succession.Message> succession =
                 context.spawn(Succession.create(parts(database.get(), outbox, door)), "succession");
             context.watch(succession);
+            startCleaning(context.getSystem(), database.get());
             return mailbox(envelope -> succession.tell(new Succession.Arrived(envelope)));
           }
           JournalFile journal = SyncedJournal.get(context.getSystem()).file();
@@ -139,6 +145,16 @@ final class CoordinatorPart implements NodePart {
           return mailbox(
               envelope -> coordinator.tell(new CoordinatorCommand.FromNetwork(envelope)));
         });
+  }
+
+  private void startCleaning(ActorSystem<?> system, Database shared) {
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            CLEANING,
+            CLEANING,
+            new SharedJournal(shared).documentCleaner(name, keys.ring()),
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
   }
 
   private Succession.Parts parts(Database shared, Outbox outbox, Door door) {
