@@ -6,6 +6,7 @@ import io.countersign.protocol.testing.TestRing;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,7 @@ class BadInputTest {
     List<Socket> silent = new ArrayList<>();
     try {
       for (int i = 0; i < most + 100; i++) {
-        silent.add(new Socket("127.0.0.1", api.port()));
+        silent.add(new Socket(InetAddress.getLoopbackAddress(), api.port()));
         if (i % 400 == 0) {
           assertThat(said(HEALTH)).contains("\"status\"");
         }
@@ -67,7 +68,7 @@ class BadInputTest {
     List<Socket> silent = new ArrayList<>();
     try {
       for (int i = 0; i < 300; i++) {
-        silent.add(new Socket("127.0.0.1", own.port()));
+        silent.add(new Socket(InetAddress.getLoopbackAddress(), own.port()));
       }
 
       assertThat(said(own, HEALTH)).startsWith("HTTP/1.1 ");
