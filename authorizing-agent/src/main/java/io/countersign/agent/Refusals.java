@@ -22,10 +22,10 @@ final class Refusals {
 
   /**
    * Asking again later may help: a request begins, an agent comes back from his holiday, a node
-   * that was away learns of a new key (M26).
+   * that was away learns of a new key (M26) or takes the record before the one to be approved.
    */
   private static final Set<String> PASSING =
-      Set.of("request:not-yet", "request:key", "agent:policy");
+      Set.of("request:not-yet", "request:key", "agent:policy", "ring-record:sequence");
 
   private Refusals() {}
 

@@ -1,9 +1,9 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PublicDataSize;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
-import io.countersign.protocol.thresholdrsa.ProofOfCorrectness;
 import java.util.List;
 
 /**
@@ -24,24 +24,13 @@ final class DealSize {
   private static long chars(List<PlanKey> keys) {
     long json = ROOM;
     for (PlanKey key : keys) {
-      long k = key.bits() / 8;
-      long proof =
-          (long) ProofOfCorrectness.CHALLENGE_OCTETS
-              + ProofOfCorrectness.responseOctets(key.bits());
+      json += PublicDataSize.of(key);
       for (Family family : key.families()) {
-        PerfectHashFamily phf = PerfectHashFamily.of(family, key.tOfN());
-        long rows = phf.size();
-        long values = rows * phf.parts();
-        json += values * hex(k);
-        json += family == Family.MULT ? values * (hex(k) + hex(proof)) : 0;
-        json += base64(rows * k) * key.devices().size();
+        long rows = PerfectHashFamily.of(family, key.tOfN()).size();
+        json += base64(rows * (key.bits() / 8)) * key.devices().size();
       }
     }
     return base64(json);
-  }
-
-  private static long hex(long octets) {
-    return 2 * octets + 8; // Quotes, commas, brackets.
   }
 
   private static long base64(long octets) {

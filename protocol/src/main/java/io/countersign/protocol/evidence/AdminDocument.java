@@ -55,10 +55,21 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     if (!jws.algorithm().equals("RS256") || !jws.keyId().equals(swa)) {
       throw new EvidenceException("content:admin", "is not for the swa key of this ring");
     }
-    RingRecord record = Json.read("ring-record", jws.payload().toByteArray(), RingRecord.class);
-    List<Ring.KeySet> further = ring.requireNext(record, jws.payloadSha256());
-    Guards.requireMany(record.guards());
-    return new AdminDocument(record.sequence(), Octets.ofHex(record.previous()), further);
+    RingView now = ring.view();
+    RingView next = now.nextUnsigned(jws);
+    List<Ring.KeySet> further = Ring.requireProposal(now, next);
+    Guards.requireMany(next.record.guards());
+    return new AdminDocument(next.record.sequence(), now.hash, further);
+  }
+
+  /**
+   * The ring as a document would leave it, in whichever version the document is written. A record
+   * that carries an unfinished part of a change leaves everything as it is.
+   *
+   * @throws EvidenceException if it is not a valid next record
+   */
+  public static RingRecord proposed(byte[] octets, Ring ring) {
+    return ring.view().nextUnsigned(parse(octets)).record;
   }
 
   /** Nothing verifies here: the signature is what is asked for. The parser wants one. */

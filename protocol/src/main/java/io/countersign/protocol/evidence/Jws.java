@@ -27,6 +27,10 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
 
   private static final Set<String> ALGORITHMS = Set.of("ES256", "RS256");
 
+  /** A key signs the revision of its own record, and may be restricted to one of these. */
+  private static final Set<String> KEY_ALGORITHMS =
+      Set.of("RS384", "RS512", "PS256", "PS384", "PS512");
+
   /** One signer has one header for each type; none that we write has more characters. */
   private static final int USUAL_HEADER = 256;
 
@@ -102,7 +106,9 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
       throw new EvidenceException("jws", "not a compact JWS");
     }
     Header header = parts[0].length() <= USUAL_HEADER ? HEADERS.of(parts[0]) : header(parts[0]);
-    if (!ALGORITHMS.contains(header.alg())) {
+    boolean byRingKey =
+        header.typ().equals(KeyRecord.TYPE) && KEY_ALGORITHMS.contains(header.alg());
+    if (!ALGORITHMS.contains(header.alg()) && !byRingKey) {
       throw new EvidenceException(
           "jws", "algorithm '" + Name.printable(header.alg()) + "', want ES256 or RS256");
     }

@@ -31,6 +31,9 @@ public final class Ring {
   /** A message server has its device's name and this. */
   public static final String MESSAGE_SERVER_SUFFIX = "-server";
 
+  /** The most keys of which one device may hold shares; deleted keys do not count. */
+  public static final int MAX_KEYS_PER_DEVICE = KeySets.MOST;
+
   private final Octets genesis;
   private volatile RingView view;
 
@@ -179,6 +182,11 @@ public final class Ring {
       return view.record.sequence();
     }
 
+    /** As {@link Ring#formatVersion}, once this record is in force. */
+    public int formatVersion() {
+      return view.formatVersion;
+    }
+
     /** SHA-256 of its payload. */
     public Octets hash() {
       return view.hash;
@@ -219,10 +227,30 @@ public final class Ring {
    */
   List<KeySet> requireNext(RingRecord record, Octets hash) {
     RingView now = view;
-    return now.next(record, hash).keys.values().stream()
+    return requireProposal(now, now.next(record, hash));
+  }
+
+  /**
+   * Applies the checks for a record that is not signed yet.
+   *
+   * @return the keys that it brings
+   */
+  static List<KeySet> requireProposal(RingView now, RingView next) {
+    RingSuccession.checkProposed(now, next);
+    return next.keys.values().stream()
         .filter(
             key -> now.keys.values().stream().noneMatch(k -> k.recordId().equals(key.recordId())))
         .toList();
+  }
+
+  /** The record in force, as one consistent snapshot. */
+  RingView view() {
+    return view;
+  }
+
+  /** The format version that a party needs in order to read all records of this ring so far. */
+  public int formatVersion() {
+    return view.formatVersion;
   }
 
   /** Whether this is the record in force, whatever its signature. */
@@ -278,7 +306,7 @@ public final class Ring {
     return genesis;
   }
 
-  /** The record in force. */
+  /** The record in force: its whole content, in whichever version it was written. */
   public RingRecord record() {
     return view.record;
   }

@@ -9,9 +9,10 @@ import java.util.Map;
  * The record of a ring: who its parties are, and its keys. Number 0 is pinned by the SHA-256 of its
  * payload in every node.conf; each later one is valid only when signed by the {@code swa} key
  * (DESIGN.md "Decided now" 3). This is the payload; {@link Ring} is the checked view that programs
- * use.
+ * use. A record that was written in version 2, as a list of changes, is resolved to this form when
+ * it is read; {@link RecordDraft} chooses the version to write.
  *
- * @param v version, 1
+ * @param v version of this form, 1
  * @param ring name of the ring
  * @param sequence 0 for the first record
  * @param previous SHA-256 of the payload before it in hex; 64 zeros for number 0

@@ -2,6 +2,8 @@ package io.countersign.protocol.evidence;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import java.nio.charset.StandardCharsets;
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.interfaces.RSAPublicKey;
 import java.util.LinkedHashMap;
@@ -34,9 +36,20 @@ final class RingView {
 
   final Map<String, GuardPolicy> guards;
 
-  private RingView(RingRecord record, Octets hash, Optional<RingView> before) {
+  /** The format version that a party needs in order to read all records up to this one. */
+  final int formatVersion;
+
+  final PendingChanges pending;
+
+  private RingView(
+      RingRecord record,
+      Octets hash,
+      Optional<RingView> before,
+      int version,
+      PendingChanges pending) {
     this.record = record;
     this.hash = hash;
+    this.pending = pending;
     this.hashes =
         Stream.concat(before.stream().flatMap(last -> last.hashes.stream()), Stream.of(hash))
             .toList();
@@ -54,6 +67,19 @@ final class RingView {
             .map(last -> KeySets.next(last, record.keys(), parties, agents.values()))
             .orElseGet(() -> KeySets.first(record.keys(), parties, agents.values()));
     this.replaced = before.map(last -> replaced(last, swa())).orElse(List.of());
+    this.formatVersion =
+        Math.max(
+            Math.max(version, keyFormatVersion(record)),
+            before.map(last -> last.formatVersion).orElse(version));
+  }
+
+  /** The latest format version among the key records in a record. */
+  static int keyFormatVersion(RingRecord record) {
+    return record.keys().stream()
+        .map(key -> Jws.parse(key.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS))
+        .mapToInt(jws -> Json.version("key-record", jws.payload().toByteArray(), Versions.RECORDS))
+        .max()
+        .orElse(RingRecord.VERSION);
   }
 
   private static List<Ring.KeySet> replaced(RingView last, Ring.KeySet swa) {
@@ -75,6 +101,7 @@ final class RingView {
           "ring-record:pin",
           "the record has hash " + jws.payloadSha256().hex() + ", node.conf pins " + pin.hex());
     }
+    check(version(jws) == RingRecord.VERSION, "record number 0 is written in version 1");
     RingRecord record = read(jws);
     check(record.sequence() == 0, "a pinned record has number 0, got " + record.sequence());
     check(
@@ -90,7 +117,7 @@ final class RingView {
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is wrong (A9)
    */
   static RingView first(RingRecord record, Octets hash) {
-    return new RingView(record, hash, Optional.empty());
+    return new RingView(record, hash, Optional.empty(), RingRecord.VERSION, PendingChanges.NONE);
   }
 
   /**
@@ -101,7 +128,28 @@ final class RingView {
   RingView next(String text) {
     Jws jws = parse(text);
     requireSigned(jws);
-    return next(read(jws), jws.payloadSha256());
+    return nextUnsigned(jws);
+  }
+
+  /** As {@link #next(String)}, without looking at the signature. */
+  RingView nextUnsigned(Jws jws) {
+    if (version(jws) == RingRecord.VERSION) {
+      return next(read(jws), jws.payloadSha256());
+    }
+    RingRecordV2 part = Json.read("ring-record", jws.payload().toByteArray(), RingRecordV2.class);
+    RingRecord unchanged =
+        part.with(record.parties(), record.agents(), record.keys(), record.guards());
+    RingSuccession.checkFollows(this, unchanged);
+    PendingChanges changes = pending.plus(part);
+    if (part.completesChanges()) {
+      byte[] json = changes.text().getBytes(StandardCharsets.US_ASCII);
+      RecordDelta delta = Json.read("ring-record", json, RecordDelta.class);
+      return next(delta.applyTo(record, part), jws.payloadSha256(), part.v());
+    }
+    check(
+        part.issued() == record.issued(),
+        "a record that does not complete its changes keeps the time of the one before it");
+    return new RingView(unchanged, jws.payloadSha256(), Optional.of(this), part.v(), changes);
   }
 
   /**
@@ -111,8 +159,12 @@ final class RingView {
    *     ring-record:change}
    */
   RingView next(RingRecord record, Octets hash) {
+    return next(record, hash, RingRecord.VERSION);
+  }
+
+  private RingView next(RingRecord record, Octets hash, int version) {
     RingSuccession.check(this, record);
-    RingView next = new RingView(record, hash, Optional.of(this));
+    RingView next = new RingView(record, hash, Optional.of(this), version, PendingChanges.NONE);
     RingSuccession.checkRights(this, next);
     RingSuccession.checkUsable(next);
     return next;
@@ -129,6 +181,10 @@ final class RingView {
 
   private static Jws parse(String text) {
     return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS);
+  }
+
+  private static int version(Jws jws) {
+    return Json.version("ring-record", jws.payload().toByteArray(), RingRecordV2.VERSION);
   }
 
   private static RingRecord read(Jws jws) {

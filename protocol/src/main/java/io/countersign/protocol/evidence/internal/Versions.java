@@ -15,6 +15,12 @@ public final class Versions {
   /** The JSON field that holds a format's version. */
   public static final String FIELD = "v";
 
+  /**
+   * The latest version of ring records and key records that this build reads. A node announces it,
+   * and a ring writes no record that one of its nodes cannot read.
+   */
+  public static final int RECORDS = 2;
+
   private static final ClassValue<OptionalInt> LATEST =
       new ClassValue<>() {
         @Override

@@ -1,0 +1,108 @@
+package io.countersign.protocol.evidence;
+
+
+/**
+ * The next document that the admin key has to sign for a change of the ring, in the earliest format
+ * that can hold it. Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes,
+ * and is used if the whole record is too long, contains something of version 2, or follows a record
+ * of version 2.
+ *
+ * @param unsigned the record without its signature
+ * @param version the format version that every node must read
+ * @param remaining how many more records the change needs after this one; usually 0. Once this one
+ *     is in force, ask for the next draft of the same change
+ */
+public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
+
+  /**
+   * Writes the next record.
+   *
+   * @param wanted the ring as it shall be, from {@link RingChange#record}; its place in the chain
+   *     is taken from {@code ring}
+   * @param earliest the earliest version to use; 1 unless the change needs rules of a later one
+   * @param maxBytes the longest document that can be signed
+   * @throws EvidenceException {@code ring-record} if the changes are too long for any number of
+   *     records
+   */
+  public static RecordDraft of(Ring ring, RingRecord wanted, int earliest, int maxBytes) {
+    RingView view = ring.view();
+    int needed = Math.max(view.formatVersion, RingView.keyFormatVersion(wanted));
+    if (Math.max(earliest, needed) == RingRecord.VERSION) {
+      Jws.Unsigned whole = RingChange.unsigned(ring, following(ring, wanted));
+      if (whole.input().length() <= maxBytes) {
+        return new RecordDraft(whole, RingRecord.VERSION, 0);
+      }
+    }
+    String changes = Json.writeAscii(RecordDelta.between(view.record, wanted));
+    int from = view.pending.carriedOf(changes);
+    int room = room(view, maxBytes);
+    int to = endOfPart(changes, from, room);
+    int remaining = 0;
+    for (int at = to; at < changes.length(); at = endOfPart(changes, at, room)) {
+      remaining++;
+    }
+    RingRecordV2 part =
+        new RingRecordV2(
+            RingRecordV2.VERSION,
+            view.record.ring(),
+            view.record.sequence() + 1,
+            view.hash.hex(),
+            remaining == 0 ? wanted.issued() : view.record.issued(),
+            changes.length(),
+            from,
+            changes.substring(from, to));
+    return new RecordDraft(unsigned(view, part), RingRecordV2.VERSION, remaining);
+  }
+
+  /** The same content as the successor of the record in force. */
+  public static RingRecord following(Ring ring, RingRecord wanted) {
+    RingView view = ring.view();
+    return new RingRecord(
+        wanted.v(),
+        wanted.ring(),
+        view.record.sequence() + 1,
+        view.hash.hex(),
+        wanted.issued(),
+        wanted.parties(),
+        wanted.agents(),
+        wanted.keys(),
+        wanted.guards());
+  }
+
+  private static Jws.Unsigned unsigned(RingView view, RingRecordV2 record) {
+    return Jws.unsigned(
+        "RS256", RingRecord.TYPE, Ring.serial(view.swa().publicKey()), Json.write(record));
+  }
+
+  /** Bytes of payload that are left for the changes, with the longest numbers around them. */
+  private static int room(RingView view, int maxBytes) {
+    RingRecordV2 frame =
+        new RingRecordV2(
+            RingRecordV2.VERSION,
+            view.record.ring(),
+            Long.MAX_VALUE,
+            view.hash.hex(),
+            Long.MAX_VALUE,
+            RingRecordV2.MAX_LENGTH,
+            RingRecordV2.MAX_LENGTH - 1,
+            "{");
+    int room = (maxBytes - unsigned(view, frame).input().length()) / 4 * 3;
+    if (room < 2) {
+      throw new IllegalArgumentException("no record fits into " + maxBytes + " bytes");
+    }
+    return room;
+  }
+
+  /** Quotes and backslashes take two bytes inside a JSON string. */
+  private static int endOfPart(String changes, int from, int room) {
+    int left = room;
+    for (int at = from; at < changes.length(); at++) {
+      char c = changes.charAt(at);
+      left -= c == '"' || c == '\\' ? 2 : 1;
+      if (left < 0) {
+        return at;
+      }
+    }
+    return changes.length();
+  }
+}
