@@ -197,7 +197,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
     }
     for (Ring.Party party : ring.parties()) {
       if (!party.revoked()) {
-        tell(party.name(), party.role(), logged.next().text());
+        tell(party.name(), party.role(), logged.next().text(), logged.next().formatVersion());
       }
     }
     timers.startSingleTimer(new Told(logged.next(), logged.replyTo()), HEAD_START);
@@ -211,7 +211,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
     return this;
   }
 
-  private void tell(String party, Role role, String record) {
+  private void tell(String party, Role role, String record, int formatVersion) {
     Optional<WireMessage> message =
         switch (role) {
           case DEVICE -> Optional.of(new DeviceProtocol.NextRecord(record));
@@ -219,7 +219,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
           case MESSAGE_SERVER -> Optional.of(new ServerProtocol.ServerNextRecord(record));
           case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE -> Optional.empty();
         };
-    message.ifPresent(m -> switchboard.tell(new Switchboard.Send(party, m)));
+    message.ifPresent(m -> switchboard.tell(new Switchboard.SendRecord(new Switchboard.Send(party, m), formatVersion)));
   }
 
   private Behavior<Message> onBehind(Behind behind) {
@@ -255,7 +255,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
               read.whom().sequence(),
               read.failure());
     }
-    read.record().ifPresent(text -> tell(read.whom().party(), read.whom().role(), text));
+    read.record().ifPresent(text -> tell(read.whom().party(), read.whom().role(), text, ring.formatVersion()));
     return this;
   }
 }

@@ -1,5 +1,10 @@
 package io.countersign.coordinator;
 
+import java.util.Map;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.Opening;
+import io.countersign.protocol.time.NodeClock;
+import java.time.Clock;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -35,6 +40,17 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
   /** A message to a party. */
   record Send(String to, WireMessage message) implements Message {}
 
+  /**
+   * A record of the ring to a node, unless that node has not announced that it reads it. A node
+   * that lacks a record is sent it again after its next status report.
+   */
+  record SendRecord(Send send, int formatVersion) implements Message {}
+
+  /** Asks for the format versions that nodes have announced. */
+  record ShowVersions(ActorRef<Map<String, Integer>> replyTo) implements Message {}
+
+  private final NodeVersions versions = new NodeVersions();
+  private final Clock clock;
   private final Ring ring;
   private final EnvelopeOpener opener;
   private final EnvelopeSealer sealer;
@@ -49,6 +65,7 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
       ActorRef<Coordinator.Message> guardian) {
     super(context);
     this.ring = setup.ring();
+    this.clock = setup.clock();
     this.opener =
         new EnvelopeOpener(
             setup.name(),
@@ -79,6 +96,8 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
     return newReceiveBuilder()
         .onMessage(Open.class, this::onReceived)
         .onMessage(Send.class, this::onSend)
+        .onMessage(SendRecord.class, this::onSendRecord)
+        .onMessage(ShowVersions.class, this::onShowVersions)
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
@@ -87,10 +106,30 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
     intake.opened(message.envelope());
     try {
       EnvelopeOpener.Opened opened = opener.open(message.envelope());
+      if (isStatusReport(opened.message())) {
+        int version = Opening.claimedIn(message.envelope()).formatVersion();
+        versions.announced(opened.from(), version, NodeClock.monotonic(clock));
+      }
       guardian.tell(new CoordinatorNews.Arrived(opened.from(), opened.message()));
     } catch (WireException e) {
       guardian.tell(new CoordinatorNews.Unreadable(e.check(), String.valueOf(e.getMessage())));
     }
+    return this;
+  }
+
+  private static boolean isStatusReport(WireMessage message) {
+    return message instanceof DeviceProtocol.DeviceState
+        || message instanceof AgentProtocol.AgentState
+        || message instanceof ServerProtocol.ServerState;
+  }
+
+  private Behavior<Message> onSendRecord(SendRecord message) {
+    Send send = message.send();
+    return versions.reads(send.to(), message.formatVersion()) ? onSend(send) : this;
+  }
+
+  private Behavior<Message> onShowVersions(ShowVersions message) {
+    message.replyTo().tell(versions.known(NodeClock.monotonic(clock)));
     return this;
   }
 

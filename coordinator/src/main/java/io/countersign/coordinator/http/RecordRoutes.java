@@ -1,5 +1,7 @@
 package io.countersign.coordinator.http;
 
+import java.util.Map;
+import io.countersign.protocol.evidence.internal.Versions;
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -24,6 +26,14 @@ final class RecordRoutes {
 
   /** The answer of {@code POST /v1/records}. */
   record RecordView(long sequence, String hash) {}
+
+  /**
+   * The answer of {@code GET /v1/formats}: the latest version of records that each reads.
+   *
+   * @param coordinator the one that answers
+   * @param nodes those that have reported to it
+   */
+  record FormatsView(int coordinator, Map<String, Integer> nodes) {}
 
   /**
    * @param disk runs what waits for the disk
@@ -55,6 +65,13 @@ final class RecordRoutes {
       throw Problem.refused(no.why(), Optional.empty());
     }
     throw Problem.internal();
+  }
+
+  /**
+   * @param nodes empty from a coordinator that stands by, which speaks only for itself
+   */
+  static HttpResponse formats(Map<String, Integer> nodes) {
+    return Routes.ok(new FormatsView(Versions.RECORDS, nodes));
   }
 
   /** A record after number 0, which whoever asks has already: its hash is pinned. */

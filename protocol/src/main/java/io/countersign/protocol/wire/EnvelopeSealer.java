@@ -1,5 +1,6 @@
 package io.countersign.protocol.wire;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.SessionKey;
 import io.countersign.protocol.evidence.Ring;
@@ -7,7 +8,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -81,7 +81,7 @@ public final class EnvelopeSealer implements AutoCloseable {
       AgreementKey agreement,
       Clock clock,
       RandomGenerator random) {
-    this(self, ring, signer, agreement, clock, random, AgreementKey::fresh, KEY_MESSAGES);
+    this(self, ring, signer, agreement, clock, random, AgreementKey::fresh, KEY_MESSAGES, Versions.RECORDS);
   }
 
   EnvelopeSealer(
@@ -92,7 +92,8 @@ public final class EnvelopeSealer implements AutoCloseable {
       Clock clock,
       RandomGenerator random,
       Supplier<AgreementKey> fresh,
-      long keyMessages) {
+      long keyMessages,
+      int formatVersion) {
     this.self = self;
     this.ring = ring;
     this.signer = signer;
@@ -100,7 +101,7 @@ public final class EnvelopeSealer implements AutoCloseable {
     this.fresh = fresh;
     this.keyMessages = keyMessages;
     this.clock = clock;
-    this.channel = clock.millis() + "-" + HexFormat.of().toHexDigits(random.nextLong());
+    this.channel = ChannelName.of(formatVersion, clock.millis(), random.nextLong());
   }
 
   /**

@@ -12,8 +12,8 @@ import java.util.Objects;
  * @param from name of the sending party
  * @param to name of the receiving party
  * @param epoch sequence of the ring's record under which the parties' keys are to be read
- * @param channel names one life of the sender: start in milliseconds since 1970, '-', 16 random hex
- *     digits
+ * @param channel names one life of the sender, and announces its {@link #formatVersion}: up to 15
+ *     digits, '-', 16 random hex digits
  * @param key SubjectPublicKeyInfo of the P-256 key that the sender made for this opening
  * @param issued milliseconds since 1970; it opens no message that was issued earlier, or {@link
  *     EnvelopeSealer#KEY_LIFE} later
@@ -33,6 +33,11 @@ public record Opening(
    */
   public static Opening claimedIn(SealedEnvelope sealed) {
     return Wire.decode("envelope:form", sealed.opening().toByteArray(), Opening.class);
+  }
+
+  /** The latest version of the ring's records that the sender says it reads. */
+  public int formatVersion() {
+    return ChannelName.formatVersion(channel);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.countersign.protocol.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.countersign.protocol.engine.AgreementKey;
@@ -570,6 +571,20 @@ class EnvelopeTest {
         party, ring, RING.identity(party)::sign, RING.agreement(party), clock, RANDOM);
   }
 
+  @Test
+  void aSenderAnnouncesItsFormatVersionInAChannelNameThatTheFirstReleaseAccepts() {
+    SealedEnvelope sealed =
+        rolling(2, Clock.systemUTC()).seal("device-1", new DeviceProtocol.Probe(1));
+    Opening opening = Opening.claimedIn(sealed);
+
+    assertThat(opening.channel()).matches("[0-9]{1,15}-[0-9a-f]{16}");
+    assertThat(opening.formatVersion()).isEqualTo(Versions.RECORDS);
+    assertThat(ChannelName.formatVersion(CHANNEL)).as("the first release").isEqualTo(1);
+    for (long millis : new long[] {0, MILLIS, Long.MAX_VALUE}) {
+      assertThat(ChannelName.formatVersion(ChannelName.of(2, millis, -1))).isEqualTo(2);
+    }
+  }
+
   private static EnvelopeSealer rolling(long keyMessages, Clock clock) {
     return new EnvelopeSealer(
         FROM,
@@ -579,7 +594,8 @@ class EnvelopeTest {
         clock,
         RANDOM,
         AgreementKey::fresh,
-        keyMessages);
+        keyMessages,
+        Versions.RECORDS);
   }
 
   /** A clock that says what the array holds. */

@@ -69,7 +69,8 @@ class SessionVectorTest {
               clock,
               new Random(5),
               () -> AgreementKey.fromPem(pem(EPHEMERAL)),
-              2);
+              2,
+              /* formatVersion= */ 1);
       EnvelopeOpener opener =
           new EnvelopeOpener("device-1", ring, Set.of(Role.COORDINATOR), recipient, clock);
       sealer.seal("device-2", new DeviceProtocol.Probe(1));

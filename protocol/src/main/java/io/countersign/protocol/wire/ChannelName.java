@@ -1,0 +1,35 @@
+package io.countersign.protocol.wire;
+
+import java.util.HexFormat;
+import java.util.Locale;
+
+/**
+ * The name of one run of a sender, in which it also announces the latest record format that it
+ * reads. Every build accepts up to 15 digits, '-' and 16 hex digits, and only compares names. The
+ * first release writes its start in milliseconds, which has 13 digits. Later builds put the format
+ * version into the two spare digits in front. So the announcement is signed, reaches the
+ * coordinator through a message server, and needs no message that an older node would refuse.
+ */
+final class ChannelName {
+  private static final int VERSION_DIGITS = 2;
+  private static final int TIME_DIGITS = 13;
+  private static final long TIME_RANGE = 10_000_000_000_000L;
+
+  private ChannelName() {}
+
+  static String of(int formatVersion, long startMillis, long random) {
+    String digits =
+        formatVersion == 1
+            ? Long.toString(startMillis)
+            : String.format(
+                Locale.ROOT, "%02d%013d", formatVersion, Math.floorMod(startMillis, TIME_RANGE));
+    return digits + "-" + HexFormat.of().toHexDigits(random);
+  }
+
+  /** The version that a name announces; 1 if it announces none. */
+  static int formatVersion(String name) {
+    return name.matches("[0-9]{" + (VERSION_DIGITS + TIME_DIGITS) + "}-.*")
+        ? Math.max(1, Integer.parseInt(name.substring(0, VERSION_DIGITS)))
+        : 1;
+  }
+}
