@@ -219,7 +219,10 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
           case MESSAGE_SERVER -> Optional.of(new ServerProtocol.ServerNextRecord(record));
           case COORDINATOR, REQUESTER, HEARTBEAT, SATELLITE -> Optional.empty();
         };
-    message.ifPresent(m -> switchboard.tell(new Switchboard.SendRecord(new Switchboard.Send(party, m), formatVersion)));
+    message.ifPresent(
+        m ->
+            switchboard.tell(
+                new Switchboard.SendRecord(new Switchboard.Send(party, m), formatVersion)));
   }
 
   private Behavior<Message> onBehind(Behind behind) {
@@ -255,7 +258,9 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
               read.whom().sequence(),
               read.failure());
     }
-    read.record().ifPresent(text -> tell(read.whom().party(), read.whom().role(), text, ring.formatVersion()));
+    read.record()
+        .ifPresent(
+            text -> tell(read.whom().party(), read.whom().role(), text, ring.formatVersion()));
     return this;
   }
 }

@@ -1,10 +1,5 @@
 package io.countersign.coordinator;
 
-import java.util.Map;
-import io.countersign.protocol.wire.AgentProtocol;
-import io.countersign.protocol.wire.Opening;
-import io.countersign.protocol.time.NodeClock;
-import java.time.Clock;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -14,14 +9,19 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.time.NodeClock;
+import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.EnvelopeSealer;
+import io.countersign.protocol.wire.Opening;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.WireException;
 import io.countersign.protocol.wire.WireMessage;
+import java.time.Clock;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 

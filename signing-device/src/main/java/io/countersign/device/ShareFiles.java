@@ -2,6 +2,7 @@ package io.countersign.device;
 
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
+import io.countersign.protocol.evidence.internal.LocalizedNames;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,7 +51,11 @@ final class ShareFiles {
    */
   Path path(String key, PublicRecord record, int row) {
     String id = record.keyId().toString().substring(0, ID_DIGITS);
-    return folder.resolve("%s-%s-%d-%s.share".formatted(key, record.family().label(), row, id));
+    return LocalizedNames.resolve(
+        folder,
+        key + "-" + record.family().label() + "-",
+        Integer.toString(row),
+        "-" + id + ".share");
   }
 
   /**

@@ -1,14 +1,14 @@
 package io.countersign.coordinator.http;
 
-import java.util.Map;
-import io.countersign.protocol.evidence.internal.Versions;
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.RecordReply;
+import io.countersign.protocol.evidence.internal.Versions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,5 @@
 package io.countersign.protocol.evidence;
 
-
 /**
  * The next document that the admin key has to sign for a change of the ring, in the earliest format
  * that can hold it. Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes,

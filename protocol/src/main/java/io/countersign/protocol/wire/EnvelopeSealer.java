@@ -1,9 +1,9 @@
 package io.countersign.protocol.wire;
 
-import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.SessionKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.Duration;
@@ -81,7 +81,16 @@ public final class EnvelopeSealer implements AutoCloseable {
       AgreementKey agreement,
       Clock clock,
       RandomGenerator random) {
-    this(self, ring, signer, agreement, clock, random, AgreementKey::fresh, KEY_MESSAGES, Versions.RECORDS);
+    this(
+        self,
+        ring,
+        signer,
+        agreement,
+        clock,
+        random,
+        AgreementKey::fresh,
+        KEY_MESSAGES,
+        Versions.RECORDS);
   }
 
   EnvelopeSealer(

@@ -23,7 +23,7 @@ class RecordDraftTest {
   private static final int TIGHT = 6 * 1024;
   private static final TestRing RING = Rings.SMALL;
   private static final RingForge FORGE = new RingForge(RING);
-  
+
   private static final FurtherKey RELEASE = FurtherKey.of(RING.ring(), "release", "document");
   private static final List<String> PEOPLE =
       List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2", "agent-3-1", "agent-3-2");
@@ -147,7 +147,8 @@ class RecordDraftTest {
     int size = growth < 0 ? growth : good.parties().size() + growth;
     var parties = new Edits<>(size, List.of(new Edit<>(at, ring.record().parties().get(0))));
 
-    refused("changes: ", whole(new RecordDelta(parties, good.agents(), good.keys(), good.guards())));
+    refused(
+        "changes: ", whole(new RecordDelta(parties, good.agents(), good.keys(), good.guards())));
   }
 
   @Test
@@ -215,7 +216,14 @@ class RecordDraftTest {
   private byte[] part(long issued, int length, int offset, String changes) {
     return Json.write(
         new RingRecordV2(
-            2, ring.name(), ring.sequence() + 1, ring.hash().hex(), issued, length, offset, changes));
+            2,
+            ring.name(),
+            ring.sequence() + 1,
+            ring.hash().hex(),
+            issued,
+            length,
+            offset,
+            changes));
   }
 
   private void take(RecordDraft draft) {
