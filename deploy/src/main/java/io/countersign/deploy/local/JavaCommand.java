@@ -123,6 +123,9 @@ public final class JavaCommand implements NodeCommand {
     command.add("-Xss512k");
     // Else a thread wakes twenty times a second, for counters that nobody reads.
     command.add("-XX:-UsePerfData");
+    // From release 24 on Java warns when JNA loads a library and when Akka uses Unsafe.
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("-Dsun.misc.unsafe.memory.access=allow");
     String archive = System.getProperty(ARCHIVE_PROPERTY, "");
     if (!archive.isEmpty() && Files.isReadable(Path.of(archive))) {
       command.add("-XX:SharedArchiveFile=" + archive);

@@ -97,12 +97,19 @@ class LauncherScriptTest {
   }
 
   @Test
-  void namesOfFilesAreUtf8WhereNoLocaleIsSet() throws Exception {
+  void namesOfFilesAreUtf8WhereTheLocaleKnowsOnlyAscii() throws Exception {
     Path checkout = built("checkout");
-    assertThat(output(run(checkout, Map.of()))).isEqualTo("LC_ALL=C.UTF-8\n");
-    assertThat(output(run(checkout, Map.of("LANG", "C")))).isEqualTo("LC_ALL=\n");
-    assertThat(output(run(checkout, Map.of("LC_CTYPE", "C")))).isEqualTo("LC_ALL=\n");
-    assertThat(output(run(checkout, Map.of("LC_ALL", "C")))).isEqualTo("LC_ALL=C\n");
+    for (Map<String, String> locale :
+        List.<Map<String, String>>of(
+            Map.of(),
+            Map.of("LANG", "C"),
+            Map.of("LC_CTYPE", "POSIX"),
+            Map.of("LC_ALL", "C"),
+            Map.of("LANG", "xx_XX.UTF-8"),
+            Map.of("LANG", "C.UTF-8", "LC_TIME", "xx_XX.UTF-8"))) {
+      assertThat(output(run(checkout, locale))).as("%s", locale).isEqualTo("LC_ALL=C.UTF-8\n");
+    }
+    assertThat(output(run(checkout, Map.of("LANG", "C.UTF-8")))).isEqualTo("LC_ALL=\n");
   }
 
   private Path checkout(String name) throws IOException {
@@ -126,7 +133,7 @@ class LauncherScriptTest {
     ProcessBuilder builder =
         new ProcessBuilder("sh", checkout.resolve("deploy/bin/countersign").toString(), "--help");
     Map<String, String> environment = builder.environment();
-    List.of("LC_ALL", "LC_CTYPE", "LANG").forEach(environment::remove);
+    environment.keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
     environment.putAll(locale);
     Path tools = folder.resolve("tools");
     environment.put("TOOLS", tools.toString());

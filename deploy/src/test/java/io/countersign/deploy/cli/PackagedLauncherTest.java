@@ -1,0 +1,82 @@
+package io.countersign.deploy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher of the packages, with a Java that only prints how it was started. */
+@Timeout(60)
+class PackagedLauncherTest {
+  private static final String JAVA =
+      """
+      #!/bin/sh
+      for word; do
+        case $word in -XX:ArchiveClassesAtExit=*) : >"${word#*=}"; exit 0 ;; esac
+      done
+      echo "LC_ALL=${LC_ALL:-} $*"
+      """;
+
+  @TempDir private Path home = Path.of("");
+
+  @BeforeEach
+  void install() throws IOException {
+    Path java = Files.createDirectories(home.resolve("runtime/bin")).resolve("java");
+    assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
+    Files.copy(
+        Path.of("src/dist/bin/countersign"),
+        Files.createDirectory(home.resolve("bin")).resolve("countersign"));
+  }
+
+  @Test
+  void shortCommandsDoNotWaitForClassData() throws Exception {
+    for (String command : List.of("--version", "sign file", "status", "up --help")) {
+      assertThat(run("C", command)).endsWith(command + "\n").doesNotContain("SharedArchiveFile");
+    }
+    assertThat(home.resolve("countersign.jsa")).doesNotExist();
+  }
+
+  @Test
+  void aCommandThatStartsNodesPreparesClassDataOnceAndSaysSo() throws Exception {
+    assertThat(run("C", "up")).contains("preparing class data", "-XX:SharedArchiveFile=");
+    assertThat(run("C", "up")).doesNotContain("preparing");
+  }
+
+  @Test
+  void prepareDoesNothingElse() throws Exception {
+    assertThat(run("C", "--prepare")).contains("preparing class data").doesNotContain("Main");
+    assertThat(home.resolve("countersign.jsa")).exists();
+  }
+
+  @Test
+  void fileNamesAreUtf8WhereTheLocaleKnowsOnlyAscii() throws Exception {
+    for (String locale : List.of("C", "POSIX", "xx_XX.UTF-8")) {
+      assertThat(run(locale, "status")).as(locale).contains("LC_ALL=C.UTF-8 ");
+    }
+  }
+
+  @Test
+  void nativeAccessIsAllowed() throws Exception {
+    assertThat(run("C", "status")).contains("--enable-native-access=ALL-UNNAMED");
+  }
+
+  private String run(String locale, String command) throws Exception {
+    List<String> words = new ArrayList<>(List.of("sh", home + "/bin/countersign"));
+    words.addAll(List.of(command.split(" ", -1)));
+    ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+    builder.environment().keySet().removeIf(name -> name.startsWith("LC_"));
+    builder.environment().put("LANG", locale);
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+}
