@@ -8,12 +8,13 @@ final class Algorithms {
   private Algorithms() {}
 
   /**
-   * @param scheme {@code pkcs1-v1_5} or {@code pss}
-   * @param hash {@code sha256}, {@code sha384} or {@code sha512}
+   * @param scheme {@code pkcs1-v1_5} or {@code pss}, in any usual spelling
+   * @param hash {@code sha256}, {@code sha384} or {@code sha512}, in any usual spelling
    */
   static SignatureAlgorithm of(String scheme, String hash) {
     for (SignatureAlgorithm algorithm : SignatureAlgorithm.values()) {
-      if (scheme(algorithm).equals(scheme) && hash(algorithm).equals(hash)) {
+      if (standard(scheme(algorithm)).equals(standard(scheme))
+          && standard(hash(algorithm)).equals(standard(hash))) {
         return algorithm;
       }
     }
@@ -24,6 +25,14 @@ final class Algorithms {
             + "' and '"
             + hash
             + "'");
+  }
+
+  /** One spelling for the names that RFC 8017, OpenSSL and Java use. */
+  private static String standard(String name) {
+    return Arguments.folded(name)
+        .replaceFirst("^rsa(ssa)?", "")
+        .replaceFirst("^pkcs1(v?15)?$", "pkcs1")
+        .replaceFirst("^sha2(?=\\d{3}$)", "sha");
   }
 
   static String scheme(SignatureAlgorithm algorithm) {

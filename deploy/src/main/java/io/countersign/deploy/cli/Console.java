@@ -1,5 +1,9 @@
 package io.countersign.deploy.cli;
 
+import java.nio.channels.Pipe;
+import java.nio.ByteBuffer;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
@@ -84,5 +88,33 @@ final class Console {
   /** Whether something of the result was not written: a full disk, or a reader that has ended. */
   static boolean isCut() {
     return OUT.checkError();
+  }
+
+  /**
+   * After {@link #isCut}: true if the cause is a reader that has ended, as {@code head} does.
+   *
+   * <p>A PrintStream hides the error, so the write is repeated. Java gives only the error's
+   * translated text, so that is compared with the text of a pipe known to be closed.
+   */
+  static boolean isClosedPipe() {
+    try {
+      new FileOutputStream(FileDescriptor.out).write('\n');
+      return false;
+    } catch (IOException e) {
+      return closedPipeMessage().equals(e.getMessage());
+    }
+  }
+
+  private static String closedPipeMessage() {
+    try {
+      Pipe pipe = Pipe.open();
+      pipe.source().close();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        sink.write(ByteBuffer.allocate(1));
+      }
+      return "";
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
   }
 }

@@ -50,11 +50,12 @@ public final class CountersignCommand implements Runnable {
   /**
    * Carries a command out.
    *
-   * @return the exit code; not 0 if a part of the result could not be written
+   * @return the exit code; not 0 if a part of the result could not be written, unless its reader
+   *     closed the pipe
    */
   public static int run(String... arguments) {
     int exit = commandLine(arguments).execute(arguments);
-    if (exit == ExitCode.DONE.code() && Console.isCut()) {
+    if (exit == ExitCode.DONE.code() && Console.isCut() && !Console.isClosedPipe()) {
       Console.say("countersign: the result could not be written to standard output");
       return ExitCode.LOCAL.code();
     }
@@ -76,6 +77,12 @@ public final class CountersignCommand implements Runnable {
     return line
         // A file may be called '@x'; what stands in it must not become options.
         .setExpandAtFiles(false)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setExecutionStrategy(
+            parsed -> {
+              Arguments.normalize(parsed);
+              return new CommandLine.RunLast().execute(parsed);
+            })
         .setExecutionExceptionHandler(failing)
         .setParameterExceptionHandler(failing);
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import java.io.File;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.tls.TlsException;
@@ -55,8 +56,8 @@ final class Failing
   /** Read from the words themselves, since a command line that is wrong has no options yet. */
   private static boolean json(List<String> arguments) {
     int at = arguments.indexOf("--format");
-    return arguments.contains("--format=json")
-        || (at >= 0 && at + 1 < arguments.size() && arguments.get(at + 1).equals("json"));
+    return arguments.stream().anyMatch("--format=json"::equalsIgnoreCase)
+        || (at >= 0 && at + 1 < arguments.size() && arguments.get(at + 1).equalsIgnoreCase("json"));
   }
 
   private static ExitCode exit(Throwable failure) {
@@ -74,7 +75,7 @@ final class Failing
 
   private static String sentence(Throwable failure) {
     if (failure instanceof NoSuchFileException e) {
-      return e.getFile() + " does not exist";
+      return e.getFile() + " does not exist" + workingFolderHint();
     }
     if (failure instanceof AccessDeniedException e) {
       return e.getFile() + " cannot be read or written: check its owner and mode";
@@ -100,6 +101,14 @@ final class Failing
       return "input or output failed: " + failure.getMessage();
     }
     return "a fault of this program, please report it: " + trace(failure);
+  }
+
+  /** Java finds no relative path in a folder whose name it could not decode. */
+  static String workingFolderHint() {
+    String folder = System.getProperty("user.dir");
+    return folder.contains(Arguments.UNDECODABLE) && !new File(folder).isDirectory()
+        ? " (the name of the current folder is not valid UTF-8: rename it, or work in another)"
+        : "";
   }
 
   private static String trace(Throwable failure) {

@@ -1,0 +1,61 @@
+package io.countersign.deploy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.deploy.local.JavaCommand;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Behaviour that only a process of its own shows: its standard output and its default locale. */
+@Timeout(180)
+class MainProcessTest {
+  /** Prints numbered lines and needs no ring. */
+  private static final List<String> PRINTING =
+      List.of("ceremony", "plan", "docs/examples/ring.conf");
+
+  @Test
+  void aClosedPipeEndsACommandQuietly() throws Exception {
+    // The command starts when its input ends, and by then its output has no reader.
+    ProcessBuilder builder = new ProcessBuilder("sh", "-c", "read -r go; exec \"$@\"", "sh");
+    builder.command().addAll(JavaCommand.self(128, PRINTING));
+    Process process = builder.start();
+    process.getInputStream().close();
+    process.getOutputStream().close();
+
+    assertThat(text(process.getErrorStream().readAllBytes())).doesNotContain("countersign:");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aFullDiskIsAnError() throws Exception {
+    Process process =
+        new ProcessBuilder(JavaCommand.self(128, PRINTING))
+            .redirectOutput(new File("/dev/full"))
+            .start();
+
+    assertThat(text(process.getErrorStream().readAllBytes())).contains("could not be written");
+    assertThat(process.waitFor()).isEqualTo(1);
+  }
+
+  @Test
+  void theDefaultLocaleDoesNotChooseTheDigits() throws Exception {
+    List<String> command = JavaCommand.self(128, PRINTING);
+    command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+    assertThat(text(process.getInputStream().readAllBytes()))
+        .contains("1")
+        .doesNotContainPattern("[\u0660-\u0669]");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+}
