@@ -270,6 +270,6 @@ public final class ApiClient {
   }
 
   private static <T> T read(byte[] body, Class<T> type) {
-    return Json.read("api", body, type);
+    return Json.readIgnoringUnknown("api", body, type);
   }
 }
