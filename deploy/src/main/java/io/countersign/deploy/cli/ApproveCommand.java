@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 final class ApproveCommand implements Callable<Integer> {
   @Mixin private Person.Options options = new Person.Options();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, as inbox shows it.")
+  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
   private String request = "";
 
   @Option(
@@ -51,8 +51,9 @@ final class ApproveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (Person person = Person.open(options)) {
-      Person.Asked asked = person.asked(request);
-      Optional<Octets> content = read(person, asked.signed().request());
+      String id = RequestIds.resolve(request, person.inbox());
+      Person.Asked asked = person.asked(id);
+      Optional<Octets> content = read(person, id, asked.signed().request());
       if (!options.json()) {
         Sheet.of(asked, person.name()).lines().subList(0, 6).forEach(Console::say);
       }
@@ -61,7 +62,7 @@ final class ApproveCommand implements Callable<Integer> {
       Decided.tell(
           person,
           asked,
-          person.inbox().approve(request, approval.jws().text()),
+          person.inbox().approve(id, approval.jws().text()),
           "approved",
           options.json());
     }
@@ -84,28 +85,23 @@ final class ApproveCommand implements Callable<Integer> {
   /**
    * What does not travel is compared with the person's own copy; the rest his card's check does.
    */
-  private Optional<Octets> read(Person person, SigningRequest asked)
+  private Optional<Octets> read(Person person, String id, SigningRequest asked)
       throws IOException, InterruptedException {
     boolean enclosed = asked.form().equals(SigningRequest.FORM_CONTENT);
     if (document.isEmpty()) {
       if (!enclosed) {
         throw new CommandFailure(
             ExitCode.LOCAL,
-            "the document has "
-                + asked.size()
-                + " octets and was not enclosed: name your own copy with --document FILE");
+            "only the document's digest was sent: name your own copy with --document FILE");
       }
-      return Optional.of(person.inbox().content(request));
+      return Optional.of(person.inbox().content(id));
     }
-    try (InputStream in = Files.newInputStream(SignCommand.regular(document))) {
-      Document own = Document.read(in, List.of(asked.algorithm().hashAlgorithm()));
-      if (own.size() != asked.size() || !own.digest(asked.algorithm()).equals(asked.dochash())) {
-        throw new CommandFailure(
-            ExitCode.INTEGRITY,
-            document + " is not the document of the request: nothing is signed");
-      }
-      return enclosed ? own.content() : Optional.empty();
+    Document own = new DocumentSource(document).read(List.of(asked.algorithm().hashAlgorithm()));
+    if (!asked.matches(own.size(), own.digest(asked.algorithm()))) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY, document + " is not the document of the request: nothing is signed");
     }
+    return enclosed ? own.content() : Optional.empty();
   }
 
   private static SignedApproval signed(

@@ -53,7 +53,7 @@ final class AuditEvidenceCommand implements Callable<Integer> {
   private boolean force;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (!request.matches("[0-9a-f]{64}")) {
       throw new CommandFailure(ExitCode.LOCAL, "a request's id has 64 digits of 0-9 and a-f");
     }
@@ -66,9 +66,15 @@ final class AuditEvidenceCommand implements Callable<Integer> {
                 () ->
                     new CommandFailure(
                         ExitCode.LOCAL, archive + " has no signature of that request"));
-    Path target = Path.of(output.isEmpty() ? request + ".evidence" : output);
-    SignatureFile.writePrivately(target, Octets.of(evidence.octets()), force);
-    Console.print(target.toString());
+    OutputFile target =
+        OutputFile.of(
+            output.isEmpty() ? request + ".evidence" : output,
+            OutputFile.Existing.forced(force),
+            CommandInputs.of(options, archive, record.file(options)));
+    target.writePrivately(Octets.of(evidence.octets()));
+    if (!target.isStandardOutput()) {
+      Console.print(target.toString());
+    }
     return ExitCode.DONE.code();
   }
 }

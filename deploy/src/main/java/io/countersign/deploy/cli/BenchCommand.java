@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import io.countersign.deploy.bench.LatencyBench;
 import io.countersign.deploy.bench.LoadPicture;
 import io.countersign.deploy.bench.NotSignedException;
@@ -86,10 +88,11 @@ final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
+ converter = DurationConverter.Seconds.class,
       paramLabel = "N",
       defaultValue = "20",
       description = "How long each load lasts that latencies are measured at (default: 20).")
-  private int seconds;
+  private Duration each = Duration.ZERO;
 
   @Option(
       names = "--only",
@@ -106,7 +109,7 @@ final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (count < FEWEST || warmUp < -1 || seconds < 1) {
+    if (count < FEWEST || warmUp < -1 || each.toSeconds() < 1) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "--count must be at least " + FEWEST + ", --seconds 1, and --warm-up not negative");
@@ -115,8 +118,8 @@ final class BenchCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--in-flight must be 1 to " + MOST_IN_FLIGHT + ", got " + inFlight);
     }
-    if (plot != null && Files.exists(plot)) {
-      throw new FileAlreadyExistsException(plot.toString());
+    if (plot != null) {
+      plotFile(plot).requireReplaceable(content -> false);
     }
     FastPrimitives.install();
     RingFolder folder = options.existing();
@@ -169,7 +172,6 @@ final class BenchCommand implements Callable<Integer> {
       RingBench.Capacity capacity = bench.capacity(count, inFlight);
       rows.addAll(capacity.rows());
       rows.add(memory);
-      Duration each = Duration.ofSeconds(seconds);
       if (only.contains(Part.tail)) {
         rows.add(latencies.tail(capacity.perSecond(), each));
       }
@@ -192,11 +194,18 @@ final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private static void draw(Path file, List<LoadPicture.Point> points) throws IOException {
-    Files.writeString(
-        file,
-        LoadPicture.svg(points, "A ring on one machine under more and more load"),
-        StandardOpenOption.CREATE_NEW);
+  private static OutputFile plotFile(Path file) {
+    OutputFile output = OutputFile.of(file.toString(), OutputFile.Existing.KEEP, List.of());
+    if (output.isStandardOutput()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "the measurements go to standard output: name a file with --plot");
+    }
+    return output;
+  }
+
+  private static void draw(Path file, List<LoadPicture.Point> points) throws InterruptedException {
+    String svg = LoadPicture.svg(points, "A ring on one machine under more and more load");
+    plotFile(file).write(Octets.of(svg.getBytes(StandardCharsets.UTF_8)));
     Console.say(file + " written");
   }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cancel",
     description = {
-      "Do without a signature that this terminal asked for: nobody is asked any more.",
+      "Cancel a pending request of this requester: nobody is asked any more.",
       "Example: countersign cancel REQUEST",
       "Exit codes: 0 it will not be signed, 1 local error, 2 not reached or no such request, 3 it is",
       "signed already."
@@ -19,14 +19,14 @@ import picocli.CommandLine.Parameters;
 final class CancelCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, as sign and status show it.")
+  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
   private String request = "";
 
   @Override
   public Integer call() throws InterruptedException {
-    Person.requireId(request);
+    String digits = RequestIds.digits(request);
     try (Session session = Session.open(options.existing())) {
-      RequestView view = session.api().cancel(request);
+      RequestView view = session.api().cancel(RequestIds.resolve(digits, session.api()));
       if (options.json()) {
         Console.json(view);
       } else {

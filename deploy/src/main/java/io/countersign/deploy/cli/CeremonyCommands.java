@@ -53,13 +53,13 @@ final class CeremonyCommands {
           Path file,
       @Option(names = "--output", paramLabel = "PLAN", description = "Where to write the plan.")
           Optional<Path> output)
-      throws IOException {
+      throws IOException, InterruptedException {
     Plan plan = PlanFile.read(file, Clock.systemUTC());
     if (output.isPresent()) {
-      PrivateFiles.create(output.get(), plan.octets());
+      PlanOutput.write(plan, output.get(), file);
+    } else {
+      RoomScript.of(plan, PlanFile.isOfOneCeremony(file)).forEach(Console::print);
     }
-    RoomScript.of(plan, output.isPresent() || PlanFile.isOfOneCeremony(file))
-        .forEach(Console::print);
     return ExitCode.DONE.code();
   }
 

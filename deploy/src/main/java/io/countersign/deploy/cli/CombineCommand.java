@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.evidence.Name;
+import java.util.List;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -50,14 +52,12 @@ final class CombineCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "OUT",
-      description = "Where to write the signature (default: FILE.sig).")
+      description = "Where to write the signature (default: FILE.sig; '-' is standard output).")
   private String output = "";
 
   @Override
-  public Integer call() throws IOException {
-    if (file.equals("-") && output.isEmpty()) {
-      throw new CommandFailure(ExitCode.LOCAL, "standard input has no name: use --output");
-    }
+  public Integer call() throws IOException, InterruptedException {
+    DocumentSource source = new DocumentSource(file);
     EvidenceFile given = EvidenceFiles.read(bundle);
     boolean trusted =
         spec.commandLine().getParseResult().hasMatchedOption("--ring")
@@ -66,12 +66,17 @@ final class CombineCommand implements Callable<Integer> {
         trusted
             ? RingPin.of(options)
             : EvidenceFiles.checked(() -> EvidenceCheck.claimedRing(given));
+    OutputFile target =
+        OutputFile.of(
+                output.isEmpty() ? source.defaultOutput() : output,
+                OutputFile.Existing.forced(force),
+                CommandInputs.of(options, bundle, source.path()))
+            .apartFromJson(options.json());
     Document document = EvidenceFiles.document(file);
     Findings found =
         EvidenceFiles.checked(
             () -> EvidenceCheck.combine(given, pin, EvidenceFiles.subject(document)));
-    Path target = Path.of(output.isEmpty() ? file + ".sig" : output);
-    SignatureFile.write(target, found.signature().octets(), force);
+    target.write(found.signature().octets());
     EvidenceFiles.lines(found).forEach(Console::say);
     if (!trusted) {
       Console.say(
@@ -84,7 +89,7 @@ final class CombineCommand implements Callable<Integer> {
       result.put("signature", target.toString());
       result.put("evidence", EvidenceView.of(found));
       Console.json(result);
-    } else {
+    } else if (!target.isStandardOutput()) {
       Console.print(target.toString());
     }
     return ExitCode.DONE.code();

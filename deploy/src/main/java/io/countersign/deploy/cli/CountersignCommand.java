@@ -22,6 +22,7 @@ public final class CountersignCommand implements Runnable {
           StatusCommand.class,
           DoctorCommand.class,
           SignCommand.class,
+          DownloadCommand.class,
           CancelCommand.class,
           InboxCommand.class,
           ApproveCommand.class,

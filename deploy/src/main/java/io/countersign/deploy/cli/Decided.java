@@ -18,9 +18,10 @@ final class Decided {
   static int dissent(Person.Options options, String request, String act, String reason)
       throws InterruptedException {
     try (Person person = Person.open(options)) {
-      Person.Asked asked = person.asked(request);
+      String id = RequestIds.resolve(request, person.inbox());
+      Person.Asked asked = person.asked(id);
       SignedDissent signed = signed(person, asked, act, reason);
-      InboxView after = person.inbox().dissent(request, signed.jws().text());
+      InboxView after = person.inbox().dissent(id, signed.jws().text());
       String word = act.equals(Dissent.REFUSE) ? "refused" : "withdrew the approval of";
       tell(person, asked, after, word, options.json());
     }

@@ -48,11 +48,9 @@ final class DemoSteps {
     }
     Console.say(
         "   both modes gave the same " + parallel.length() + " octets: one key, one signature");
-    SignatureFile.write(files.signature(), parallel, true);
-    SignatureFile.write(
-        files.publicKey(),
-        Octets.of(PublicKeyFile.pem(key).getBytes(StandardCharsets.US_ASCII)),
-        true);
+    OutputFile.of(files.signature().toString(), OutputFile.Existing.REPLACE, List.of(files.file())).write(parallel);
+    OutputFile.of(files.publicKey().toString(), OutputFile.Existing.REPLACE, List.of(files.file()))
+        .write(Octets.of(PublicKeyFile.pem(key).getBytes(StandardCharsets.US_ASCII)));
     loseDevices(parallel);
     verify();
   }

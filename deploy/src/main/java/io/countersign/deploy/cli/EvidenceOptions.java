@@ -1,14 +1,5 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.SigningOutcome;
-import io.countersign.protocol.offline.EvidenceCheck;
-import io.countersign.protocol.offline.EvidenceFile;
-import io.countersign.protocol.offline.Findings;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /**
@@ -39,60 +30,25 @@ final class EvidenceOptions {
     return combine.equals(LATER);
   }
 
+  /** True if evidence is to be written beside the signature. */
+  boolean wanted() {
+    return evidence;
+  }
+
   /**
-   * Finds out before people are asked whether the files can be written.
+   * Refuses options that contradict each other.
    *
-   * @param target where the signature or the bundle goes; {@code -} is standard output
-   * @param named whether the user named that
+   * @param named whether the user named an output
    */
-  void check(String mode, String target, boolean named, boolean force) throws IOException {
+  void check(String mode, boolean named) {
     if (!combine.equals("now") && !later()) {
       throw new CommandFailure(ExitCode.LOCAL, "--combine is now or later, got '" + combine + "'");
     }
-    if (later() && (mode.equals("serial") || !named || target.equals("-") || evidence)) {
+    if (later() && (mode.equals("serial") || !named || evidence)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "--combine later wants --output BUNDLE and mode parallel, for the last device of a chain"
               + " has the signature itself; the bundle holds the evidence");
     }
-    if (evidence && target.equals("-")) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--evidence is written beside the signature: name a file with --output");
-    }
-    Optional<Path> file = later() ? Optional.of(Path.of(target)) : evidenceFile(target);
-    if (file.isPresent()) {
-      SignatureFile.requireWritable(file.get(), force, there -> false);
-    }
-  }
-
-  /** Beside the signature: {@code FILE.evidence} for {@code FILE.sig}. */
-  Optional<Path> evidenceFile(String target) {
-    String name = target.endsWith(".sig") ? target.substring(0, target.length() - 4) : target;
-    return evidence ? Optional.of(Path.of(name + ".evidence")) : Optional.empty();
-  }
-
-  /**
-   * Fetches evidence, or the bundle, which is the same, checks all of it, and writes it.
-   *
-   * @throws CommandFailure integrity failure if it does not show how exactly this signature was
-   *     made
-   */
-  static void write(
-      Session session, Requests.Wish wish, SigningOutcome.Signed signed, Path file, boolean force)
-      throws IOException, InterruptedException {
-    byte[] octets = session.api().evidence(signed.view().id());
-    Findings found =
-        EvidenceFiles.checked(
-            () ->
-                EvidenceCheck.combine(
-                    EvidenceFile.parse(octets),
-                    session.ring().genesis(),
-                    EvidenceFiles.subject(wish.document())));
-    if (!found.signature().octets().equals(signed.signature())
-        || !found.requestId().hex().equals(signed.view().id())) {
-      throw new CommandFailure(
-          ExitCode.INTEGRITY, "the coordinator's evidence is of another signature or request");
-    }
-    SignatureFile.writePrivately(file, Octets.of(octets), force);
   }
 }

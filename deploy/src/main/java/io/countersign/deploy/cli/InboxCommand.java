@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import java.util.Optional;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class InboxCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "REQUEST",
-      description = "Id of one request (default: list them).")
+      description = "Id of one request, or a unique prefix (default: list them).")
   private String request = "";
 
   @Option(names = "--all", description = "List also what you decided and what has ended.")
@@ -43,16 +44,17 @@ final class InboxCommand implements Callable<Integer> {
   private String output = "";
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws InterruptedException {
     if (!output.isEmpty() && request.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL, "--output is for one request: name it, see countersign inbox");
     }
+    Optional<OutputFile> target = output.isEmpty() ? Optional.empty() : Optional.of(target());
     try (Person person = Person.open(options)) {
       if (request.isEmpty()) {
         list(person);
       } else {
-        show(person);
+        show(person, target);
       }
     }
     return ExitCode.DONE.code();
@@ -78,27 +80,32 @@ final class InboxCommand implements Callable<Integer> {
     }
   }
 
-  private void show(Person person) throws IOException, InterruptedException {
-    Person.Asked asked = person.asked(request);
-    if (!output.isEmpty()) {
-      Octets content = person.inbox().content(request);
+  private void show(Person person, Optional<OutputFile> target) throws InterruptedException {
+    String id = RequestIds.resolve(request, person.inbox());
+    Person.Asked asked = person.asked(id);
+    if (target.isPresent()) {
+      Octets content = person.inbox().content(id);
       asked.signed().requireContent(content.toByteArray());
-      write(Path.of(output), content);
+      target.get().writePrivately(content);
       Console.say("the document is in " + output + ", its hash is that of the request");
     }
     Sheet sheet = Sheet.of(asked, person.name());
     if (options.json()) {
       Console.json(sheet);
     } else {
-      sheet.lines().forEach(Console::print);
+      sheet.lines().forEach(target.isPresent() ? target.get()::report : Console::print);
     }
   }
 
-  /** A document may be anything, so it goes to no terminal. */
-  private static void write(Path file, Octets content) throws IOException {
-    if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw new CommandFailure(ExitCode.LOCAL, file + " is no file: name a new one");
+  /** A document may be anything, so it goes to no terminal. No existing file is replaced. */
+  private OutputFile target() {
+    OutputFile target =
+        OutputFile.of(output, OutputFile.Existing.KEEP, List.of()).apartFromJson(options.json());
+    if (target.mayBeTerminal()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a document is not written to a terminal: name a new file, or pipe it into a viewer");
     }
-    SignatureFile.writePrivately(file, content, false);
+    return target;
   }
 }

@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Option;
 import io.countersign.protocol.evidence.Ring;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -19,11 +22,24 @@ final class KeyCommands {
   int publicKey(
       @Mixin RingOptions options,
       @Parameters(paramLabel = "NAME", description = "Name of the key, such as main.")
-          String name) {
+          String name,
+      @Option(
+              names = {"-o", "--output"},
+              paramLabel = "FILE",
+              defaultValue = OutputFile.STANDARD_OUTPUT,
+              description = "Where to write it (default: standard output).")
+          String output,
+      @Option(names = "--force", description = "Replace a differing file.") boolean force)
+      throws InterruptedException {
+    OutputFile target =
+        OutputFile.of(output, OutputFile.Existing.forced(force), CommandInputs.of(options));
     try (Session session = Session.open(options.existing())) {
       Ring.KeySet key = session.key(name);
       String pem = PublicKeyFile.pem(key);
       boolean imported = key.record().imported();
+      if (!target.isStandardOutput()) {
+        target.write(Octets.of(pem.getBytes(StandardCharsets.US_ASCII)));
+      }
       if (options.json()) {
         Console.json(Map.of("key", name, "pem", pem, "imported", imported));
       } else {
@@ -34,7 +50,7 @@ final class KeyCommands {
                   + " was imported, it existed whole once: whoever has a copy signs without the"
                   + " ring");
         }
-        Console.print(pem.stripTrailing());
+        Console.print(target.isStandardOutput() ? pem.stripTrailing() : output);
       }
     }
     return ExitCode.DONE.code();

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.SigningOutcome;
 
@@ -21,6 +23,36 @@ final class Outcomes {
       return ExitCode.REFUSED;
     }
     return ExitCode.INTEGRITY;
+  }
+
+  /**
+   * Prints the outcome: the output's name if it is signed, otherwise the request's id.
+   *
+   * @param document its printable name
+   * @param field the JSON field that names the output
+   * @return the exit code
+   */
+  static int report(
+      SigningOutcome outcome, String document, String field, SignatureOutput target, boolean json) {
+    RequestView view = outcome.view();
+    ExitCode exit = exit(outcome);
+    boolean done = exit == ExitCode.DONE;
+    Console.say(sentence(view, exit, document));
+    if (json) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", exit.code());
+      result.put("id", view.id());
+      result.put("state", view.state());
+      result.put(field, done ? target.signature().toString() : "");
+      target.evidence().ifPresent(file -> result.put("evidence", done ? file.toString() : ""));
+      result.put("request", view);
+      Console.json(result);
+    } else if (!done) {
+      target.signature().report(view.id());
+    } else if (!target.signature().isStandardOutput()) {
+      Console.print(target.signature().toString());
+    }
+    return exit.code();
   }
 
   static String sentence(RequestView view, ExitCode exit, String document) {

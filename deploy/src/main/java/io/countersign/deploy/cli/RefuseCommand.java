@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 final class RefuseCommand implements Callable<Integer> {
   @Mixin private Person.Options options = new Person.Options();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, as inbox shows it.")
+  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
   private String request = "";
 
   @Option(

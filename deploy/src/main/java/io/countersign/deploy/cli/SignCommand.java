@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.time.internal.Durations;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
@@ -32,19 +35,22 @@ import picocli.CommandLine.Parameters;
           + " then).",
       "Writes FILE.sig, an ordinary RSA signature. Asking again after a lost answer is the same",
       "request. Example: countersign sign release.jar --evidence",
+      "Any machine of the same requester can fetch the result with countersign download ID.",
       "Exit codes: 0 signed, 1 local error, 2 remote error, 3 refused, 4 pending (the id is",
       "printed; ask again later), 5 cannot succeed as things stand (it stays accepted),",
       "6 the answer is no signature of this file."
     },
     mixinStandardHelpOptions = true)
 final class SignCommand implements Callable<Integer> {
-  private static final String STANDARD_INPUT = "-";
+  private static final Duration SHORTEST_VALIDITY = Duration.ofMinutes(5);
 
   @Mixin private RingOptions options = new RingOptions();
 
   @Mixin private EvidenceOptions evidence = new EvidenceOptions();
 
-  @Parameters(paramLabel = "FILE", description = "What to sign; '-' is standard input.")
+  @Mixin private DigestOptions digest = new DigestOptions();
+
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "What to sign; '-' is standard input.")
   private String file = "";
 
   @Option(
@@ -64,8 +70,7 @@ final class SignCommand implements Callable<Integer> {
   @Option(
       names = "--hash",
       paramLabel = "sha256|sha384|sha512",
-      defaultValue = "sha256",
-      description = "Hash function (default: sha256).")
+      description = "Hash function (default: sha256, or that of --digest).")
   private String hash = "";
 
   @Option(
@@ -77,17 +82,19 @@ final class SignCommand implements Callable<Integer> {
 
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
-      defaultValue = "60",
-      description = "How long to wait for the signature (default: 60).")
-  private int wait;
+      paramLabel = "DURATION",
+      defaultValue = "60s",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for the signature (default: 60s; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
 
   @Option(
       names = "--valid",
-      paramLabel = "HOURS",
-      defaultValue = "24",
-      description = "How long people may take to agree (default: 24).")
-  private int valid;
+      paramLabel = "DURATION",
+      defaultValue = "24h",
+      converter = DurationConverter.Hours.class,
+      description = "How long people may take to agree (default: 24h; a bare number is hours).")
+  private Duration valid = Duration.ZERO;
 
   @Option(names = "--force", description = "Replace a differing signature file.")
   private boolean force;
@@ -100,51 +107,49 @@ final class SignCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    SignatureAlgorithm algorithm = Algorithms.of(scheme, hash);
+    SignatureAlgorithm algorithm = Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
+    DocumentSource source = digest.source(file);
+    Optional<Document> byDigest = digest.document(algorithm);
     if (!List.of("serial", "parallel", "any").contains(mode)) {
       throw new CommandFailure(
           ExitCode.LOCAL, "--mode is serial, parallel or any, got '" + mode + "'");
     }
-    if (wait < 0) {
-      throw new CommandFailure(ExitCode.LOCAL, "--wait must not be negative, got " + wait);
-    }
-    if (valid < 1) {
-      throw new CommandFailure(ExitCode.LOCAL, "--valid must be at least 1 hour, got " + valid);
-    }
-    if (toStandardOutput() && options.json()) {
+    if (valid.compareTo(SHORTEST_VALIDITY) < 0
+        || valid.toSeconds() > SigningRequest.MAX_VALIDITY_SECONDS) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--format json and the signature both want standard output: use -o FILE");
+          ExitCode.LOCAL, "--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
     }
-    evidence.check(mode, target(), !output.isEmpty(), force);
+    evidence.check(mode, !output.isEmpty());
+    SignatureOutput target =
+        SignatureOutput.of(
+            output.isEmpty() ? source.defaultOutput() : output,
+            evidence.wanted(),
+            force,
+            CommandInputs.of(options, source.path()));
+    target.signature().apartFromJson(options.json());
     try (Session session = Session.open(options.existing())) {
+      ExpiryNotice.print(session, options.existing());
+      Ring.KeySet keySet = session.key(key);
+      Document document = byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
+      String name = digest.isUnnamed() ? "digest" : source.name();
       Requests.Wish wish =
           new Requests.Wish(
-              read(algorithm), name(), session.key(key), algorithm, mode, Duration.ofHours(valid));
-      if (!toStandardOutput() && !evidence.later()) {
-        SignatureFile.requireWritable(
-            Path.of(target()), force, octets -> isSignature(wish, octets));
-      }
+              document, name, keySet, algorithm, mode, valid);
+      target.requireReplaceable(content -> !evidence.later() && isSignature(wish, content));
       Requests requests = session.requests();
       Signing signing =
           new Signing(session.api(), requests, Clock.systemUTC(), new Progress(Console::say));
-      SigningOutcome outcome = signing.run(wish, Duration.ofSeconds(wait));
+      SigningOutcome outcome = signing.run(wish, wait);
       if (outcome instanceof SigningOutcome.Signed signed) {
-        deliver(session, wish, signed);
+        deliver(session, wish, signed, target);
         requests.ended(wish);
       }
-      return report(outcome);
-    }
-  }
-
-  private Document read(SignatureAlgorithm algorithm) throws IOException {
-    try (InputStream in =
-        file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(regular(file))) {
-      Document document = Document.read(in, List.of(algorithm.hashAlgorithm()));
-      if (document.size() == 0) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, printable() + " is empty: there is nothing to sign");
-      }
-      return document;
+      return Outcomes.report(
+          outcome,
+          Requests.printable(wish.name()),
+          evidence.later() ? "bundle" : "signature",
+          target,
+          options.json());
     }
   }
 
@@ -156,16 +161,6 @@ final class SignCommand implements Callable<Integer> {
     return path;
   }
 
-  private String name() {
-    return file.equals(STANDARD_INPUT)
-        ? "standard-input"
-        : String.valueOf(Path.of(file).toAbsolutePath().getFileName());
-  }
-
-  private String printable() {
-    return Requests.printable(name());
-  }
-
   private static boolean isSignature(Requests.Wish wish, Octets octets) {
     return SignatureVerifier.verify(
         wish.key().modulus(),
@@ -175,30 +170,17 @@ final class SignCommand implements Callable<Integer> {
         octets);
   }
 
-  private static boolean isSignatureIn(Path file, Requests.Wish wish) throws IOException {
-    return Files.isRegularFile(file)
-        && Files.size(file) <= SignatureFile.LONGEST
-        && isSignature(wish, Octets.of(Files.readAllBytes(file)));
-  }
-
-  private void deliver(Session session, Requests.Wish wish, SigningOutcome.Signed signed)
-      throws IOException, InterruptedException {
-    if (toStandardOutput()) {
-      Console.octets(signed.signature().toByteArray());
-      return;
-    }
-    Path target = Path.of(target());
+  private void deliver(
+      Session session, Requests.Wish wish, SigningOutcome.Signed signed, SignatureOutput target)
+      throws InterruptedException {
     boolean delivered = false;
     try {
       if (evidence.later()) {
-        EvidenceOptions.write(session, wish, signed, target, force);
+        target.signature().writePrivately(evidence(session, wish, signed));
       } else {
-        // Another good signature of the same document may be there: of PSS each is different.
-        boolean replaces = force || isSignatureIn(target, wish);
-        SignatureFile.write(target, signed.signature(), replaces);
-        Optional<Path> beside = evidence.evidenceFile(target());
-        if (beside.isPresent()) {
-          EvidenceOptions.write(session, wish, signed, beside.get(), force);
+        target.signature().write(signed.signature(), content -> isSignature(wish, content));
+        if (target.evidence().isPresent()) {
+          target.evidence().get().writePrivately(evidence(session, wish, signed));
         }
       }
       delivered = true;
@@ -207,48 +189,16 @@ final class SignCommand implements Callable<Integer> {
         Console.say(
             "request "
                 + signed.view().id()
-                + " is signed and not all of it could be written: ask again the same way, nobody is"
-                + " asked twice");
+                + " is signed, but the output could not be written. Run the same command again;"
+                + " approvals are kept");
       }
     }
   }
 
-  private String target() {
-    if (!output.isEmpty()) {
-      return output;
-    }
-    return file.equals(STANDARD_INPUT) ? STANDARD_INPUT : file + ".sig";
-  }
-
-  private boolean toStandardOutput() {
-    return target().equals(STANDARD_INPUT);
-  }
-
-  private int report(SigningOutcome outcome) {
-    RequestView view = outcome.view();
-    ExitCode exit = Outcomes.exit(outcome);
-    String written = exit == ExitCode.DONE ? target() : "";
-    Console.say(Outcomes.sentence(view, exit, printable()));
-    if (toStandardOutput()) {
-      if (exit != ExitCode.DONE) {
-        Console.say(view.id());
-      }
-      return exit.code();
-    }
-    if (options.json()) {
-      Map<String, Object> result = new LinkedHashMap<>();
-      result.put("exit", exit.code());
-      result.put("id", view.id());
-      result.put("state", view.state());
-      result.put(evidence.later() ? "bundle" : "signature", written);
-      evidence.evidenceFile(written).ifPresent(path -> result.put("evidence", path.toString()));
-      result.put("request", view);
-      Console.json(result);
-    } else if (exit == ExitCode.DONE) {
-      Console.print(written);
-    } else {
-      Console.print(view.id());
-    }
-    return exit.code();
+  private static Octets evidence(Session session, Requests.Wish wish, SigningOutcome.Signed signed)
+      throws InterruptedException {
+    return VerifiedEvidence.fetch(
+            session, signed.view().id(), EvidenceFiles.subject(wish.document()), signed.signature())
+        .file();
   }
 }

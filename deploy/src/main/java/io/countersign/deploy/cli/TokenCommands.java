@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.time.internal.Durations;
+import java.time.Duration;
+import java.util.Optional;
 import io.countersign.coordinator.TokenView;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.local.PrivateFiles;
@@ -36,6 +39,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class TokenCommands {
   private static final String FORM = "countersign_[A-Za-z0-9_-]{43}";
+  private static final int MOST_DAYS = 366;
   private static final int OCTETS = 32;
 
   @Command(
@@ -57,26 +61,41 @@ final class TokenCommands {
           String may,
       @Option(
               names = "--days",
-              paramLabel = "N",
+              paramLabel = "DURATION",
+ converter = DurationConverter.Days.class,
               defaultValue = "90",
-              description = "How long it counts, 1 to 366 (default: 90).")
-          int days,
+              description = "How long it counts, 1 to 366 whole days (default: 90).")
+          Duration validity,
       @Option(
               names = "--output",
               paramLabel = "FILE",
               defaultValue = "",
-              description = "Where it is written (default: NAME.token).")
+              description = "Where it is written (default: NAME.token; '-' is standard output).")
           String output)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     requireName(name);
-    Path file = Path.of(output.isEmpty() ? name + ".token" : output);
+    long days = validity.toDays();
+    if (days < 1 || days > MOST_DAYS || !validity.equals(Duration.ofDays(days))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--days must be 1 to " + MOST_DAYS + " whole days, got " + Durations.text(validity));
+    }
+    OutputFile file =
+        OutputFile.of(
+                output.isEmpty() ? name + ".token" : output,
+                OutputFile.Existing.KEEP,
+                CommandInputs.of(options))
+            .apartFromJson(options.json());
     try (Session session = Session.open(options.existing())) {
       Octets hash = Octets.of(text(file).getBytes(StandardCharsets.US_ASCII)).sha256();
-      TokenView made = session.api().makeToken(name, hash, may, days);
+      TokenView made = session.api().makeToken(name, hash, may, (int) days);
       if (options.json()) {
         Console.json(made);
       } else {
-        Console.print(line(made));
+        file.report(line(made));
+      }
+      if (!file.isFile()) {
+        return ExitCode.DONE.code();
       }
       ClientConfig.Coordinator first = session.config().coordinators().get(0);
       String there = first.name() + ":" + first.api().port();
@@ -97,9 +116,10 @@ final class TokenCommands {
   }
 
   /** The token of a file that a try before this one left, or a new one. */
-  private static String text(Path file) throws IOException {
-    if (Files.exists(file)) {
-      String kept = Files.readString(file).strip();
+  private static String text(OutputFile file) throws InterruptedException {
+    Optional<Octets> content = file.content();
+    if (content.isPresent()) {
+      String kept = new String(content.get().toByteArray(), StandardCharsets.UTF_8).strip();
       if (!kept.matches(FORM)) {
         throw new CommandFailure(
             ExitCode.LOCAL, file + " is there and holds no token: name another with --output");
@@ -109,7 +129,7 @@ final class TokenCommands {
     byte[] octets = new byte[OCTETS];
     new SecureRandom().nextBytes(octets);
     String token = "countersign_" + Base64.getUrlEncoder().withoutPadding().encodeToString(octets);
-    PrivateFiles.create(file, token + "\n");
+    file.writePrivately(Octets.of((token + "\n").getBytes(StandardCharsets.US_ASCII)));
     return token;
   }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "Follow a request, or all open ones of your own, until they end. With your card these are"
           + " the",
       "requests that your device could sign, without it those that this terminal asked for.",
-      "Example: countersign watch REQUEST --wait 3600",
+      "Example: countersign watch REQUEST --wait 1h",
       "Exit codes: 0 all signed, 1 local error, 2 not reached or no such request, 3 one was refused"
           + " or",
       "has expired, 4 the wait is over and one is still open."
@@ -42,15 +42,16 @@ final class WatchCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "REQUEST",
-      description = "Id of one request (default: all open ones).")
+      description = "Id of one request, or a unique prefix (default: all open ones).")
   private String request = "";
 
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
       defaultValue = "0",
-      description = "How long at most (default: 0, until they end).")
-  private long wait;
+      converter = DurationConverter.Seconds.class,
+      description = "How long at most (default: 0, until they end; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
 
   private final Clock clock = Clock.systemUTC();
   private final Map<String, RequestView> followed = new LinkedHashMap<>();
@@ -65,26 +66,37 @@ final class WatchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (!request.isEmpty()) {
-      Person.requireId(request);
+      request = RequestIds.digits(request);
     }
     if (options.isPerson()) {
       try (Person person = Person.open(options)) {
         return follow(
             request.isEmpty()
                 ? () -> person.inbox().list()
-                : () -> List.of(person.inbox().show(request, POLL).view()));
+                : () -> List.of(person.inbox().show(id(person), POLL).view()));
       }
     }
     try (Session session = options.requester()) {
       return follow(
           request.isEmpty()
               ? () -> session.api().requests()
-              : () -> List.of(session.api().show(request, POLL)));
+              : () -> List.of(session.api().show(id(session), POLL)));
     }
   }
 
+  /** Keeps the whole id, so that a later request with the same prefix changes nothing. */
+  private String id(Person person) throws InterruptedException {
+    request = RequestIds.resolve(request, person.inbox());
+    return request;
+  }
+
+  private String id(Session session) throws InterruptedException {
+    request = RequestIds.resolve(request, session.api());
+    return request;
+  }
+
   private int follow(Source source) throws InterruptedException {
-    Instant end = wait > 0 ? clock.instant().plusSeconds(wait) : Instant.MAX;
+    Instant end = wait.isZero() ? Instant.MAX : clock.instant().plus(wait);
     Instant reached = clock.instant();
     while (true) {
       try {

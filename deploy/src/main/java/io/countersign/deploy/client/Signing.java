@@ -58,20 +58,35 @@ public final class Signing {
     String form = request.request().form();
     Octets content = form.equals("content") ? wish.document().content().orElse(null) : null;
     Duration first = wait.compareTo(AT_ONCE) < 0 ? Duration.ZERO : AT_ONCE;
-    RequestView view = submit(request, content, first, reached);
-    while (!view.over()) {
+    RequestView view = await(submit(request, content, first, reached), deadline);
+    if (view.over()) {
+      return ended(wish, view);
+    }
+    return view.canSucceed()
+        ? new SigningOutcome.Pending(view)
+        : new SigningOutcome.CannotSucceed(view);
+  }
+
+  /**
+   * Follows an accepted request until it ends or the wait is over.
+   *
+   * @return its last known state; a signature in it is not verified
+   */
+  public RequestView await(RequestView accepted, Duration wait) throws InterruptedException {
+    return await(accepted, clock.instant().plus(wait));
+  }
+
+  private RequestView await(RequestView accepted, Instant deadline) throws InterruptedException {
+    RequestView view = accepted;
+    while (true) {
       seen.accept(view);
       Duration left = Duration.between(clock.instant(), deadline);
-      if (left.isNegative() || left.isZero()) {
-        return view.canSucceed()
-            ? new SigningOutcome.Pending(view)
-            : new SigningOutcome.CannotSucceed(view);
+      if (view.over() || left.isNegative() || left.isZero()) {
+        return view;
       }
       Duration poll = left.compareTo(POLL) < 0 ? Duration.ofSeconds(1) : POLL;
       view = show(view, poll, deadline);
     }
-    seen.accept(view);
-    return ended(wish, view);
   }
 
   private SigningOutcome ended(Requests.Wish wish, RequestView view) throws IOException {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.RequestView;
@@ -133,12 +134,35 @@ class PeopleCommandsTest {
   }
 
   @Test
-  void knowsNoRequestButByItsWholeId() throws Exception {
+  void knowsARequestByItsIdOrAPrefix() throws Exception {
     String id = submit("A receipt.");
 
-    assertThat(as("ada", "approve", id.substring(0, 16))).isEqualTo(1);
+    String prefix = id.substring(0, 16);
+
+    assertThat(as("ada", "inbox", prefix)).isZero();
+    assertThat(as("ada", "approve", prefix.toUpperCase(Locale.ROOT))).isZero();
+    assertThat(as("alan", "approve", prefix)).isZero();
+    assertThat(as("alan", "withdraw", prefix)).isZero();
+    assertThat(as("anna", "refuse", prefix, "--reason", "no")).isZero();
+    assertThat(view(id).people().approved()).containsExactly("ada");
+    assertThat(run("watch", prefix, "--wait", "1s")).isEqualTo(4);
+    assertThat(as("ada", "approve", "../status")).isEqualTo(1);
+    assertThat(as("ada", "approve", "0".repeat(16))).isEqualTo(2);
     assertThat(as("ada", "approve", "0".repeat(64))).isEqualTo(2);
     assertThat(as("ada", "refuse", id, "--reason", "a\u001b[2J")).isEqualTo(1);
+  }
+
+  @Test
+  void downloadsNothingOfARequestThatIsNotSigned() throws Exception {
+    String prefix = submit("A deed.").substring(0, 12);
+    Path other = Files.writeString(folder.resolve("other"), "Another deed.");
+    String output = folder.resolve("deed.sig").toString();
+
+    assertThat(run("download", prefix, "-o", output)).as("no device runs").isEqualTo(5);
+    assertThat(run("download", prefix, "--document", other.toString())).isEqualTo(6);
+    assertThat(run("cancel", prefix)).isZero();
+    assertThat(run("download", prefix, "-o", output)).isEqualTo(3);
+    assertThat(folder).isDirectoryNotContaining("glob:**.sig");
   }
 
   @Test
