@@ -2,6 +2,7 @@ package io.countersign.deploy;
 
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.NodeLine;
+import java.util.Locale;
 
 /** The {@code countersign} command. */
 public final class Main {
@@ -10,6 +11,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    // Otherwise the user's locale would choose the digits, letter case and calendar of what is
+    // stored and printed, in libraries too.
+    Locale.setDefault(Locale.ROOT);
     useCommonPool();
     int exit = NodeLine.is(arguments) ? NodeLine.run(arguments) : CountersignCommand.run(arguments);
     System.exit(exit);

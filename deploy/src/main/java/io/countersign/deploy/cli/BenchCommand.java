@@ -1,7 +1,5 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.nio.charset.StandardCharsets;
 import io.countersign.deploy.bench.LatencyBench;
 import io.countersign.deploy.bench.LoadPicture;
 import io.countersign.deploy.bench.NotSignedException;
@@ -14,12 +12,11 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +85,7 @@ final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
- converter = DurationConverter.Seconds.class,
+      converter = DurationConverter.Seconds.class,
       paramLabel = "N",
       defaultValue = "20",
       description = "How long each load lasts that latencies are measured at (default: 20).")

@@ -8,7 +8,6 @@ import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;

@@ -1,7 +1,5 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.evidence.Name;
-import java.util.List;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;

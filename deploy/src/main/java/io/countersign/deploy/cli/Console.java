@@ -1,14 +1,14 @@
 package io.countersign.deploy.cli;
 
-import java.nio.channels.Pipe;
-import java.nio.ByteBuffer;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;

@@ -48,7 +48,8 @@ final class DemoSteps {
     }
     Console.say(
         "   both modes gave the same " + parallel.length() + " octets: one key, one signature");
-    OutputFile.of(files.signature().toString(), OutputFile.Existing.REPLACE, List.of(files.file())).write(parallel);
+    OutputFile.of(files.signature().toString(), OutputFile.Existing.REPLACE, List.of(files.file()))
+        .write(parallel);
     OutputFile.of(files.publicKey().toString(), OutputFile.Existing.REPLACE, List.of(files.file()))
         .write(Octets.of(PublicKeyFile.pem(key).getBytes(StandardCharsets.US_ASCII)));
     loseDevices(parallel);

@@ -48,7 +48,8 @@ final class DigestOptions {
           ExitCode.LOCAL, "give either FILE ('-' is standard input) or --digest HEX [--name NAME]");
     }
     if (!isGiven() && !name.isEmpty()) {
-      throw new CommandFailure(ExitCode.LOCAL, "--name goes with --digest: a file has its own name");
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--name goes with --digest: a file has its own name");
     }
     return new DocumentSource(isGiven() ? (name.isEmpty() ? "-" : name) : file);
   }

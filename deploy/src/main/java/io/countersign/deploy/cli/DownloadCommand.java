@@ -1,14 +1,14 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.deploy.client.Document;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
 import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -78,11 +78,13 @@ final class DownloadCommand implements Callable<Integer> {
       SignatureOutput target = target(source, first);
       Subject subject = subject(source, first);
       RequestView view =
-          new Signing(session.api(), session.requests(), Clock.systemUTC(), new Progress(Console::say))
+          new Signing(
+                  session.api(), session.requests(), Clock.systemUTC(), new Progress(Console::say))
               .await(first, wait);
       SigningOutcome outcome = outcome(view);
       if (outcome instanceof SigningOutcome.Signed signed) {
-        VerifiedEvidence verified = VerifiedEvidence.fetch(session, id, subject, signed.signature());
+        VerifiedEvidence verified =
+            VerifiedEvidence.fetch(session, id, subject, signed.signature());
         if (!verified.findings().request().name().equals(first.name())) {
           throw new CommandFailure(
               ExitCode.INTEGRITY, "the coordinator shows another name than the request has");

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli;
 
-import java.io.File;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.evidence.EvidenceException;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

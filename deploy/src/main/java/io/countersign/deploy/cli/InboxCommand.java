@@ -1,14 +1,11 @@
 package io.countersign.deploy.cli;
 
-import java.util.Optional;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,12 +1,12 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
-import picocli.CommandLine.Option;
-import io.countersign.protocol.evidence.Ring;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign key}: what is public about the ring's keys. */
@@ -21,8 +21,7 @@ final class KeyCommands {
       mixinStandardHelpOptions = true)
   int publicKey(
       @Mixin RingOptions options,
-      @Parameters(paramLabel = "NAME", description = "Name of the key, such as main.")
-          String name,
+      @Parameters(paramLabel = "NAME", description = "Name of the key, such as main.") String name,
       @Option(
               names = {"-o", "--output"},
               paramLabel = "FILE",

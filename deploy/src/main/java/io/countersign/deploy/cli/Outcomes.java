@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.SigningOutcome;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** What an outcome means for the exit code and for people. */
 final class Outcomes {

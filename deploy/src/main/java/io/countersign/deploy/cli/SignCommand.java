@@ -1,25 +1,21 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.time.internal.Durations;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
 import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -50,7 +46,10 @@ final class SignCommand implements Callable<Integer> {
 
   @Mixin private DigestOptions digest = new DigestOptions();
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "What to sign; '-' is standard input.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "What to sign; '-' is standard input.")
   private String file = "";
 
   @Option(
@@ -107,7 +106,8 @@ final class SignCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    SignatureAlgorithm algorithm = Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
+    SignatureAlgorithm algorithm =
+        Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
     DocumentSource source = digest.source(file);
     Optional<Document> byDigest = digest.document(algorithm);
     if (!List.of("serial", "parallel", "any").contains(mode)) {
@@ -130,11 +130,10 @@ final class SignCommand implements Callable<Integer> {
     try (Session session = Session.open(options.existing())) {
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = session.key(key);
-      Document document = byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
+      Document document =
+          byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
       String name = digest.isUnnamed() ? "digest" : source.name();
-      Requests.Wish wish =
-          new Requests.Wish(
-              document, name, keySet, algorithm, mode, valid);
+      Requests.Wish wish = new Requests.Wish(document, name, keySet, algorithm, mode, valid);
       target.requireReplaceable(content -> !evidence.later() && isSignature(wish, content));
       Requests requests = session.requests();
       Signing signing =

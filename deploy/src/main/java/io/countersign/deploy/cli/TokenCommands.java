@@ -1,24 +1,20 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.time.internal.Durations;
-import java.time.Duration;
-import java.util.Optional;
 import io.countersign.coordinator.TokenView;
 import io.countersign.deploy.config.ClientConfig;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.IOException;
+import io.countersign.protocol.time.internal.Durations;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +58,7 @@ final class TokenCommands {
       @Option(
               names = "--days",
               paramLabel = "DURATION",
- converter = DurationConverter.Days.class,
+              converter = DurationConverter.Days.class,
               defaultValue = "90",
               description = "How long it counts, 1 to 366 whole days (default: 90).")
           Duration validity,
