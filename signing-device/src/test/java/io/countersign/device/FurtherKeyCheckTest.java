@@ -2,15 +2,18 @@ package io.countersign.device;
 
 import static io.countersign.device.Refusals.assertRefuses;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -81,6 +84,23 @@ class FurtherKeyCheckTest {
     assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
         .isInstanceOf(Refusing.class)
         .hasMessageStartingWith("request:purpose");
+  }
+
+  @Test
+  void aLoggedVoteForARecordBindsItOnlyIfItWasForTheAdminKey() {
+    SigningRequest other = Bench.request("any").request();
+
+    assertThatNoException().isThrownBy(() -> afterVote("second").requirePromised(1, other, Bench.NOW));
+    assertThatThrownBy(() -> afterVote("swa").requirePromised(1, other, Bench.NOW))
+        .hasMessageStartingWith("record:other");
+  }
+
+  private static AttemptLedger afterVote(String key) {
+    SignedRequest request = TestPurposes.request(Bench.TEST_RING, key, "admin", "record", Bench.nextRecord(), Bench.NOW);
+    Plan plan = Bench.plan(Bench.request("any"), SigningMode.PARALLEL, 1, 1, 2, 4);
+    HeaderHash header = new HeaderHash(Octets.of(new byte[32]));
+    return AttemptLedger.EMPTY.with(
+        new DeviceRecord.Voted(request, List.of(), plan, header, 1, Octets.of(new byte[64]), 1, Bench.NOW));
   }
 
   private static long ringRecord(boolean atRest, Prepare prepare) {
