@@ -7,6 +7,8 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
@@ -56,9 +58,14 @@ final class RequestCheck {
     check(!ring.revokes(listed), "agent:revoked", agent.name() + " is revoked");
     check(!ring.revokes(device.name()), "ask:device", device.name() + " is revoked");
     check(
-        now.getEpochSecond() <= listed.notAfter(),
+        now.getEpochSecond() <= listed.notAfter()
+            || Renewal.isDeclared(SignedRequest.again(ask.signedRequest())),
         "agent:expired",
-        "the card of " + agent.name() + " expired at " + Instant.ofEpochSecond(listed.notAfter()));
+        "the card of "
+            + agent.name()
+            + " expired at "
+            + Instant.ofEpochSecond(listed.notAfter())
+            + ": run 'countersign admin renew --all'");
   }
 
   /**
@@ -84,8 +91,9 @@ final class RequestCheck {
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
     requireDocument(signed, key, ask.content());
+    ProposedRecord.check(request, ask.content(), ring, now);
     long issued = now.getEpochSecond();
-    long expires = Math.min(request.notAfter(), listed().notAfter());
+    long expires = Math.min(request.notAfter(), Renewal.cardEnd(listed(), request));
     check(expires > issued, "request:expired", "valid for less than a second more");
     return new Approval(
         Approval.VERSION,

@@ -90,17 +90,21 @@ class FurtherKeyCheckTest {
   void aLoggedVoteForARecordBindsItOnlyIfItWasForTheAdminKey() {
     SigningRequest other = Bench.request("any").request();
 
-    assertThatNoException().isThrownBy(() -> afterVote("second").requirePromised(1, other, Bench.NOW));
+    assertThatNoException()
+        .isThrownBy(() -> afterVote("second").requirePromised(1, other, Bench.NOW));
     assertThatThrownBy(() -> afterVote("swa").requirePromised(1, other, Bench.NOW))
         .hasMessageStartingWith("record:other");
   }
 
   private static AttemptLedger afterVote(String key) {
-    SignedRequest request = TestPurposes.request(Bench.TEST_RING, key, "admin", "record", Bench.nextRecord(), Bench.NOW);
+    SignedRequest request =
+        TestPurposes.request(
+            Bench.TEST_RING, key, "admin", "record", Bench.nextRecord(), Bench.NOW);
     Plan plan = Bench.plan(Bench.request("any"), SigningMode.PARALLEL, 1, 1, 2, 4);
     HeaderHash header = new HeaderHash(Octets.of(new byte[32]));
     return AttemptLedger.EMPTY.with(
-        new DeviceRecord.Voted(request, List.of(), plan, header, 1, Octets.of(new byte[64]), 1, Bench.NOW));
+        new DeviceRecord.Voted(
+            request, List.of(), plan, header, 1, Octets.of(new byte[64]), 1, Bench.NOW));
   }
 
   private static long ringRecord(boolean atRest, Prepare prepare) {

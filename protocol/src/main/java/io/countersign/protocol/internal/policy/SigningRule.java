@@ -119,8 +119,9 @@ public final class SigningRule {
     // Some clients state the form 'content' for a file that is too large to enclose.
     if (request.form().equals(SigningRequest.FORM_CONTENT) && (allowed || !large)) {
       return violation(
-          Reason.FORM, "the request says that its document is enclosed, and it is not"
-          + (large ? "; a file over 1 MiB is sent by its digest: update the client" : ""));
+          Reason.FORM,
+          "the request says that its document is enclosed, and it is not"
+              + (large ? "; a file over 1 MiB is sent by its digest: update the client" : ""));
     }
     if (allowed) {
       return Optional.empty();
