@@ -30,7 +30,8 @@ public final class Admission {
    *     {@code request:requester}, {@code request:signature}, {@code request:revoked}, {@code
    *     request:not-yet}, {@code request:expired}, {@code request:key}, {@code request:purpose},
    *     {@code header:alg}, {@code request:form}, {@code request:digest}, {@code request:kind},
-   *     {@code content:admin}, {@code ring-record:sequence}, {@code ring-record:change}
+   *     {@code content:admin}, {@code ring-record:sequence}, {@code ring-record:change}, and those
+   *     of {@link ExpiryCheck}
    */
   public static SignedRequest check(String text, Optional<Octets> content, Ring ring, Instant now) {
     SignedRequest request = SignedRequest.verified(text, ring);
@@ -40,6 +41,7 @@ public final class Admission {
     if (SigningRule.isRingRecord(request.request()) && content.isPresent()) {
       AdminDocument.read(request.request(), content.get().toByteArray(), ring); // I3
     }
+    ExpiryCheck.check(request.request(), content, ring, now);
     return request;
   }
 

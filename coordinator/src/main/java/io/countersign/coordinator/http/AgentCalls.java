@@ -74,7 +74,7 @@ final class AgentCalls {
   }
 
   /**
-   * The name of the agent who calls.
+   * The name of the agent who calls. The card may have expired: {@link InboxRoutes} checks that.
    *
    * @param evidence what came with the call, if anything did
    * @throws Problem {@code refused}, with the check that failed: those of {@link AgentCall}, {@code
@@ -91,7 +91,7 @@ final class AgentCalls {
                   () ->
                       new EvidenceException(
                           "call:missing", "an agent's call is signed by his card: " + HEADER));
-      AgentCall call = AgentCall.verified(text, setup.ring(), setup.clock().instant());
+      AgentCall call = AgentCall.authentic(text, setup.ring());
       requireMeant(call, request, evidence);
       takeOnce(call);
       return call.agent();

@@ -8,8 +8,11 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.InboxView;
+import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +66,11 @@ final class InboxRoutes {
           .ask(
               (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
                   new CoordinatorCommand.ListForAgent(agent, replyTo))
-          .thenApply(list -> Routes.ok(new RequestRoutes.RequestsBody(list.requests())));
+          .thenApply(
+              list ->
+                  Routes.ok(
+                      new RequestRoutes.RequestsBody(
+                          list.requests().stream().filter(view -> maySee(agent, view)).toList())));
     }
     if (path.size() == 3) {
       return found(path.get(2), agent, waitFor).thenApply(InboxRoutes::shown);
@@ -99,8 +106,41 @@ final class InboxRoutes {
     return RequestIds.resolve(
             asker,
             id,
+            view -> maySee(agent, view),
             (full, to) -> new CoordinatorCommand.ShowToAgent(full, agent, Duration.ZERO, to))
+        .thenCompose(full -> requireCardCounts(agent, full))
         .thenCompose(full -> ask(full, waitFor, replyTo -> message.apply(full, replyTo)));
+  }
+
+  /** An expired card is shown renewals only. */
+  private boolean maySee(String agent, RequestView view) {
+    return Renewal.isDeclared(view.key(), view.name()) || !isExpired(agent);
+  }
+
+  private boolean isExpired(String agent) {
+    return setup.clock().instant().getEpochSecond()
+        > setup.ring().agent(agent).orElseThrow().notAfter();
+  }
+
+  /** Checked before the call is carried out, so that a refused decision changes nothing. */
+  private CompletionStage<Octets> requireCardCounts(String agent, Octets id) {
+    if (!isExpired(agent)) {
+      return CompletableFuture.completedFuture(id);
+    }
+    return ask(
+            id,
+            Duration.ZERO,
+            to -> new CoordinatorCommand.ShowToAgent(id, agent, Duration.ZERO, to))
+        .thenApply(
+            found -> {
+              if (!maySee(agent, found.view())) {
+                String why =
+                    "the card of %s has expired and counts only for a renewal: run 'countersign admin renew --all'"
+                        .formatted(agent);
+                throw Problem.refused(new EvidenceException("call:expired", why), Optional.of(id));
+              }
+              return id;
+            });
   }
 
   private CompletionStage<CoordinatorCommand.Found> ask(

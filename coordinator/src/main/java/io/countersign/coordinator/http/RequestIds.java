@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -32,10 +33,14 @@ final class RequestIds {
    * The full id. A text that is one already is not looked up.
    *
    * @param show makes the command that shows a request to this caller, without waiting
+   * @param listed a further condition on what the caller may see
    * @return fails with {@link Problem} {@code not-found} or {@code ambiguous-id}
    */
   static CompletionStage<Octets> resolve(
-      Asker asker, String text, BiFunction<Octets, ActorRef<Reply>, CoordinatorCommand> show) {
+      Asker asker,
+      String text,
+      Predicate<RequestView> listed,
+      BiFunction<Octets, ActorRef<Reply>, CoordinatorCommand> show) {
     if (!FORM.matcher(text).matches()) {
       throw Problem.notFound(
           "'%s' is no request id: give its 64 hex digits, or at least the first 4"
@@ -48,7 +53,7 @@ final class RequestIds {
     return asker
         .ask((ActorRef<Reply> to) -> new CoordinatorCommand.FindIds(prefix, MATCHES_MAX + 1, to))
         .thenCompose(reply -> visible(asker, matches(prefix, reply), show))
-        .thenApply(views -> only(prefix, views));
+        .thenApply(views -> only(prefix, views.stream().filter(listed).toList()));
   }
 
   private static List<Octets> matches(String prefix, Reply reply) {

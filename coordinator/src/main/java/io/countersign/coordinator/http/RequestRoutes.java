@@ -71,6 +71,7 @@ final class RequestRoutes {
     return RequestIds.resolve(
             asker,
             path.get(2),
+            view -> true,
             (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo))
         .thenCompose(id -> one(request, id, what, requester, waitFor));
   }

@@ -13,7 +13,6 @@ import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -151,16 +150,7 @@ class AgentCallsTest {
   }
 
   @Test
-  void servesNobodyWhoseCardIsRevokedOrExpired() {
-    Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(400));
-    AgentCalls nextYear = new AgentCalls(setup(later), () -> nanos);
-    Draft draft = new Draft();
-    draft.challenge = nextYear.challenge();
-    String call = draft.sign();
-    Problem expired =
-        catchThrowableOfType(Problem.class, () -> nextYear.caller(get(call), Optional.empty()));
-    assertThat(expired).hasMessageStartingWith("refused: call:expired");
-
+  void servesNobodyWhoseCardIsRevoked() {
     RING.take(ring, RingChange.of(ring).revoke(ADA));
 
     assertThat(refusal(new Draft().sign())).startsWith("refused: call:revoked");

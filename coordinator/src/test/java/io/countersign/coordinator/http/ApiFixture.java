@@ -2,8 +2,11 @@ package io.countersign.coordinator.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.FakeNet;
 import io.countersign.coordinator.MemoryRecords;
 import io.countersign.coordinator.TestCoordinator;
@@ -29,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -43,6 +47,7 @@ final class ApiFixture {
   private final TestRing made;
   private final byte[] document;
   private final FakeNet net;
+  private final MemoryRecords records;
   private final TestCoordinator coordinator;
   private final ServerBinding binding;
   private final HttpClient terminal;
@@ -60,25 +65,46 @@ final class ApiFixture {
     for (String node : persons) {
       net.decideThemselves(node);
     }
-    MemoryRecords records = MemoryRecords.from(made.text());
+    this.records = MemoryRecords.from(made.text());
     this.coordinator = TestCoordinator.start(made, net, folder, records);
-    HttpSetup setup =
-        new HttpSetup(
-            TestRing.COORDINATOR,
-            made.ring(),
-            "127.0.0.1",
-            0,
-            this::engine,
-            Clock.systemUTC(),
-            HttpSetup.Limits.defaults(),
-            records,
-            true);
+    HttpSetup setup = setup(Clock.systemUTC());
     this.answers = HttpApi.serving(coordinator.system(), coordinator.system(), setup);
     this.binding =
         HttpApi.bind(coordinator.system(), () -> answers, setup)
             .toCompletableFuture()
             .get(30, TimeUnit.SECONDS);
     this.terminal = HttpClient.newBuilder().sslContext(made.tls(TestRing.REQUESTER)).build();
+  }
+
+  private HttpSetup setup(Clock clock) {
+    return new HttpSetup(
+        TestRing.COORDINATOR,
+        made.ring(),
+        "127.0.0.1",
+        0,
+        this::engine,
+        clock,
+        HttpSetup.Limits.defaults(),
+        records,
+        true);
+  }
+
+  /** Moves the clock of the routes ahead; the coordinator behind them keeps its own. */
+  void ahead(Duration offset) {
+    HttpSetup later = setup(Clock.offset(Clock.systemUTC(), offset));
+    answers = HttpApi.serving(coordinator.system(), coordinator.system(), later);
+  }
+
+  /** Gives the coordinator a request for the document without the checks of the API. */
+  void enter(SignedRequest request) throws Exception {
+    AskPattern.ask(
+            coordinator.system(),
+            (ActorRef<CoordinatorCommand.Reply> to) ->
+                new CoordinatorCommand.Submit(request, Octets.of(document), to),
+            Duration.ofMinutes(1),
+            coordinator.system().scheduler())
+        .toCompletableFuture()
+        .get();
   }
 
   /** Answers as a standby from now on. */

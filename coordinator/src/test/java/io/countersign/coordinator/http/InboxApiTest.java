@@ -4,14 +4,18 @@ import static io.countersign.coordinator.http.ApiFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,6 +40,55 @@ class InboxApiTest {
   @AfterAll
   static void end() throws Exception {
     api.end();
+  }
+
+  @Test
+  void anExpiredCardSeesAndDecidesNothingButRenewals(@TempDir Path folder) throws Exception {
+    ApiFixture own = new ApiFixture(RING, DOCUMENT, folder, "agents-1", "agents-3");
+    try {
+      SignedRequest usual = own.submit();
+      SignedRequest renewal = declaredRenewal();
+      own.enter(renewal);
+      String path = "/v1/inbox/" + usual.id().hex();
+
+      own.ahead(Duration.ofDays(400));
+
+      assertThat(json(own.call(ADA, "/v1/inbox", "")).findValuesAsText("id"))
+          .containsExactly(renewal.id().hex());
+      json(own.call(ADA, "/v1/inbox/" + renewal.id().hex(), ""));
+      assertProblem(own.call(ADA, path + "/content", ""), 422, "call:expired");
+      assertProblem(own.call(ADA, path.substring(0, 30), ""), 404, "no request");
+      assertProblem(
+          own.call(ADA, path + "/approval", own.approval(ADA, usual)), 422, "call:expired");
+      assertThat(
+              json(own.send("/v1/requests/" + usual.id().hex(), "", ""))
+                  .at("/people/approved")
+                  .toString())
+          .doesNotContain(ADA);
+    } finally {
+      own.end();
+    }
+  }
+
+  private static SignedRequest declaredRenewal() {
+    SigningRequest r = RING.adminRequest(DOCUMENT, Instant.now()).request();
+    SigningRequest named =
+        new SigningRequest(
+            r.v(),
+            r.key(),
+            r.purpose(),
+            r.alg(),
+            r.mode(),
+            r.digest(),
+            r.size(),
+            "renewal-1-of-test",
+            r.form(),
+            r.requester(),
+            r.notBefore(),
+            r.notAfter(),
+            r.nonce());
+    IdentitySigner signer = RING.identity(TestRing.REQUESTER);
+    return SignedRequest.sign(named, signer.publicKey().serial(), signer::sign);
   }
 
   @Test
