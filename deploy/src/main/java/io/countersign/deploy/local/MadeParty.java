@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import java.util.List;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -37,7 +38,7 @@ final class MadeParty implements AutoCloseable {
       String name, Role role, String address, Path keys, Instant now, SecureRandom random)
       throws IOException {
     PrivateFiles.folder(keys);
-    PartyKeys.create(name, keys, now, VALIDITY, random);
+    PartyKeys.create(name, List.of(), keys, now, VALIDITY, random);
     HexFormat hex = HexFormat.of();
     byte[] identityPem = SecretFile.read(keys.resolve("identity.pem"));
     byte[] agreementPem = SecretFile.read(keys.resolve("agreement.pem"));

@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.agent.Card;
 import io.countersign.agent.PinFile;
 import io.countersign.deploy.guard.Destruction;
@@ -104,7 +105,9 @@ public final class NewParty implements SeatParty {
       throws IOException {
     Instant from = Instant.ofEpochSecond(plan.issued());
     Duration validity = Duration.ofSeconds(plan.notAfter() - plan.issued());
-    PartyKeys.create(seat.name(), keys, from, validity, random);
+    List<String> hosts =
+        seat.kind() == Role.COORDINATOR ? List.of(Endpoint.parse(seat.door()).host()) : List.of();
+    PartyKeys.create(seat.name(), hosts, keys, from, validity, random);
     if (seat.kind() == Role.DEVICE) {
       Arrays.fill(secret(keys.resolve("shares.passphrase"), random), '\0');
     }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.local;
 
+import java.util.Optional;
+import java.util.List;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -19,15 +21,19 @@ final class PartyKeys {
 
   private PartyKeys() {}
 
-  /** Makes them. */
-  static void create(String name, Path keys, Instant from, Duration validity, SecureRandom random)
+  /**
+   * Makes them.
+   *
+   * @param hosts further names for the TLS certificate
+   */
+  static void create(String name, List<String> hosts, Path keys, Instant from, Duration validity, SecureRandom random)
       throws IOException {
     char[] passphrase = passphrase(random);
     try (P256KeyPair identity = P256Keys.generate();
         P256KeyPair agreement = P256Keys.generate()) {
       write(keys.resolve("identity.pem"), identity);
       write(keys.resolve("agreement.pem"), agreement);
-      SelfSigned tls = SelfSigned.create(name, passphrase, from.minusSeconds(60), validity);
+      SelfSigned tls = SelfSigned.create(name, passphrase, from.minusSeconds(60), validity, hosts, Optional.empty());
       PrivateFiles.create(keys.resolve("tls.p12"), tls.keystore().toByteArray());
       secret(keys.resolve("tls.passphrase"), passphrase);
     } finally {

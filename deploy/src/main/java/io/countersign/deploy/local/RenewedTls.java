@@ -1,5 +1,11 @@
 package io.countersign.deploy.local;
 
+import org.bouncycastle.asn1.x509.GeneralName;
+import io.countersign.deploy.tls.TlsIdentity;
+import java.security.cert.CertificateParsingException;
+import java.util.Collection;
+import java.util.Set;
+import java.util.List;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.Secrets;
@@ -28,6 +34,7 @@ import java.util.Optional;
 public final class RenewedTls {
   private static final Duration SKEW = Duration.ofSeconds(60);
   private static final int WORD = 16;
+  private static final Set<Object> HOST_TYPES = Set.of(GeneralName.dNSName, GeneralName.iPAddress);
 
   private RenewedTls() {}
 
@@ -73,7 +80,7 @@ public final class RenewedTls {
     char[] passphrase = Secrets.chars(files.passphraseFile());
     try {
       SelfSigned made =
-          SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW), identity);
+          SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW), hosts(files), identity);
       String word = Octets.of(made.certificate().getEncoded()).sha256().hex().substring(0, WORD);
       Path keystore = TlsKeys.beside(files.keystore(), word);
       PrivateFiles.create(keystore, made.keystore().toByteArray());
@@ -83,6 +90,22 @@ public final class RenewedTls {
       throw new IllegalStateException("a fresh certificate has no encoding", e);
     } finally {
       Arrays.fill(passphrase, '\0');
+    }
+  }
+
+  /** The host names and IP addresses in the party's first certificate. */
+  private static List<String> hosts(NodeConfig.TlsFiles files) {
+    X509Certificate first = TlsIdentity.read(files.keystore(), files.passphraseFile()).certificate();
+    try {
+      Collection<List<?>> names = first.getSubjectAlternativeNames();
+      return names == null
+          ? List.of()
+          : names.stream()
+              .filter(name -> HOST_TYPES.contains(name.get(0)))
+              .map(name -> String.valueOf(name.get(1)))
+              .toList();
+    } catch (CertificateParsingException unreadable) {
+      return List.of();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.countersign.deploy.tls;
 
+import org.bouncycastle.util.IPAddress;
+import java.util.List;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -70,12 +72,13 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
    * @param validity how long it lasts
    */
   public static SelfSigned create(String name, char[] passphrase, Instant from, Duration validity) {
-    return create(name, passphrase, from, validity, Optional.empty());
+    return create(name, passphrase, from, validity, List.of(), Optional.empty());
   }
 
   /**
    * Makes one, like {@link #create(String, char[], Instant, Duration)}.
    *
+   * @param hosts names and IP addresses at which ordinary TLS clients call the party
    * @param identity the party's identity key, to prove in the certificate that it holds the new key
    */
   @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
@@ -84,6 +87,7 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
       char[] passphrase,
       Instant from,
       Duration validity,
+      List<String> hosts,
       Optional<IdentitySigner> identity) {
     try (P256KeyPair pair = P256Keys.generate()) {
       X500Name subject = new X500Name("CN=" + name);
@@ -107,6 +111,9 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
       // For callers who know nothing of the ring's record: they are told this one and its name.
       GeneralNamesBuilder names =
           new GeneralNamesBuilder().addName(new GeneralName(GeneralName.dNSName, name));
+      hosts.stream()
+          .filter(host -> !host.equals(name))
+          .forEach(host -> names.addName(alternativeName(host)));
       identity
           .map(signer -> KeyProof.uri(name, pair.spki(), signer))
           .ifPresent(
@@ -125,5 +132,11 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
       throw new IllegalStateException("no TLS certificate could be made for " + name, e);
     }
+  }
+
+  private static GeneralName alternativeName(String host) {
+    String bare = host.replaceAll("^\\[|\\]$", "");
+    return new GeneralName(
+        IPAddress.isValid(bare) ? GeneralName.iPAddress : GeneralName.dNSName, bare);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
@@ -166,6 +167,7 @@ class CertificateRenewalTest {
             "of a test".toCharArray(),
             NOW,
             Duration.ofDays(825),
+            List.of(),
             Optional.of(MADE.identity(provenBy)))
         .certificate();
   }

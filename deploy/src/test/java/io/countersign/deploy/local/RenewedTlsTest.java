@@ -1,0 +1,35 @@
+package io.countersign.deploy.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.deploy.config.NodeConfig;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The names in a party's next certificate. */
+class RenewedTlsTest {
+  @Test
+  void keepsTheHostsOfTheFirstCertificate(@TempDir Path keys) throws Exception {
+    Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    Duration day = Duration.ofDays(1);
+    List<String> hosts = List.of("127.0.0.1", "[::1]", "sign.example.org");
+    PartyKeys.create("coordinator", hosts, keys, now, day, new SecureRandom());
+    NodeConfig.TlsFiles files =
+        new NodeConfig.TlsFiles(keys.resolve("tls.p12"), keys.resolve("tls.passphrase"));
+
+    X509Certificate next = RenewedTls.make(files, "coordinator", now, day);
+
+    assertThat(next.getSubjectAlternativeNames())
+        .containsExactly(
+            List.of(2, "coordinator"),
+            List.of(7, "127.0.0.1"),
+            List.of(7, "0:0:0:0:0:0:0:1"),
+            List.of(2, "sign.example.org"));
+  }
+}
