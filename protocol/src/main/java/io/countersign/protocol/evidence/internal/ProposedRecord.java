@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence.internal;
 
+import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
@@ -10,7 +11,6 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -41,7 +41,7 @@ public final class ProposedRecord {
   }
 
   /**
-   * Checks a request whose document {@code AdminDocument.read} has accepted. Requests for other
+   * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for other
    * keys than the admin key pass.
    *
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
@@ -54,7 +54,7 @@ public final class ProposedRecord {
     if (document == null) {
       throw new EvidenceException(CHANGE, "the record did not come with its request");
     }
-    RingRecord next = parse(document);
+    RingRecord next = AdminDocument.proposed(document.toByteArray(), ring);
     check(next, ring, now);
     require(
         !Renewal.isDeclared(request) || Renewal.onlyRenews(ring, next),
@@ -77,14 +77,17 @@ public final class ProposedRecord {
     proposed.checkIssued();
     proposed.checkCards();
     proposed.checkCertificates();
-    proposed.checkAnotherRecordIsPossible();
+    if (!proposed.isEarlyPart()) {
+      proposed.checkAnotherRecordIsPossible();
+    }
   }
 
-  private static RingRecord parse(Octets document) {
-    // The parser expects a signature, which is what the request asks for.
-    String text = new String(document.toByteArray(), StandardCharsets.ISO_8859_1) + ".AA";
-    Jws jws = Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS);
-    return Json.read("ring-record", jws.payload().toByteArray(), RingRecord.class);
+  /** A large change takes several records, of which only the last has an effect. */
+  private boolean isEarlyPart() {
+    return next.parties().equals(last.parties())
+        && next.agents().equals(last.agents())
+        && next.keys().equals(last.keys())
+        && next.guards().equals(last.guards());
   }
 
   /** Later records cannot be dated earlier, and their cards must outlast that date. */
