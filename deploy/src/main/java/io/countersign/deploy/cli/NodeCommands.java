@@ -23,15 +23,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "node",
     description = "Run, kill and start single nodes.",
+    subcommands = AcceptRollbackCommand.class,
     mixinStandardHelpOptions = true)
 final class NodeCommands {
   @Command(
       name = "run",
       description = {
         "Run one node in the foreground.",
-        "Exit codes: 0 stopped, 64 configuration, 65 damaged share, card or log, 69 address taken,",
-        "70 fault, 74 log not writable, 75 left the cluster (restart it), 77 permissions,",
-        "78 erased."
+        "Exit codes: 0 stopped, 64 configuration, 65 damaged share, card or log, or a rolled-back",
+        "folder, 69 address taken, 70 fault, 74 log not writable, 75 left the cluster (restart it),",
+        "77 permissions, 78 erased."
       },
       mixinStandardHelpOptions = true)
   int run(
