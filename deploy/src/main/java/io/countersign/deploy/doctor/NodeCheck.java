@@ -9,6 +9,7 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
+import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
@@ -92,6 +93,8 @@ final class NodeCheck {
               .map(own -> certificate(own, ring.party(config.node()).orElseThrow()))
               .orElseGet(() -> Diagnosis.good("keys", "they are those of the ring's record")));
       parts.addAll(HoldingsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
+      ErasingNotice.lines(ring, config)
+          .forEach(line -> parts.add(Diagnosis.of("guard", Verdict.NOTE, line)));
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
         coordinator.database().map(part -> database(part, ring)).ifPresent(parts::add);
       }

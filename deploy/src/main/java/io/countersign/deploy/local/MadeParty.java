@@ -1,6 +1,5 @@
 package io.countersign.deploy.local;
 
-import java.util.List;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A party of a throw-away ring, whose keys were just made, and its entry in the record. Secrets:

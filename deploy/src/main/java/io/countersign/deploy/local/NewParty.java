@@ -1,8 +1,8 @@
 package io.countersign.deploy.local;
 
-import io.countersign.deploy.config.Endpoint;
 import io.countersign.agent.Card;
 import io.countersign.agent.PinFile;
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.ceremony.CeremonyMessage;

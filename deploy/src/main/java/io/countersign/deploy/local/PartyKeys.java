@@ -1,7 +1,5 @@
 package io.countersign.deploy.local;
 
-import java.util.Optional;
-import java.util.List;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -11,6 +9,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The keys of one new party, written to its folder: {@code identity.pem}, {@code agreement.pem},
@@ -26,14 +26,22 @@ final class PartyKeys {
    *
    * @param hosts further names for the TLS certificate
    */
-  static void create(String name, List<String> hosts, Path keys, Instant from, Duration validity, SecureRandom random)
+  static void create(
+      String name,
+      List<String> hosts,
+      Path keys,
+      Instant from,
+      Duration validity,
+      SecureRandom random)
       throws IOException {
     char[] passphrase = passphrase(random);
     try (P256KeyPair identity = P256Keys.generate();
         P256KeyPair agreement = P256Keys.generate()) {
       write(keys.resolve("identity.pem"), identity);
       write(keys.resolve("agreement.pem"), agreement);
-      SelfSigned tls = SelfSigned.create(name, passphrase, from.minusSeconds(60), validity, hosts, Optional.empty());
+      SelfSigned tls =
+          SelfSigned.create(
+              name, passphrase, from.minusSeconds(60), validity, hosts, Optional.empty());
       PrivateFiles.create(keys.resolve("tls.p12"), tls.keystore().toByteArray());
       secret(keys.resolve("tls.passphrase"), passphrase);
     } finally {

@@ -1,15 +1,10 @@
 package io.countersign.deploy.local;
 
-import org.bouncycastle.asn1.x509.GeneralName;
-import io.countersign.deploy.tls.TlsIdentity;
-import java.security.cert.CertificateParsingException;
-import java.util.Collection;
-import java.util.Set;
-import java.util.List;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
+import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
@@ -21,11 +16,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
  * A party's next TLS key, put beside the one in use and under the same passphrase; used once the
@@ -80,7 +80,8 @@ public final class RenewedTls {
     char[] passphrase = Secrets.chars(files.passphraseFile());
     try {
       SelfSigned made =
-          SelfSigned.create(name, passphrase, now.minus(SKEW), validity.plus(SKEW), hosts(files), identity);
+          SelfSigned.create(
+              name, passphrase, now.minus(SKEW), validity.plus(SKEW), hosts(files), identity);
       String word = Octets.of(made.certificate().getEncoded()).sha256().hex().substring(0, WORD);
       Path keystore = TlsKeys.beside(files.keystore(), word);
       PrivateFiles.create(keystore, made.keystore().toByteArray());
@@ -95,7 +96,8 @@ public final class RenewedTls {
 
   /** The host names and IP addresses in the party's first certificate. */
   private static List<String> hosts(NodeConfig.TlsFiles files) {
-    X509Certificate first = TlsIdentity.read(files.keystore(), files.passphraseFile()).certificate();
+    X509Certificate first =
+        TlsIdentity.read(files.keystore(), files.passphraseFile()).certificate();
     try {
       Collection<List<?>> names = first.getSubjectAlternativeNames();
       return names == null
