@@ -216,6 +216,11 @@ public final class ApiClient {
     return read(post("/v1/records", new ApiLine.RecordBody(record)), RecordTaken.class);
   }
 
+  /** The latest version of the ring's records that each node reads; unknown nodes are left out. */
+  public Map<String, Integer> formatVersions() throws InterruptedException {
+    return AnnouncedVersions.of(lines);
+  }
+
   private record Tokens(List<TokenView> tokens) {}
 
   /** This requester's access tokens. */
