@@ -4,9 +4,12 @@ import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.time.internal.Durations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -82,14 +85,20 @@ public final class RoomScript {
     lines.add(
         plan.guard().equals(PlanGuard.NONE)
             ? "  NO GUARD: its devices sign and keep their shares whatever they hear"
-            : "  guard: %d sources must be heard; silence of %d s disarms, of %d s erases for good"
+            : "  guard: %d sources must be heard; silence of %s disarms, %s"
                 .formatted(
                     plan.guard().need(),
-                    plan.guard().disarmAfterMillis() / 1000,
-                    plan.guard().eraseAfterMillis() / 1000));
+                    Durations.text(Duration.ofMillis(plan.guard().disarmAfterMillis())),
+                    erasing(Duration.ofMillis(plan.guard().eraseAfterMillis()))));
     make("devices", plan.manufacturers(), Plan.Manufacturer::devices);
     make("cards", plan.manufacturers(), Plan.Manufacturer::cards);
     lines.add("");
+  }
+
+  private static String erasing(Duration after) {
+    return after.equals(HeartbeatPolicy.NEVER)
+        ? "and never erases"
+        : "and " + Durations.text(after) + " of it while a device runs erase its shares for good";
   }
 
   private String existed(PlanKey key) {
