@@ -158,6 +158,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.Decide.class, requests::onDecide)
         .onMessage(CoordinatorCommand.Cancel.class, requests::onCancel)
         .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)
+        .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
         .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
@@ -216,6 +217,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private Behavior<Message> onFindIds(CoordinatorCommand.FindIds message) {
     search.start(message, registry.directory());
+    return this;
+  }
+
+  Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
+    switchboard.tell(new Switchboard.ShowVersions(message.replyTo()));
     return this;
   }
 

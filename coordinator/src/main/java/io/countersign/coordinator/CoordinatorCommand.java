@@ -8,6 +8,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,9 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
       ids = List.copyOf(ids);
     }
   }
+
+  /** Asks which version of the ring's records each node reads; unknown nodes are left out. */
+  record GetFormatVersions(ActorRef<Map<String, Integer>> replyTo) implements CoordinatorCommand {}
 
   /** Asks what this life of the coordinator counted. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}

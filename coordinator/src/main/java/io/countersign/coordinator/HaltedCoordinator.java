@@ -62,6 +62,9 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.Decide.class, m -> refuse(List.of(m.replyTo())))
         .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(List.of(m.replyTo())))
         .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(List.of(m.replyTo())))
+        .onMessage(
+            CoordinatorCommand.GetFormatVersions.class,
+            m -> stay(coordinator.onGetFormatVersions(m)))
         .onMessage(CoordinatorCommand.GetTally.class, m -> stay(coordinator.onGetTally(m)))
         .onMessage(CoordinatorCommand.ListForAgent.class, m -> stay(coordinator.onListForAgent(m)))
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)

@@ -10,6 +10,7 @@ import akka.stream.javadsl.Tcp.ServerBinding;
 import io.countersign.coordinator.CoordinatorCommand;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -33,21 +34,27 @@ public final class HttpApi {
   }
 
   /**
-   * A coordinator that does not answer for its ring, which whoever asks hears at every path: the
-   * problem {@code standby}, or the same as a metric, so that a monitor does not take it for dead.
+   * A coordinator that does not answer for its ring. It answers with the problem {@code standby},
+   * except where it is asked about itself: its metrics and the formats that it reads.
    *
    * @param who says who does
    */
   public static Answers standingBy(ActorSystem<?> system, Supplier<String> who) {
-    return request -> {
-      boolean metrics =
-          request.method().equals(HttpMethods.GET)
-              && Routes.segments(request).equals(List.of("v1", "metrics"));
-      HttpResponse response =
-          metrics ? Metrics.response(Metrics.standby()) : Problem.standby(who.get()).response();
-      return CompletableFuture.completedFuture(
-          Routes.early(request, response, Client.hasCertificate(request), system));
-    };
+    return request ->
+        CompletableFuture.completedFuture(
+            Routes.early(request, standby(request, who), Client.hasCertificate(request), system));
+  }
+
+  private static HttpResponse standby(HttpRequest request, Supplier<String> who) {
+    List<String> path =
+        request.method().equals(HttpMethods.GET) ? Routes.segments(request) : List.of();
+    if (path.equals(List.of("v1", "metrics"))) {
+      return Metrics.response(Metrics.standby());
+    }
+    if (path.equals(List.of("v1", "formats")) && Client.hasCertificate(request)) {
+      return RecordRoutes.formats(Map.of());
+    }
+    return Problem.standby(who.get()).response();
   }
 
   /**

@@ -145,6 +145,9 @@ final class Routes {
     if (path.size() == 3 && what.equals("records")) {
       return records.show(path.get(2));
     }
+    if (path.size() == 2 && what.equals("formats")) {
+      return asker.ask(CoordinatorCommand.GetFormatVersions::new).thenApply(RecordRoutes::formats);
+    }
     if (path.size() == 2 && what.equals("status")) {
       return ask(requester).thenApply(view -> ok(view));
     }

@@ -34,6 +34,7 @@ final class TokenRoutes {
           "keys",
           "certificates",
           "records",
+          "formats",
           "status",
           "metrics",
           "health",

@@ -95,6 +95,7 @@ class ApiDescriptionTest {
     calls.put("showKey", () -> api.send("/v1/keys/main", "", ""));
     calls.put("publicKey", () -> api.send("/v1/keys/main/public.pem", "", ""));
     calls.put("certificates", () -> api.send("/v1/certificates", "", ""));
+    calls.put("formats", () -> api.send("/v1/formats", "", ""));
     calls.put("status", () -> api.send("/v1/status", "", ""));
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));

@@ -106,7 +106,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void aStandbyHasMetrics(@TempDir Path folder) throws Exception {
+  void aStandbyAnswersAboutItself(@TempDir Path folder) throws Exception {
     ApiFixture own = new ApiFixture(RING, DOCUMENT, folder);
     try {
       assertThat(own.send("/v1/metrics", "", "").body())
@@ -118,6 +118,7 @@ class HttpSemanticsTest {
       assertThat(metrics.statusCode()).isEqualTo(200);
       assertThat(metrics.body().lines().filter(line -> !line.startsWith("#")))
           .containsExactly("countersign_coordinator_serving 0.0");
+      assertThat(ApiFixture.json(own.send("/v1/formats", "", "")).get("nodes")).isEmpty();
       assertThat(own.send("/v1/health", "", "").statusCode()).isEqualTo(503);
     } finally {
       own.end();
