@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class RingRenewal {
   /**
    * The stored form. Approvals can take days, and a repeated command must ask for the same record.
    *
-   * @param after hash of the record that it follows
+   * @param after hash of the parties whose certificates it renews
    * @param until seconds since 1970
    * @param certificates DER in hex, by party
    */
@@ -57,16 +58,17 @@ final class RingRenewal {
   static RingRenewal prepare(Ring ring, LocalParties local, Path folder, Instant now, int days)
       throws IOException {
     Path file = folder.resolve(DRAFT_FILE);
+    // Not the record's hash: in a very large ring one renewal takes several records.
+    String parties = Octets.of(Json.write(ring.record().parties())).sha256().hex();
     Optional<Draft> started =
         read(file)
-            .filter(old -> old.after().equals(ring.hash().hex()) && old.days() == days)
+            .filter(old -> old.after().equals(parties) && old.days() == days)
             .filter(old -> isFirstHalf(old, now));
     if (started.isPresent() && !new RingRenewal(ring, started.get()).isEmpty()) {
       return new RingRenewal(ring, started.get());
     }
     Instant until = now.plus(Duration.ofDays(days)).truncatedTo(ChronoUnit.DAYS);
-    Draft draft =
-        new Draft(ring.hash().hex(), days, until.getEpochSecond(), reissue(ring, local, until));
+    Draft draft = new Draft(parties, days, until.getEpochSecond(), reissue(ring, local, until));
     PrivateFiles.folder(folder);
     PrivateFiles.replace(file, new String(Json.write(draft), StandardCharsets.UTF_8));
     return new RingRenewal(ring, draft);
