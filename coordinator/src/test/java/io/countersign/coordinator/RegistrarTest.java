@@ -83,7 +83,7 @@ class RegistrarTest {
   private Map<String, WireMessage> told(int parties) {
     Map<String, WireMessage> told = new HashMap<>();
     for (int i = 0; i < parties; i++) {
-      Switchboard.Send send = switchboard.expectMessageClass(Switchboard.Send.class);
+      Switchboard.Send send = switchboard.expectMessageClass(Switchboard.SendRecord.class).send();
       told.put(send.to(), send.message());
     }
     return told;
