@@ -3,6 +3,7 @@ package io.countersign.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.URI;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ScryptCost;
 import io.countersign.protocol.engine.ShareFileException;
@@ -51,6 +52,21 @@ class ShareVaultTest {
       assertThat(vault.ready()).containsExactlyInAnyOrder("main/add", "main/mult", "swa/add");
       assertThat(vault.toString()).contains("redacted").doesNotContain("KeyShare");
     }
+  }
+
+  @Test
+  void opensAndDestroysWhatTheFirstReleaseNamedWithOtherDigits() throws IOException {
+    String arabicTwo = "%D9%A2";
+    String written = file("main-add-2").toUri().toString();
+    Path localized = Path.of(URI.create(written.replace("-add-2-", "-add-" + arabicTwo + "-")));
+    Files.move(file("main-add-2"), localized);
+
+    try (ShareVault vault = open()) {
+      assertThat(vault.problems()).isEmpty();
+    }
+    new ShareFiles(folder)
+        .destroy("main", Bench.RING.key("main").orElseThrow().family(Family.ADD).orElseThrow());
+    assertThat(localized).doesNotExist();
   }
 
   @Test

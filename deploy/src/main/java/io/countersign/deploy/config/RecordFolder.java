@@ -1,5 +1,10 @@
 package io.countersign.deploy.config;
 
+import java.io.InputStream;
+import java.util.OptionalInt;
+import java.util.Locale;
+import io.countersign.protocol.evidence.internal.LocalizedNames;
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -28,6 +33,7 @@ import java.util.Set;
  */
 public final class RecordFolder implements RecordTaker.Keeper {
   private static final String NAME = "records";
+  private static final String READER = "reader-version";
   private static final Set<PosixFilePermission> OWNER_FOLDER =
       PosixFilePermissions.fromString("rwx------");
   private static final Set<PosixFilePermission> OWNER_FILE =
@@ -52,7 +58,32 @@ public final class RecordFolder implements RecordTaker.Keeper {
 
   /** The file of a record. */
   public Path file(long sequence) {
-    return sequence == 0 ? first : folder.resolve("%06d.jws".formatted(sequence));
+    return sequence == 0 ? first : LocalizedNames.resolve(folder, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
+  }
+
+  /**
+   * Notes in the folder which version of records this build reads. A node that takes its records
+   * from here and reports to no coordinator has no other way to announce that.
+   */
+  public void announceReaderVersion() throws IOException {
+    if (!readerVersion().equals(OptionalInt.of(Versions.RECORDS))) {
+      Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
+      Path fresh = fresh(folder.resolve(READER));
+      write(fresh, (Versions.RECORDS + "\n").getBytes(StandardCharsets.US_ASCII));
+      Files.move(fresh, folder.resolve(READER), StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  /** The version that the folder's node has announced; empty if it has not. */
+  public OptionalInt readerVersion() throws IOException {
+    try (InputStream in = Files.newInputStream(folder.resolve(READER))) {
+      String text = new String(in.readNBytes(16), StandardCharsets.US_ASCII).strip();
+      return text.matches("[1-9][0-9]?")
+          ? OptionalInt.of(Integer.parseInt(text))
+          : OptionalInt.empty();
+    } catch (NoSuchFileException none) {
+      return OptionalInt.empty();
+    }
   }
 
   /** Is told of a record before it comes into force. */
@@ -138,13 +169,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
       return;
     }
     Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
-    // A name of its own: other processes may be giving this folder the same record.
-    Path fresh =
-        Files.createTempFile(
-            folder,
-            file.getFileName() + ".",
-            ".new",
-            PosixFilePermissions.asFileAttribute(OWNER_FILE));
+    Path fresh = fresh(file);
     try {
       write(fresh, (text + "\n").getBytes(StandardCharsets.US_ASCII));
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
@@ -157,6 +182,12 @@ public final class RecordFolder implements RecordTaker.Keeper {
     try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
       entries.force(true);
     }
+  }
+
+  /** A name of its own: other processes may be giving this folder the same file. */
+  private Path fresh(Path file) throws IOException {
+    return Files.createTempFile(
+        folder, file.getFileName() + ".", ".new", PosixFilePermissions.asFileAttribute(OWNER_FILE));
   }
 
   /** Whoever is about to put the same record there finds it, and what a crash left goes. */

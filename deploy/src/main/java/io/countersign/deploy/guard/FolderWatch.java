@@ -30,6 +30,11 @@ final class FolderWatch {
     this.folder = folder;
     this.ring = ring;
     this.sink = sink;
+    try {
+      folder.announceReaderVersion();
+    } catch (IOException e) {
+      LOG.warn("cannot note in {} which records this node reads: {}", folder.path(), e.toString());
+    }
   }
 
   /** Whether the record in force revokes this party. */

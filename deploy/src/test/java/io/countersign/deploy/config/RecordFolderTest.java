@@ -3,6 +3,12 @@ package io.countersign.deploy.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import java.util.Locale;
+import java.net.URI;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -52,6 +58,33 @@ class RecordFolderTest {
     assertThat(records.obey(restarted)).as("nothing is new").isZero();
     assertThat(records.text(1)).contains(first.text());
     assertThat(records.text(3)).isEmpty();
+  }
+
+  @Test
+  @ResourceLock(Resources.LOCALE)
+  void namesHaveAsciiDigitsInEveryLocale() throws IOException {
+    Locale before = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG-u-nu-arab"));
+    try {
+      records.keep(first);
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, before);
+    }
+
+    assertThat(records.path().toFile().list()).containsExactly("000001.jws");
+  }
+
+  /** The zero and the one of Arabic, Persian and Devanagari in UTF-8, whatever this locale is. */
+  @ParameterizedTest
+  @CsvSource({"%D9%A0,%D9%A1", "%DB%B0,%DB%B1", "%E0%A5%A6,%E0%A5%A7"})
+  void findsWhatTheFirstReleaseNamedWithOtherDigits(String zero, String one) throws IOException {
+    records.keep(first);
+    URI localized = URI.create(records.path().toUri() + zero.repeat(5) + one + ".jws");
+    Files.move(records.file(1), Path.of(localized));
+
+    assertThat(records.obey(RING.freshRing())).isEqualTo(1);
+    assertThatThrownBy(() -> records.keep(revoking("agent-1-1")))
+        .hasMessageContaining("is another record of number 1");
   }
 
   @Test
