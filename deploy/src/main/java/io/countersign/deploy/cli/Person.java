@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.agent.Card;
 import io.countersign.agent.OwnHand;
 import io.countersign.coordinator.InboxView;
@@ -53,12 +55,20 @@ final class Person implements AutoCloseable {
     this.hand = new OwnHand(session.ring(), card, Clock.systemUTC());
   }
 
-  static Person open(Options options) {
+  static Person open(Options options) throws InterruptedException {
     Session session = options.requester();
+    Person person;
     try {
-      return new Person(session, options.card.open(session.ring(), options.ring));
+      person = new Person(session, options.card.open(session.ring(), options.ring));
     } catch (CommandFailure e) {
       session.close();
+      throw e;
+    }
+    try {
+      RecordSync.refresh(session);
+      return person;
+    } catch (ApiException | EvidenceException | InterruptedException e) {
+      person.close();
       throw e;
     }
   }
