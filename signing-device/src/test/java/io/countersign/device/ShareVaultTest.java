@@ -3,7 +3,6 @@ package io.countersign.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.net.URI;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ScryptCost;
 import io.countersign.protocol.engine.ShareFileException;
@@ -17,6 +16,7 @@ import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

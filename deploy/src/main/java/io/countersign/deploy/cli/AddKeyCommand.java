@@ -2,21 +2,23 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
-import io.countersign.deploy.ceremony.RoomScript;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PublicDataSize;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,27 +62,65 @@ final class AddKeyCommand implements Callable<Integer> {
       administration.fetch();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
-        Plan plan = further.plan(file);
-        PrivateFiles.create(output.get(), plan.octets());
-        RoomScript.of(plan, /* written= */ true).forEach(Console::print);
+        Plan plan = checked(further.plan(file), session.ring(), administration);
+        PlanOutput.write(plan, output.get(), file);
         return ExitCode.DONE.code();
       }
-      Outcome made =
-          PlanFile.isOfOneCeremony(file) ? FurtherKeys.ofTranscript(file) : dealt(further);
+      Outcome made;
+      if (PlanFile.isOfOneCeremony(file)) {
+        made = FurtherKeys.ofTranscript(file);
+      } else {
+        DealtKeys before = DealtKeys.of(file, session.keys().records());
+        Optional<List<String>> added = before.namesIn(session.ring());
+        if (added.isPresent()) {
+          return administration.carryOut(
+              RingChange::of, admin.patience(), options.json(), done(added.get()));
+        }
+        made = dealt(further, checked(further.plan(file), session.ring(), administration));
+        before.remember(made.further());
+      }
       IdentitySigner asking = session.keys().identity();
       return administration.carryOut(
           ring -> change(ring, made.further(), asking),
           admin.patience(),
           options.json(),
-          "keys of the ring are now "
-              + made.further().stream()
-                  .map(key -> key.record().name())
-                  .collect(Collectors.joining(", ", "also ", "")));
+          done(made.further().stream().map(key -> key.record().name()).toList()));
     }
   }
 
-  private Outcome dealt(FurtherKeys further) throws IOException, InterruptedException {
-    Plan plan = further.plan(file);
+  private static String done(List<String> keys) {
+    return "keys of the ring are now also " + String.join(", ", keys);
+  }
+
+  /** Refuses, before any share is dealt, a plan whose keys the ring's record could not take. */
+  private static Plan checked(Plan plan, Ring ring, Administration administration)
+      throws IOException, InterruptedException {
+    List<PlanKey> added =
+        plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
+    for (Plan.Seat device : plan.seats()) {
+      long held =
+          ring.keysOf(device.name()).size()
+              + added.stream().filter(key -> key.devices().contains(device.name())).count();
+      if (held > Ring.MAX_KEYS_PER_DEVICE) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "%s would hold shares of %s keys, at most %s: delete keys first, or use other devices"
+                .formatted(device.name(), held, Ring.MAX_KEYS_PER_DEVICE));
+      }
+    }
+    for (PlanKey key : plan.keys()) {
+      administration.requireVersion(
+          key.purposes().recordVersion(), "of the purposes of key " + key.name());
+    }
+    long json =
+        Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
+    if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
+      administration.requireVersion(2, Administration.TOO_LARGE);
+    }
+    return plan;
+  }
+
+  private Outcome dealt(FurtherKeys further, Plan plan) throws IOException, InterruptedException {
     CeremonyEnd.require(further.deal(plan));
     Path transcript = further.transcript(plan);
     Console.say(
@@ -94,7 +134,9 @@ final class AddKeyCommand implements Callable<Integer> {
       Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
     RingChange change = RingChange.of(ring);
     for (Outcome.FurtherKey key : keys) {
-      change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
+      if (!DealtKeys.isIn(ring, key.record())) {
+        change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
+      }
     }
     return change;
   }

@@ -15,10 +15,13 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
 import java.io.ByteArrayInputStream;
@@ -40,6 +43,9 @@ import java.util.concurrent.TimeUnit;
  * flow, brings it to the coordinator, and waits until the nodes obey it (I3).
  */
 final class Administration {
+  /** The usual reason for records of version 2. */
+  static final String TOO_LARGE = "a record of version 1 would be longer than 1 MiB";
+
   private static final SignatureAlgorithm ALGORITHM = AdminDocument.ALGORITHM;
   private static final Duration SHORTEST = Duration.ofHours(1);
   private static final Duration OBEYED = Duration.ofSeconds(30);
@@ -51,6 +57,7 @@ final class Administration {
   private final RingFolder folder;
   private final Clock clock;
   private List<String> behind = List.of();
+  private int earliestVersion = RingRecord.VERSION;
 
   /** What is to be changed of the record in force. */
   @FunctionalInterface
@@ -82,12 +89,7 @@ final class Administration {
 
   /** Takes the records that the coordinator has and this requester has not. */
   void fetch() throws IOException, InterruptedException {
-    Ring ring = session.ring();
-    Optional<String> next = session.api().record(ring.sequence() + 1);
-    while (next.isPresent()) {
-      obey(next.get());
-      next = session.api().record(ring.sequence() + 1);
-    }
+    RecordSync.fetch(session);
     handOut();
   }
 
@@ -124,23 +126,67 @@ final class Administration {
     }
   }
 
-  /** Has a change signed and brings it. */
-  Result change(Change change, Duration patience) throws IOException, InterruptedException {
+  /**
+   * Refuses unless every node reads a version of records, and writes at least that version from now
+   * on. A change that earlier builds would not accept calls this before {@link #carryOut}.
+   *
+   * @param reason why the version is needed, as a clause
+   * @throws CommandFailure naming the nodes that are older or unknown, and the next step
+   */
+  void requireVersion(int version, String reason) throws IOException, InterruptedException {
+    requireReaders(session.ring().record(), version, reason);
+    earliestVersion = Math.max(earliestVersion, version);
+  }
+
+  /** A version that the ring has written before is never in question, whoever is down now. */
+  private void requireReaders(RingRecord record, int version, String reason)
+      throws IOException, InterruptedException {
+    if (version > Math.max(earliestVersion, session.ring().formatVersion())) {
+      RecordReaders.of(session, folder).require(record, version, reason);
+      Console.say(
+          "this needs records of version %s, because %s; requesters and approvers have to upgrade too"
+              .formatted(version, reason));
+    }
+  }
+
+  /** Has a record's changes signed and brings them, in as many records as they need. */
+  private Result enact(RingRecord wanted, Duration patience)
+      throws IOException, InterruptedException {
     Ring ring = session.ring();
-    RingRecord record = begun(wanted(change, ring));
-    Jws.Unsigned unsigned = RingChange.unsigned(ring, record);
+    RingRecord record = wanted;
+    while (true) {
+      record = begun(RecordDraft.following(ring, record));
+      RecordDraft draft = RecordDraft.of(ring, record, earliestVersion, Wire.MAX_CONTENT);
+      requireReaders(record, draft.version(), whyNotVersion1(record));
+      if (draft.remaining() > 0) {
+        Console.say(
+            "this change is too large for one record: record %s and %s more have to be approved"
+                .formatted(record.sequence(), draft.remaining()));
+      }
+      Result result = sign(record, draft.unsigned(), patience);
+      if (result.exit() != ExitCode.DONE) {
+        return result;
+      }
+      if (draft.remaining() == 0) {
+        Files.deleteIfExists(begunFile());
+        return result;
+      }
+      awaitObeyed();
+    }
+  }
+
+  private String whyNotVersion1(RingRecord record) {
+    return RingChange.unsigned(session.ring(), record).input().length() > Wire.MAX_CONTENT
+        ? TOO_LARGE
+        : "one of its keys is of that version";
+  }
+
+  private Result sign(RingRecord record, Jws.Unsigned unsigned, Duration patience)
+      throws IOException, InterruptedException {
     Document document =
         Document.read(
             new ByteArrayInputStream(unsigned.octets()), List.of(ALGORITHM.hashAlgorithm()));
-    if (document.content().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "the record has "
-              + document.size()
-              + " octets, and people see at most "
-              + Wire.MAX_CONTENT);
-    }
-    String name = "record-" + record.sequence() + "-of-" + record.ring();
+    String name = Renewal.requestName(session.ring(), record);
     Requests.Wish wish =
         new Requests.Wish(
             document, name, session.key(RingRecord.SWA), ALGORITHM, "parallel", validity(patience));
@@ -154,7 +200,6 @@ final class Administration {
     String text = unsigned.with(signed.signature().toByteArray()).text();
     bring(text);
     requests.ended(wish);
-    Files.deleteIfExists(begunFile());
     return new Result(ExitCode.DONE, "");
   }
 
@@ -165,9 +210,11 @@ final class Administration {
     return wanted.compareTo(most) > 0 ? most : wanted;
   }
 
-  private RingRecord wanted(Change change, Ring ring) {
+  /** The ring as it shall be; empty if it is so already. */
+  private Optional<RingRecord> wanted(Change change) {
     try {
-      return change.of(ring).record(clock.instant());
+      RingChange made = change.of(session.ring());
+      return made.changesNothing() ? Optional.empty() : Optional.of(made.record(clock.instant()));
     } catch (EvidenceException e) {
       throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()));
     }
@@ -186,13 +233,24 @@ final class Administration {
           && before.parties().equals(wanted.parties())
           && isSameWish(session.ring().record(), before, wanted)
           && before.keys().equals(wanted.keys())
-          && before.guards().equals(wanted.guards())) {
+          && before.guards().equals(wanted.guards())
+          && hasAcceptableDates(before)) {
         return before;
       }
     }
     PrivateFiles.folder(session.keys().records().path());
     PrivateFiles.replace(file, new String(Json.write(wanted), StandardCharsets.UTF_8));
     return wanted;
+  }
+
+  /** False for a record that devices now refuse, such as one made while the clock was ahead. */
+  private boolean hasAcceptableDates(RingRecord begun) {
+    try {
+      ProposedRecord.check(begun, session.ring(), clock.instant());
+      return true;
+    } catch (EvidenceException e) {
+      return !e.check().equals(ProposedRecord.DATE);
+    }
   }
 
   /**
@@ -253,16 +311,23 @@ final class Administration {
   }
 
   /**
-   * Has a change signed, waits until it is obeyed, and says what came of it.
+   * Has a change signed, waits until it is obeyed, and says what came of it. A change that changes
+   * nothing, as when a command is repeated, is done.
    *
    * @param done to people, once it is in force
    * @return the exit code
    */
   int carryOut(Change change, Duration patience, boolean json, String done)
       throws IOException, InterruptedException {
-    Result result = change(change, patience);
+    Optional<RingRecord> wanted = wanted(change);
+    Result result =
+        wanted.isEmpty() ? new Result(ExitCode.DONE, "") : enact(wanted.get(), patience);
     Ring ring = session.ring();
-    if (result.exit() == ExitCode.DONE) {
+    if (wanted.isEmpty()) {
+      Console.say(
+          "this is already so in record %s of ring %s, nothing was changed: %s"
+              .formatted(ring.sequence(), ring.name(), done));
+    } else if (result.exit() == ExitCode.DONE) {
       awaitObeyed();
       Console.say(
           "record %d of ring %s is in force: %s".formatted(ring.sequence(), ring.name(), done));

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.deploy.client.ApiException;
 import io.countersign.agent.Card;
 import io.countersign.agent.OwnHand;
 import io.countersign.coordinator.InboxView;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;

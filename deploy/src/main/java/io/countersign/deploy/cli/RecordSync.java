@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A terminal's update of its copy of the ring's records from the coordinator. Each record is checked
- * against the admin key, so the coordinator need not be trusted.
+ * A terminal's update of its copy of the ring's records from the coordinator. Each record is
+ * checked against the admin key, so the coordinator need not be trusted.
  */
 final class RecordSync {
   private RecordSync() {}

@@ -1,15 +1,13 @@
 package io.countersign.deploy.config;
 
-import java.io.InputStream;
-import java.util.OptionalInt;
-import java.util.Locale;
-import io.countersign.protocol.evidence.internal.LocalizedNames;
-import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.LocalizedNames;
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +20,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -58,7 +58,9 @@ public final class RecordFolder implements RecordTaker.Keeper {
 
   /** The file of a record. */
   public Path file(long sequence) {
-    return sequence == 0 ? first : LocalizedNames.resolve(folder, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
+    return sequence == 0
+        ? first
+        : LocalizedNames.resolve(folder, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
   }
 
   /**
