@@ -1,20 +1,11 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.local.RenewedTls;
-import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "admin",
     description = "Change the ring while it runs: every change is signed by the swa key.",
     mixinStandardHelpOptions = true,
-    subcommands = AddKeyCommand.class)
+    subcommands = {AddKeyCommand.class, RenewCommand.class, FormatsCommand.class})
 final class AdminCommands {
   static final String EXITS =
       "Exit codes: 0 done, 2 not reached, 3 refused, 4 waits for people, 5 cannot succeed, 6"
@@ -58,55 +49,13 @@ final class AdminCommands {
       @Mixin AdminOptions admin,
       @Parameters(paramLabel = "NAME", description = "Whom.") String name)
       throws IOException, InterruptedException {
-    return changed(options, admin, ring -> RingChange.of(ring).revoke(name), name + " is revoked");
-  }
-
-  @Command(
-      name = "renew",
-      description = {
-        "Give a party a new TLS key and certificate; the node takes it without a restart.",
-        "Without --certificate the key is made here, in the folder of the local ring's node.",
-        EXITS
-      },
-      mixinStandardHelpOptions = true)
-  int renew(
-      @Mixin RingOptions options,
-      @Mixin AdminOptions admin,
-      @Option(
-              names = "--certificate",
-              paramLabel = "PEM",
-              description = "The certificate that 'node new-certificate' made where the node runs.")
-          @Nullable Path certificate,
-      @Option(
-              names = "--days",
-              paramLabel = "N",
-              defaultValue = "825",
-              description = "How long a certificate made here lasts (default: 825).")
-          int days,
-      @Option(
-              names = "--stolen",
-              description = {
-                "The key before is not believed any more, from this moment on. (Without this it is",
-                "until the next renewal, so that the party hears of the new one over it.)"
-              })
-          boolean stolen,
-      @Parameters(paramLabel = "NAME", description = "Whose.") String name)
-      throws IOException, InterruptedException {
-    X509Certificate renewed =
-        certificate == null ? made(options.existing(), name, days) : read(certificate);
-    return changed(
-        options,
-        admin,
-        ring -> RingChange.of(ring).renew(name, renewed, !stolen),
-        name + " has a new certificate until " + renewed.getNotAfter().toInstant());
+    return changed(options, admin, ring -> Changes.revoke(ring, name), name + " is revoked");
   }
 
   @Command(
       name = "extend",
       description = {
-        "Let people's cards count for longer. Do it before they end, which is for all at once after"
-            + " a",
-        "ceremony: when too few count, nobody can approve anything any more, this included.",
+        "Extend cards, also after they have expired. 'admin renew --all' extends certificates too.",
         EXITS
       },
       mixinStandardHelpOptions = true)
@@ -115,44 +64,27 @@ final class AdminCommands {
       @Mixin AdminOptions admin,
       @Option(
               names = "--days",
-              paramLabel = "N",
-              defaultValue = "825",
-              description = "How long from now on (default: 825).")
-          int days,
+              paramLabel = "DURATION",
+              defaultValue = "825d",
+              converter = DurationConverter.Days.class,
+              description = "How long from now on (default: 825d; a bare number is days).")
+          Duration validity,
       @Parameters(paramLabel = "AGENT", arity = "0..*", description = "Whose (default: all).")
           @Nullable List<String> agents)
       throws IOException, InterruptedException {
-    if (days < 1) {
-      throw new CommandFailure(ExitCode.LOCAL, "--days must be at least 1");
+    if (validity.toDays() < 1) {
+      throw new CommandFailure(ExitCode.LOCAL, "--days must be at least 1 day");
     }
     List<String> whose = agents == null ? List.of() : agents;
-    Instant until = clock.instant().plus(Duration.ofDays(days)).truncatedTo(ChronoUnit.DAYS);
+    Instant until = clock.instant().plus(validity).truncatedTo(ChronoUnit.DAYS);
     return changed(
         options,
         admin,
-        ring -> {
-          RingChange change = RingChange.of(ring);
-          (whose.isEmpty() ? endingBefore(ring, until) : whose)
-              .forEach(agent -> change.extend(agent, until));
-          return change;
-        },
+        ring -> Changes.extend(ring, whose, until),
         "cards of "
             + (whose.isEmpty() ? "all agents" : String.join(", ", whose))
             + " count for "
-            + days
-            + " days");
-  }
-
-  private static List<String> endingBefore(Ring ring, Instant until) {
-    List<String> agents =
-        ring.record().cards().entrySet().stream()
-            .filter(card -> card.getValue() < until.getEpochSecond())
-            .map(Map.Entry::getKey)
-            .toList();
-    if (agents.isEmpty()) {
-      throw new CommandFailure(ExitCode.LOCAL, "all cards count beyond " + until + " already");
-    }
-    return agents;
+            + Durations.text(validity));
   }
 
   @Command(
@@ -202,13 +134,13 @@ final class AdminCommands {
         admin,
         confirmation,
         ring -> deletion(ring, name),
-        ring -> RingChange.of(ring).deleteKey(name),
+        ring -> Changes.deleteKey(ring, name),
         "key " + name + " is deleted");
   }
 
   /** What deleting a key does. Empty for a key that cannot be deleted: the change says why. */
   private static List<String> deletion(Ring ring, String name) {
-    return name.equals(RingRecord.SWA) || ring.key(name).isEmpty()
+    return name.equals(RingRecord.SWA) || ring.key(name).filter(key -> !key.deleted()).isEmpty()
         ? List.of()
         : List.of(
             "This deletes key %s of ring %s for good: its devices destroy their shares, and it can never sign again."
@@ -314,38 +246,6 @@ final class AdminCommands {
         confirmation.require(shown, options.isNonInteractive());
       }
       return administration.carryOut(change, admin.patience(), options.json(), done);
-    }
-  }
-
-  private X509Certificate made(RingFolder folder, String name, int days) throws IOException {
-    return RenewedTls.make(files(folder, name), name, clock.instant(), Duration.ofDays(days));
-  }
-
-  /** Where a party of the local ring has its TLS key. */
-  static NodeConfig.TlsFiles files(RingFolder folder, String name) {
-    if (!Name.isValid(name)) {
-      throw new CommandFailure(ExitCode.LOCAL, "'" + Name.printable(name) + "' is no name");
-    }
-    if (folder.nodeNames().contains(name)) {
-      return NodeConfigReader.read(folder.node(name).config()).tls();
-    }
-    var client = NodeConfigReader.readClient(folder.clientConfig());
-    if (client.requester().equals(name)) {
-      return client.tls();
-    }
-    throw new CommandFailure(
-        ExitCode.LOCAL,
-        "there is no folder of "
-            + name
-            + " here: make the certificate where it runs with 'countersign node new-certificate'"
-            + " and name it with --certificate");
-  }
-
-  static X509Certificate read(Path pem) throws IOException {
-    try (InputStream in = Files.newInputStream(pem)) {
-      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-    } catch (CertificateException e) {
-      throw new CommandFailure(ExitCode.LOCAL, pem + " is no certificate: " + e.getMessage());
     }
   }
 }

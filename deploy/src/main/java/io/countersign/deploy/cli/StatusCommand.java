@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.RingFolder;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -20,7 +21,8 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Session session = Session.open(options.existing())) {
+    RingFolder folder = NodeHost.requireRequester(options.existing());
+    try (Session session = Session.open(folder)) {
       StatusView status = session.api().status();
       if (options.json()) {
         Console.json(status);
@@ -35,12 +37,13 @@ final class StatusCommand implements Callable<Integer> {
         }
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
-      ErasingNotice.lines(session.ring(), options.existing()).forEach(out);
+      ErasingNotice.lines(session.ring(), folder).forEach(out);
       if (session.ring().sequence() < status.record()) {
         out.accept(
             "this client has record %d only, so it cannot tell whether erasing is on now: run countersign admin record"
                 .formatted(session.ring().sequence()));
       }
+      ExpiryNotice.print(session, folder);
     }
     return ExitCode.DONE.code();
   }

@@ -80,6 +80,7 @@ final class UpCommand implements Callable<Integer> {
     try (Session session = Session.open(ring)) {
       RingShape.unguarded(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
+      ExpiryNotice.print(session, ring);
       Readiness readiness = new Readiness(session.api(), Console::say);
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
       if (options.json()) {

@@ -21,6 +21,9 @@ import java.util.List;
  * {@code deploy/docs/ceremony.md}. What it leaves out has the value that is said there.
  */
 public final class RingFileReader {
+  /** Version 2 of the file allows a list of purposes. The plan made from it is the same. */
+  private static final int LATEST_VERSION = 2;
+
   private static final Duration VALIDITY = Duration.ofDays(825);
   private static final Duration LONGEST = Duration.ofDays(20 * 366);
   private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -52,12 +55,15 @@ public final class RingFileReader {
     problems.throwIfAny(heading);
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");
+    if (version < 1 || version > LATEST_VERSION) {
+      problems.add("version " + version + ", this program knows 1 to " + LATEST_VERSION);
+    }
     String ring = fields.text("ring");
     String lead = fields.text("lead");
     Duration validity = fields.duration("valid-for", VALIDITY, Duration.ofHours(1), LONGEST);
     parties(fields);
     PlanGuard guard = guard(fields);
-    KeyFields keyFields = new KeyFields(devices, problems);
+    KeyFields keyFields = new KeyFields(version, devices, problems);
     List<PlanKey> keys = fields.objects("keys").stream().map(keyFields::read).toList();
     List<Plan.Manufacturer> makers =
         fields.has("manufacturers")
@@ -70,7 +76,7 @@ public final class RingFileReader {
     if (problems.isEmpty()) {
       // Where a value cannot even be read, its stand-in would be blamed for more.
       Plan.problems(
-              version,
+              Plan.VERSION,
               ring,
               nonce,
               from,
@@ -85,7 +91,8 @@ public final class RingFileReader {
           .forEach(problems::add);
     }
     problems.throwIfAny(heading);
-    return new Plan(version, ring, nonce, from, to, lead, seats, entitled, keys, guard, makers);
+    return new Plan(
+        Plan.VERSION, ring, nonce, from, to, lead, seats, entitled, keys, guard, makers);
   }
 
   /** M20 */

@@ -121,7 +121,7 @@ public final class SatelliteBook {
     if (ring.revokes(agent)) {
       return "order:revoked";
     }
-    if (now.getEpochSecond() > agent.notAfter()) {
+    if (now.getEpochSecond() > agent.notAfter() && !(order.on() && tooFewValidOperators(now))) {
       return "order:card-expired";
     }
     if (expired(order, now)) {
@@ -129,6 +129,19 @@ public final class SatelliteBook {
     }
     // Else one order could keep every later one out.
     return order.number() > now.toEpochMilli() + FARTHEST_MILLIS ? "order:number" : "";
+  }
+
+  /**
+   * Expired cards may switch a device on in this case alone. Otherwise a ring that was switched off
+   * until its cards expired could never sign their renewal.
+   */
+  private boolean tooFewValidOperators(Instant now) {
+    long valid =
+        operators.names().stream()
+            .flatMap(name -> ring.agent(name).stream())
+            .filter(agent -> !ring.revokes(agent) && now.getEpochSecond() <= agent.notAfter())
+            .count();
+    return valid < operators.needed();
   }
 
   private static boolean expired(SatelliteOrder order, Instant now) {
