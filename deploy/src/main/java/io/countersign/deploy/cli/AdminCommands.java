@@ -28,7 +28,12 @@ import picocli.CommandLine.Parameters;
     name = "admin",
     description = "Change the ring while it runs: every change is signed by the swa key.",
     mixinStandardHelpOptions = true,
-    subcommands = {AddKeyCommand.class, RenewCommand.class, FormatsCommand.class})
+    subcommands = {
+      AddKeyCommand.class,
+      RenewCommand.class,
+      PurposesCommand.class,
+      FormatsCommand.class
+    })
 final class AdminCommands {
   static final String EXITS =
       "Exit codes: 0 done, 2 not reached, 3 refused, 4 waits for people, 5 cannot succeed, 6"

@@ -1,8 +1,12 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import java.io.IOException;
+import java.time.Clock;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -37,14 +41,23 @@ final class StatusCommand implements Callable<Integer> {
         }
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
-      ErasingNotice.lines(session.ring(), folder).forEach(out);
       if (session.ring().sequence() < status.record()) {
-        out.accept(
-            "this client has record %d only, so it cannot tell whether erasing is on now: run countersign admin record"
-                .formatted(session.ring().sequence()));
+        fetchRecords(session, folder);
       }
+      ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Another requester may have turned erasing on or off. */
+  private static void fetchRecords(Session session, RingFolder folder) throws InterruptedException {
+    try {
+      new Administration(session, folder, Clock.systemUTC()).fetch();
+    } catch (ApiException | EvidenceException | IOException e) {
+      Console.say(
+          "cannot tell whether erasing was changed after record %d (%s): run countersign admin record"
+              .formatted(session.ring().sequence(), e.getMessage()));
+    }
   }
 }
