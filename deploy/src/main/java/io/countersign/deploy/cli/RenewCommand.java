@@ -5,7 +5,6 @@ import io.countersign.deploy.local.RenewedTls;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.KeyProof;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,7 +116,7 @@ final class RenewCommand implements Callable<Integer> {
     X509Certificate renewed = certificate == null ? make(folder, party) : read(certificate);
     ring.party(party).ifPresent(known -> checkReplacement(known, renewed, stolen));
     return administration.carryOut(
-        current -> RingChange.of(current).renew(party, renewed, !stolen),
+        current -> Changes.renew(current, party, renewed, !stolen),
         admin.patience(),
         options.json(),
         party + " has a new certificate until " + renewed.getNotAfter().toInstant());
