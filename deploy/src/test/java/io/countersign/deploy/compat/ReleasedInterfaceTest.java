@@ -1,0 +1,111 @@
+package io.countersign.deploy.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.node.NodeExit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The commands, options, exit codes, routes and JSON fields of release 0.1.0 all still exist. */
+class ReleasedInterfaceTest {
+  private static final String RELEASED = "/released/0.1.0/";
+  private static final String REQUIRES = " requires ";
+
+  /** Keys of the OpenAPI document that hold prose, or a list of values that may grow. */
+  private static final Set<String> FREE =
+      Set.of("description", "summary", "example", "info", "enum");
+
+  @Test
+  void everyCommandAndOptionStillExists() throws IOException {
+    Set<String> current = CommandList.lines();
+
+    assertThat(releasedCommands())
+        .contains("countersign sign --key VALUE")
+        .filteredOn(line -> !line.contains(REQUIRES) && !current.contains(line))
+        .as("gone")
+        .isEmpty();
+  }
+
+  @Test
+  void noReleasedCommandRequiresANewOption() throws IOException {
+    List<String> released = releasedCommands();
+
+    assertThat(CommandList.lines())
+        .filteredOn(line -> line.contains(REQUIRES))
+        .filteredOn(line -> released.contains(line.substring(0, line.indexOf(REQUIRES))))
+        .isSubsetOf(released);
+  }
+
+  @Test
+  void exitCodesKeepTheirNumbers() {
+    assertThat(Stream.of(ExitCode.values()).map(exit -> exit + "=" + exit.code()))
+        .contains(
+            "DONE=0",
+            "LOCAL=1",
+            "REMOTE=2",
+            "REFUSED=3",
+            "PENDING=4",
+            "CANNOT_SUCCEED=5",
+            "INTEGRITY=6",
+            "BAD_SIGNATURE=10",
+            "WRONG_KEY=11",
+            "INCOMPLETE=12",
+            "OVER=13");
+    assertThat(Stream.of(NodeExit.values()).map(exit -> exit + "=" + exit.code()))
+        .contains(
+            "CONFIG=64",
+            "INTEGRITY=65",
+            "UNAVAILABLE=69",
+            "FAULT=70",
+            "LOG_UNWRITABLE=74",
+            "REJOIN=75",
+            "STANDBY=76",
+            "PERMISSIONS=77",
+            "ERASED=78",
+            "REVOKED=79");
+  }
+
+  @Test
+  void everyRouteAnswerAndFieldOfTheApiStillExists() throws IOException {
+    List<String> released = apiPaths(RELEASED + "openapi.json");
+
+    assertThat(released).contains("/paths//v1/requests/post/responses/202");
+    List<String> current = apiPaths("/io/countersign/coordinator/http/openapi.json");
+    assertThat(released).filteredOn(path -> !current.contains(path)).as("gone").isEmpty();
+  }
+
+  private static List<String> releasedCommands() throws IOException {
+    return text(RELEASED + "commands.txt").lines().toList();
+  }
+
+  /** The path of every object member in an OpenAPI document, and the value of every type. */
+  private static List<String> apiPaths(String resource) throws IOException {
+    List<String> paths = new ArrayList<>();
+    collect("", new ObjectMapper().readTree(text(resource)), paths);
+    return paths;
+  }
+
+  private static void collect(String path, JsonNode node, List<String> paths) {
+    paths.add(path.endsWith("/type") && node.isTextual() ? path + "=" + node.asText() : path);
+    for (var member : node.properties()) {
+      if (path.endsWith("/properties") || !FREE.contains(member.getKey())) {
+        collect(path + "/" + member.getKey(), member.getValue(), paths);
+      }
+    }
+  }
+
+  private static String text(String resource) throws IOException {
+    try (InputStream in = ReleasedInterfaceTest.class.getResourceAsStream(resource)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.countersign.deploy.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.deploy.cli.CountersignCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Evidence, bundles, logs, journals, plans and transcripts written by release 0.1.0 open with this
+ * build. {@code deploy/acceptance/release-samples.sh} starts the rings of the same archive.
+ */
+class ReleasedSamplesTest {
+  private static final String ARCHIVE = "src/test/resources/released/0.1.0/samples.tar.gz";
+
+  @TempDir private static Path folder;
+
+  @BeforeAll
+  static void unpack() throws IOException, InterruptedException {
+    Process tar =
+        new ProcessBuilder("tar", "-xzf", ARCHIVE, "-C", folder.toString(), "--no-same-owner")
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    assertThat(tar.waitFor()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"parallel,embedded", "serial,embedded", "further,embedded", "imported,database"})
+  void evidenceVerifies(String document, String ring) {
+    String path = file(document).toString();
+
+    assertThat(run("verify", path, path + ".sig", "--evidence", path + ".evidence", "--ring", ring))
+        .isZero();
+  }
+
+  @Test
+  void aBundleCombinesToAValidSignature() {
+    Path document = file("later");
+
+    assertThat(run("combine", file("later.bundle"), document, "--ring", "embedded")).isZero();
+    assertThat(run("verify", document, file("later.sig"), "--public-key", file("embedded-main.pem")))
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"embedded,9", "database,7"})
+  void everyNodesLogIsSound(String ring, int count) throws IOException {
+    Path nodes = folder.resolve("home/rings/" + ring + "/nodes");
+
+    assertThat(list(nodes))
+        .hasSize(count)
+        .allSatisfy(node -> assertThat(run("audit", "verify", node, "--ring", ring)).isZero());
+  }
+
+  @Test
+  void theJournalGivesTheEvidenceThatTheReleaseGave() throws IOException {
+    Path journal = folder.resolve("home/rings/embedded/nodes/coordinator/journal/events.journal");
+    Path again = file("again.evidence");
+    String id = Files.readString(file("parallel.id")).strip();
+
+    assertThat(run("audit", "evidence", id, journal, "--ring", "embedded", "--output", again))
+        .isZero();
+    assertThat(again).hasSameBinaryContentAs(file("parallel.evidence"));
+  }
+
+  @Test
+  void everyTranscriptVerifiesWithItsPlan() throws IOException {
+    assertThat(list(folder.resolve("home/ceremonies")))
+        .hasSize(3)
+        .allSatisfy(
+            kept -> assertThat(run("ceremony", "verify", kept.resolve("transcript"))).isZero());
+  }
+
+  private static Path file(String name) {
+    return folder.resolve("files").resolve(name);
+  }
+
+  private static List<Path> list(Path parent) throws IOException {
+    try (Stream<Path> children = Files.list(parent)) {
+      return children.toList();
+    }
+  }
+
+  private static int run(Object... words) {
+    String[] arguments =
+        Stream.concat(Stream.of(words), Stream.of("--home", folder.resolve("home")))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    return CountersignCommand.commandLine(arguments).execute(arguments);
+  }
+}
