@@ -47,7 +47,8 @@ class ReleasedSamplesTest {
     Path document = file("later");
 
     assertThat(run("combine", file("later.bundle"), document, "--ring", "embedded")).isZero();
-    assertThat(run("verify", document, file("later.sig"), "--public-key", file("embedded-main.pem")))
+    assertThat(
+            run("verify", document, file("later.sig"), "--public-key", file("embedded-main.pem")))
         .isZero();
   }
 
