@@ -40,9 +40,15 @@ public record Mark(
     return new Mark(at, silence, counters, erased, left, off, rebooted);
   }
 
-  /** How long it is held yet; what only a wall clock tells of has not gone by. */
+  /**
+   * How long it is held yet. Across boots, time has gone by only as far as both clocks say so: neither a wrong date
+   * nor the uptime of another host ends a hold.
+   */
   public Duration heldAt(Reading now) {
-    Duration left = held.minus(now.ranSince(at));
+    Duration ran = now.ranSince(at);
+    Duration byWall = Reading.notNegative(Duration.between(at.wall(), now.wall()));
+    boolean sameBoot = now.bootId().equals(at.bootId());
+    Duration left = held.minus(sameBoot || ran.compareTo(byWall) < 0 ? ran : byWall);
     return left.isNegative() ? Duration.ZERO : left;
   }
 }

@@ -210,6 +210,13 @@ class HeartbeatTest {
   }
 
   @Test
+  void theUptimeOfAnotherHostEndsNoHold() {
+    Mark held = heart.mark(state, now).heldFor(Duration.ofHours(1));
+    Reading moved = new Reading(Duration.ofDays(400), "boot-2", now.wall().plusSeconds(600));
+    assertThat(held.heldAt(moved)).hasMinutes(50);
+  }
+
+  @Test
   void neverMeansNever() throws BeatRefused {
     heart =
         heart.under(

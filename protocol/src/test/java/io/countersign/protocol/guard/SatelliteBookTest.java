@@ -1,5 +1,6 @@
 package io.countersign.protocol.guard;
 
+import io.countersign.protocol.testing.RingForge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,6 +103,33 @@ class SatelliteBookTest {
         .isEqualTo("order:card-expired");
     assertThat(take(signed(ADA, "off", NOW.toEpochMilli() + 86_400_001))).isEqualTo("order:number");
     assertThat(state).isEqualTo(SatelliteBook.State.NEW);
+  }
+
+  @Test
+  void anExpiredCardSwitchesOnOnlyWhenTooFewValidOperatorsAreLeft() {
+    assertThat(take(signed(ADA, "off", 5))).isEqualTo("done");
+
+    book = bookWithExpired(ADA);
+    assertThat(take(signed(ADA, "on", 6))).isEqualTo("order:card-expired");
+
+    book = bookWithExpired(ADA, BEN);
+    assertThat(take(signed(ADA, "off", 6))).isEqualTo("order:card-expired");
+    assertThat(take(signed(EVE, "on", 6))).isEqualTo("order:operator");
+    assertThat(take(signed(ADA, "on", 6))).isEqualTo("done");
+    assertThat(state.isOn("device-1")).isTrue();
+  }
+
+  private static SatelliteBook bookWithExpired(String... names) {
+    RingForge forge = new RingForge(TEST_RING);
+    long past = NOW.getEpochSecond() - 1;
+    Ring ring =
+        forge.open(
+            forge.withAgents(
+                agents ->
+                    agents.stream()
+                        .map(a -> List.of(names).contains(a.name()) ? a.until(past) : a)
+                        .toList()));
+    return new SatelliteBook("sat-1", ring, new SatelliteOperators(List.of(ADA, BEN), 1));
   }
 
   @Test
