@@ -42,10 +42,11 @@ final class DrillChaosCommand implements Callable<Integer> {
 
   @Option(
       names = "--minutes",
-      paramLabel = "M",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Minutes.class,
       defaultValue = "2",
-      description = "How long the ring is harmed (default: 2).")
-  private double minutes;
+      description = "How long the ring is harmed (default: 2m; a bare number is minutes).")
+  private Duration minutes = Duration.ZERO;
 
   @Option(
       names = "--documents",
@@ -72,10 +73,11 @@ final class DrillChaosCommand implements Callable<Integer> {
 
   @Option(
       names = "--lasting",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
       defaultValue = "0",
-      description = "How long each fault lasts (default: one to six seconds).")
-  private int lasting;
+      description = "How long each fault lasts (default: one to six seconds; a bare number is seconds).")
+  private Duration lasting = Duration.ZERO;
 
   @Option(
       names = "--at-once",
@@ -93,10 +95,11 @@ final class DrillChaosCommand implements Callable<Integer> {
 
   @Option(
       names = "--pause",
-      paramLabel = "MILLISECONDS",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Millis.class,
       defaultValue = "300",
-      description = "Pause of a client between two documents (default: 300).")
-  private long pause;
+      description = "Pause of a client between two documents (default: 300ms; a bare number is milliseconds).")
+  private Duration pause = Duration.ZERO;
 
   @Option(
       names = "--devices",
@@ -132,7 +135,7 @@ final class DrillChaosCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (minutes <= 0 || clients < 1 || clients > MOST || atOnce < 0 || pause < 0 || lasting < 0) {
+    if (minutes.isZero() || clients < 1 || clients > MOST || atOnce < 0) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "--minutes must be positive, --clients 1 to " + MOST + ", others not negative");
@@ -174,13 +177,13 @@ final class DrillChaosCommand implements Callable<Integer> {
     Settings settings =
         new Settings(
             new RingPlan("chaos", 2048, new Threshold(threshold, devices)),
-            Duration.ofMillis(Math.round(minutes * 60_000)),
+            minutes,
             documents,
             clients,
-            pause,
+            pause.toMillis(),
             atOnce,
             kinds,
-            lasting == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(lasting)),
+            lasting.isZero() ? Optional.empty() : Optional.of(lasting),
             shared,
             seed);
     Path report = PrivateFiles.folder(report());
@@ -222,14 +225,14 @@ final class DrillChaosCommand implements Callable<Integer> {
                 "--apart=" + work,
                 "--home=" + options.home(),
                 "--format=" + (options.json() ? "json" : "text"),
-                "--minutes=" + minutes,
+                "--minutes=" + minutes.toMillis() + "ms",
                 "--documents=" + documents,
                 "--seed=" + seed,
                 "--faults=" + String.join(",", kinds),
-                "--lasting=" + lasting,
+                "--lasting=" + lasting.toMillis() + "ms",
                 "--at-once=" + atOnce,
                 "--clients=" + clients,
-                "--pause=" + pause,
+                "--pause=" + pause.toMillis(),
                 "--devices=" + devices,
                 "--threshold=" + threshold,
                 "--output=" + report())));

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import java.time.Duration;
 import io.countersign.deploy.drill.DrillReport;
 import io.countersign.deploy.drill.FakeTime;
 import io.countersign.deploy.drill.HeartbeatDrill;
@@ -65,13 +66,14 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
 
   @Option(
       names = "--loss-minutes",
-      paramLabel = "M",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Minutes.class,
       defaultValue = "12",
       description = {
         "Minutes of devices with the default settings at 30 %% packet loss, all devices counted",
-        "together; 0 leaves that out (default: 12)."
+        "together; 0 leaves that out (default: 12m; a bare number is minutes)."
       })
-  private double lossMinutes;
+  private Duration lossMinutes = Duration.ZERO;
 
   @Option(
       names = "--loss-devices",
@@ -91,11 +93,10 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
     if (trials < 0
         || trials > MOST_TRIALS
         || lossDevices < 1
-        || lossDevices > MOST_DEVICES
-        || lossMinutes < 0) {
+        || lossDevices > MOST_DEVICES) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--trials must be 0 to %d, --loss-devices 1 to %d, --loss-minutes not negative"
+          "--trials must be 0 to %d, --loss-devices 1 to %d"
               .formatted(MOST_TRIALS, MOST_DEVICES));
     }
     Optional<FakeTime> fakeTime = FakeTime.find();
@@ -105,8 +106,8 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
         new HeartbeatDrill.Settings(
             trials,
             chosen,
-            lossMinutes == 0 ? 0 : lossDevices,
-            60 * lossMinutes / lossDevices,
+            lossMinutes.isZero() ? 0 : lossDevices,
+            lossMinutes.toMillis() / 1000.0 / lossDevices,
             !noSteady,
             keep,
             seed);

@@ -46,10 +46,11 @@ final class DrillLoadCommand implements Callable<Integer> {
 
   @Option(
       names = "--wait",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
       defaultValue = "3600",
-      description = "How long the signing of all may take (default: 3600).")
-  private int wait;
+      description = "How long the signing of all may take (default: 3600s; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -63,7 +64,7 @@ final class DrillLoadCommand implements Callable<Integer> {
       String serving = session.api().status().coordinator();
       LoadReport found =
           new LoadDrill(ring, session.config(), session.keys(), Console::say)
-              .run(requests, clients, session.key("main"), serving, Duration.ofSeconds(wait));
+              .run(requests, clients, session.key("main"), serving, wait);
       if (options.json()) {
         Console.json(found);
       } else {

@@ -51,9 +51,10 @@ final class DrillSimulateCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
-      paramLabel = "N",
-      description = "Begin no further run after so long (default: run all).")
-  private long seconds = Duration.ofDays(365).toSeconds();
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
+      description = "Begin no further run after so long (default: run all; a bare number is seconds).")
+  private Duration seconds = Duration.ofDays(365);
 
   @Option(
       names = "--trace",
@@ -89,7 +90,7 @@ final class DrillSimulateCommand implements Callable<Integer> {
 
   private ExitCode many() throws InterruptedException {
     Runs runs =
-        Runs.of(from, seeds, threads, Duration.ofSeconds(seconds), MOST_BROKEN, this::progress);
+        Runs.of(from, seeds, threads, seconds, MOST_BROKEN, this::progress);
     if (format.equals("json")) {
       Console.json(runs);
     } else {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.protocol.time.internal.Durations;
 import io.countersign.deploy.drill.TimingDrill;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
@@ -34,10 +35,11 @@ final class DrillTimingCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
-      paramLabel = "N",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
       defaultValue = "30",
-      description = "How long it measures (default: 30).")
-  private int seconds;
+      description = "How long it measures (default: 30s; a bare number is seconds).")
+  private Duration seconds = Duration.ZERO;
 
   @Option(
       names = "--engine",
@@ -53,11 +55,11 @@ final class DrillTimingCommand implements Callable<Integer> {
     if (!List.of(2048, 3072, 4096).contains(bits)) {
       throw new CommandFailure(ExitCode.LOCAL, "--bits must be 2048, 3072 or 4096, got " + bits);
     }
-    if (seconds < 1 || seconds > LONGEST) {
+    if (seconds.toSeconds() < 1 || seconds.toSeconds() > LONGEST) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--seconds must be 1 to " + LONGEST + ", got " + seconds);
+          ExitCode.LOCAL, "--seconds must be 1 to " + LONGEST + " seconds, got " + Durations.text(seconds));
     }
-    TimingDrill.Report report = new TimingDrill(chosen()).run(bits, Duration.ofSeconds(seconds));
+    TimingDrill.Report report = new TimingDrill(chosen()).run(bits, seconds);
     if (options.json()) {
       Console.json(report);
     } else {

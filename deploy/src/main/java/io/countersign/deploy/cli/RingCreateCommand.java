@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class RingCreateCommand implements Callable<Integer> {
     }
     try (Session session = Session.open(ring)) {
       RingShape.unguarded(session.ring()).ifPresent(Console::say);
+      ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
     }
     return said(ring, "is made");
   }

@@ -42,7 +42,7 @@ final class StatusCommand implements Callable<Integer> {
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
       if (session.ring().sequence() < status.record()) {
-        fetchRecords(session, folder);
+        fetchRecords(session);
       }
       ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);
@@ -51,9 +51,9 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /** Another requester may have turned erasing on or off. */
-  private static void fetchRecords(Session session, RingFolder folder) throws InterruptedException {
+  private static void fetchRecords(Session session) throws InterruptedException {
     try {
-      new Administration(session, folder, Clock.systemUTC()).fetch();
+      RecordSync.fetch(session);
     } catch (ApiException | EvidenceException | IOException e) {
       Console.say(
           "cannot tell whether erasing was changed after record %d (%s): run countersign admin record"
