@@ -76,7 +76,8 @@ final class DrillChaosCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.Seconds.class,
       defaultValue = "0",
-      description = "How long each fault lasts (default: one to six seconds; a bare number is seconds).")
+      description =
+          "How long each fault lasts (default: one to six seconds; a bare number is seconds).")
   private Duration lasting = Duration.ZERO;
 
   @Option(
@@ -98,7 +99,8 @@ final class DrillChaosCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.Millis.class,
       defaultValue = "300",
-      description = "Pause of a client between two documents (default: 300ms; a bare number is milliseconds).")
+      description =
+          "Pause of a client between two documents (default: 300ms; a bare number is milliseconds).")
   private Duration pause = Duration.ZERO;
 
   @Option(

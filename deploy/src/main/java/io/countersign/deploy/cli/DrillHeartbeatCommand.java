@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli;
 
-import java.time.Duration;
 import io.countersign.deploy.drill.DrillReport;
 import io.countersign.deploy.drill.FakeTime;
 import io.countersign.deploy.drill.HeartbeatDrill;
@@ -8,6 +7,7 @@ import io.countersign.deploy.drill.Kind;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,14 +90,10 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (trials < 0
-        || trials > MOST_TRIALS
-        || lossDevices < 1
-        || lossDevices > MOST_DEVICES) {
+    if (trials < 0 || trials > MOST_TRIALS || lossDevices < 1 || lossDevices > MOST_DEVICES) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--trials must be 0 to %d, --loss-devices 1 to %d"
-              .formatted(MOST_TRIALS, MOST_DEVICES));
+          "--trials must be 0 to %d, --loss-devices 1 to %d".formatted(MOST_TRIALS, MOST_DEVICES));
     }
     Optional<FakeTime> fakeTime = FakeTime.find();
     List<String> notes = new ArrayList<>();

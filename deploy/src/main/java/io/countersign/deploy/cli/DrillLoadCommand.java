@@ -49,7 +49,8 @@ final class DrillLoadCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.Seconds.class,
       defaultValue = "3600",
-      description = "How long the signing of all may take (default: 3600s; a bare number is seconds).")
+      description =
+          "How long the signing of all may take (default: 3600s; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
 
   @Override

@@ -53,7 +53,8 @@ final class DrillSimulateCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "DURATION",
       converter = DurationConverter.Seconds.class,
-      description = "Begin no further run after so long (default: run all; a bare number is seconds).")
+      description =
+          "Begin no further run after so long (default: run all; a bare number is seconds).")
   private Duration seconds = Duration.ofDays(365);
 
   @Option(
@@ -89,8 +90,7 @@ final class DrillSimulateCommand implements Callable<Integer> {
   }
 
   private ExitCode many() throws InterruptedException {
-    Runs runs =
-        Runs.of(from, seeds, threads, seconds, MOST_BROKEN, this::progress);
+    Runs runs = Runs.of(from, seeds, threads, seconds, MOST_BROKEN, this::progress);
     if (format.equals("json")) {
       Console.json(runs);
     } else {

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.protocol.time.internal.Durations;
 import io.countersign.deploy.drill.TimingDrill;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +57,8 @@ final class DrillTimingCommand implements Callable<Integer> {
     }
     if (seconds.toSeconds() < 1 || seconds.toSeconds() > LONGEST) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--seconds must be 1 to " + LONGEST + " seconds, got " + Durations.text(seconds));
+          ExitCode.LOCAL,
+          "--seconds must be 1 to " + LONGEST + " seconds, got " + Durations.text(seconds));
     }
     TimingDrill.Report report = new TimingDrill(chosen()).run(bits, seconds);
     if (options.json()) {

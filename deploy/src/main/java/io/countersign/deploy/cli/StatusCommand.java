@@ -6,7 +6,6 @@ import io.countersign.deploy.guard.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;

@@ -41,8 +41,8 @@ public record Mark(
   }
 
   /**
-   * How long it is held yet. Across boots, time has gone by only as far as both clocks say so: neither a wrong date
-   * nor the uptime of another host ends a hold.
+   * How long it is held yet. Across boots, time has gone by only as far as both clocks say so:
+   * neither a wrong date nor the uptime of another host ends a hold.
    */
   public Duration heldAt(Reading now) {
     Duration ran = now.ranSince(at);

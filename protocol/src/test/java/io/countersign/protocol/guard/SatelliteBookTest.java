@@ -1,6 +1,5 @@
 package io.countersign.protocol.guard;
 
-import io.countersign.protocol.testing.RingForge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.testing.RingForge;
 import io.countersign.protocol.testing.TestRing;
 import java.time.Instant;
 import java.util.List;
