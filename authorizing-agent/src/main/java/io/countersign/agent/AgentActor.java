@@ -24,7 +24,7 @@ final class AgentActor {
   sealed interface Message {}
 
   /** A coordinator, whose name the node has verified, asks. */
-  record Ask(String from, AgentProtocol.AskApproval ask) implements Message {}
+  record Ask(String from, AgentProtocol.AskApproval ask, Runnable release) implements Message {}
 
   private record CardSigned(Octets request, Approval approval, String jws) implements Message {}
 
@@ -54,7 +54,10 @@ final class AgentActor {
 
   private Behavior<Message> serving(AgentMemory memory) {
     return Behaviors.receive(Message.class)
-        .onMessage(Ask.class, m -> step(memory, new Input.Asked(m.from(), m.ask(), now())))
+        .onMessage(Ask.class, m -> {
+ m.release().run();
+ return step(memory, new Input.Asked(m.from(), m.ask(), now()));
+})
         .onMessage(
             CardSigned.class,
             m -> step(memory, new Input.CardSigned(m.request(), m.approval(), m.jws(), now())))

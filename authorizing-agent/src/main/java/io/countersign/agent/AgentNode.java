@@ -54,6 +54,7 @@ public final class AgentNode {
   private final ActorContext<Message> context;
   private final AgentSetup setup;
   private final EnvelopeOpener opener;
+  private final InboundLimit inbound;
   private final EnvelopeSealer sealer;
   private final GroupCommitter log;
   private final CardReader reader;
@@ -68,7 +69,10 @@ public final class AgentNode {
   /** What the node is told; only an envelope comes from outside. */
   sealed interface Message {}
 
-  record FromWire(SealedEnvelope sealed) implements Message {}
+  /**
+   * @param release gives its bytes back to the {@link InboundLimit}; to be run once
+   */
+  record FromWire(SealedEnvelope sealed, Runnable release) implements Message {}
 
   /** An agent's answer, synced where that is due. */
   record Answer(String to, AgentProtocol message) implements Message {}
@@ -91,7 +95,8 @@ public final class AgentNode {
     REFUSALS
   }
 
-  private AgentNode(ActorContext<Message> context, AgentSetup setup, EnvelopeOpener opener) {
+  private AgentNode(ActorContext<Message> context, AgentSetup setup, EnvelopeOpener opener, InboundLimit inbound) {
+    this.inbound = inbound;
     this.context = context;
     this.setup = setup;
     this.opener = opener;
@@ -129,15 +134,13 @@ public final class AgentNode {
     EnvelopeOpener opener =
         new EnvelopeOpener(
             setup.name(), setup.ring(), Set.of(Role.COORDINATOR), setup.agreement(), setup.clock());
+    InboundLimit inbound = new InboundLimit();
     Behavior<Message> node =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new AgentNode(context, setup, opener).start(timers)));
-    return Behaviors.transformMessages(
-        SealedEnvelope.class,
-        node,
-        messages -> messages.match(SealedEnvelope.class, FromWire::new));
+                    timers -> new AgentNode(context, setup, opener, inbound).start(timers)));
+    return inbound.inFrontOf(node);
   }
 
   private Behavior<Message> start(TimerScheduler<Message> timers) {
@@ -159,7 +162,7 @@ public final class AgentNode {
       agents.put(agent.name(), child);
     }
     return Behaviors.receive(Message.class)
-        .onMessage(FromWire.class, m -> onWire(m.sealed()))
+        .onMessage(FromWire.class, this::onWire)
         .onMessage(Answer.class, m -> send(m.to(), m.message()))
         .onMessage(Noted.class, this::onNoted)
         .onMessage(Flush.class, m -> onFlush())
@@ -171,11 +174,14 @@ public final class AgentNode {
         .build();
   }
 
-  private Behavior<Message> onWire(SealedEnvelope sealed) {
+  private Behavior<Message> onWire(FromWire wire) {
+    noteDropped();
+    boolean forwarded = false;
     try {
-      EnvelopeOpener.Opened opened = opener.open(sealed);
+      EnvelopeOpener.Opened opened = opener.open(wire.sealed());
       if (opened.message() instanceof AgentProtocol.AskApproval ask) {
-        return onAsk(opened.from(), ask);
+        forwarded = forward(opened.from(), ask, wire.release());
+        return forwarded ? Behaviors.same() : onAskForAbsent(opened.from(), ask);
       }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
@@ -193,6 +199,20 @@ public final class AgentNode {
           refusals.note(
               "bad-message", refused.check(), null, String.valueOf(refused.getMessage())));
       return Behaviors.same();
+    } finally {
+      if (!forwarded) {
+        wire.release().run();
+      }
+    }
+  }
+
+  private void noteDropped() {
+    long dropped = inbound.takeDropped();
+    if (dropped > 0) {
+      String detail =
+          "%d messages were dropped unopened: %d bytes waited already"
+              .formatted(dropped, InboundLimit.MAX_BYTES);
+      record(refusals.note("bad-message", "front:full", null, detail));
     }
   }
 
@@ -250,7 +270,8 @@ public final class AgentNode {
     return Behaviors.same();
   }
 
-  private Behavior<Message> onAsk(String from, AgentProtocol.AskApproval ask) {
+  /** Hands a question to its agent, if that is hosted here; its bytes count until it is read. */
+  private boolean forward(String from, AgentProtocol.AskApproval ask, Runnable release) {
     if (ask.request().length() != REQUEST_OCTETS
         || !Name.isValid(ask.agent())
         || !Name.isValid(ask.device())) {
@@ -258,9 +279,12 @@ public final class AgentNode {
     }
     ActorRef<AgentActor.Message> agent = agents.get(ask.agent());
     if (agent != null) {
-      agent.tell(new AgentActor.Ask(from, ask));
-      return Behaviors.same();
+      agent.tell(new AgentActor.Ask(from, ask, release));
     }
+    return agent != null;
+  }
+
+  private Behavior<Message> onAskForAbsent(String from, AgentProtocol.AskApproval ask) {
     if (setup.people().contains(ask.agent())) {
       return Behaviors.same(); // He decides himself; who asks learns that from our state.
     }

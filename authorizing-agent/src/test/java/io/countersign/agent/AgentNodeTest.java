@@ -98,6 +98,18 @@ class AgentNodeTest {
   }
 
   @Test
+  void givesBackTheBytesOfWhatItHasRead() throws IOException, InterruptedException {
+    SealedEnvelope junk =
+        new SealedEnvelope(Octets.EMPTY, Octets.EMPTY, 1, 1, 2, Octets.of(new byte[1 << 20]));
+    for (int i = 0; i < 2 * InboundLimit.MAX_BYTES / junk.length(); i++) {
+      node.tell(junk);
+      assertThat(probe()).isNotNull();
+    }
+    restart();
+    assertThat(fixture.replayed().toString()).doesNotContain("front:full");
+  }
+
+  @Test
   void livesThroughALogThatIsOnlySlow() throws InterruptedException {
     store.hold();
     for (int nonce = 1; nonce <= 1000; nonce++) {
