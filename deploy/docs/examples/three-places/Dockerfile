@@ -4,7 +4,7 @@ FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jre-headless libssl3 && rm -rf /var/lib/apt/lists/* \
  && useradd --system --uid 10001 --home-dir /node countersign
 ADD countersign-*.tar.gz /opt/
-RUN mv /opt/countersign-* /opt/countersign && /opt/countersign/bin/countersign --version
+RUN mv /opt/countersign-* /opt/countersign && /opt/countersign/bin/countersign --prepare
 USER countersign
 WORKDIR /node
 ENTRYPOINT ["/opt/countersign/bin/countersign"]

@@ -1,13 +1,20 @@
-# One node of the ring as Kubernetes runs it: amber in Frankfurt. Every other node is the same with its name; a coordinator also has port 8443.
-# Heartbeat sources and satellites have UDP alone: leave out their livenessProbe, or they are killed every minute, and give them the port of their node.conf.
-# Its folder, which the ceremony made (node.conf, keys, shares, log), is copied once onto its volume. The name in node.conf's `listen` has to lead to this pod
-# from everywhere: a headless service inside one cluster, a load balancer or routed pod addresses between clusters.
+# One node of ../three-places.conf in Kubernetes: the device amber in Frankfurt.
+#
+# Each place is a namespace and each node a Service, so amber is amber.fra.svc.cluster.local, its address in the ring's record. If the places
+# are separate Kubernetes clusters, make the Service a LoadBalancer, and give the ceremony the names of the load balancers instead.
+#
+# Copy the node's folder from the ceremony (node.conf, keys, shares, log) onto its volume once, and add this line to its node.conf, because the
+# Service's address is not the pod's:
+#
+#   bind { host = "0.0.0.0" }
+#
+# Every other node is the same with its own name and namespace. Only devices have the port for heartbeats. A coordinator also has port 8443.
+# Heartbeat sources and satellites have one UDP port (25530 in the example): leave out their livenessProbe, or they are killed every minute.
 apiVersion: v1
 kind: Service
-metadata: { name: amber }
+metadata: { name: amber, namespace: fra }
 spec:
-  clusterIP: None
-  publishNotReadyAddresses: true   # the node looks its own name up before it is ready
+  publishNotReadyAddresses: true   # a node becomes a member only if the others can call it
   selector: { node: amber }
   ports:
     - { name: cluster, port: 25520 }
@@ -15,7 +22,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: amber }
+metadata: { name: amber, namespace: fra }
 spec:
   serviceName: amber
   replicas: 1                      # never two: its log and its shares are one node's

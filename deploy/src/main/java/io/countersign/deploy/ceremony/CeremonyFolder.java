@@ -46,6 +46,7 @@ public record CeremonyFolder(RingFolder ring) {
    * @throws IOException if nothing can be written there
    */
   public void begin(Plan plan) throws IOException {
+    plan.requireRunnable();
     Path rings = PrivateFiles.folder(path().resolveSibling(""));
     // Whoever makes a ring of this name has this lock.
     Path lock = rings.resolve("." + ring.path().getFileName() + ".lock");

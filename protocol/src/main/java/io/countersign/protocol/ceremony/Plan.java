@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -110,7 +111,7 @@ public record Plan(
     keys = List.copyOf(keys);
     manufacturers = List.copyOf(manufacturers);
     List<String> wrong =
-        problems(
+        formProblems(
             v,
             ring,
             nonce,
@@ -172,6 +173,39 @@ public record Plan(
 
   /** What would be wrong with such a plan, one sentence each; empty if nothing is. */
   public static List<String> problems(
+      int v,
+      String ring,
+      String nonce,
+      long issued,
+      long notAfter,
+      String lead,
+      List<Seat> seats,
+      List<Agent> agents,
+      List<PlanKey> keys,
+      PlanGuard guard,
+      List<Manufacturer> manufacturers,
+      RingBefore before) {
+    List<String> all =
+        new ArrayList<>(
+            formProblems(v, ring, nonce, issued, notAfter, lead, seats, agents, keys, guard, manufacturers, before));
+    all.addAll(AddressCheck.problems(ring, seats, before));
+    return List.copyOf(all);
+  }
+
+  /**
+   * Refuses a plan whose ring could never run. Reading a plan does not, so that every stored one
+   * opens.
+   *
+   * @throws EvidenceException check {@code ceremony:plan}
+   */
+  public void requireRunnable() {
+    List<String> wrong = AddressCheck.problems(ring, seats, before);
+    if (!wrong.isEmpty()) {
+      throw new EvidenceException("ceremony:plan", String.join("; ", wrong));
+    }
+  }
+
+  private static List<String> formProblems(
       int v,
       String ring,
       String nonce,
