@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -90,6 +91,8 @@ public final class ChaosDrill {
         }
         Files.writeString(report.resolve("public.pem"), pem(ring.ring()));
         torment(ring, stage.cards(), faults, chronicle);
+      } finally {
+        keepOutput(folder);
       }
       collect(folder);
     }
@@ -174,6 +177,22 @@ public final class ChaosDrill {
     byte[] key = ring.key(LocalPlan.MAIN).orElseThrow().publicKey().getEncoded();
     String text = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(key);
     return "-----BEGIN PUBLIC KEY-----\n" + text + "\n-----END PUBLIC KEY-----\n";
+  }
+
+  /** Copies the nodes' own output, which tells why one ended or did not rejoin. */
+  private void keepOutput(RingFolder folder) throws IOException {
+    for (String node : folder.nodeNames()) {
+      Path run = folder.node(node).run();
+      if (!Files.isDirectory(run)) {
+        continue;
+      }
+      Path kept = Files.createDirectories(report.resolve("output").resolve(node));
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(run, "*.{log,out}*")) {
+        for (Path file : files) {
+          Files.copy(file, kept.resolve(file.getFileName()));
+        }
+      }
+    }
   }
 
   /** What the judge reads beside the history. */
