@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * TLS as the only transport, untrusted mode, no Java serialization, bounded frames.
  *
  * @param ring name of the ring, which names the actor system too
- * @param listen where this node is bound and reached
+ * @param listen where this node is reached
  * @param role of this node
  * @param seeds addresses to join by, in order
  */
@@ -76,6 +76,10 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           warn-about-java-serializer-usage = on
           serializers.countersign-parcel = "io.countersign.deploy.cluster.ParcelSerializer"
           serialization-bindings."io.countersign.deploy.cluster.Parcel" = countersign-parcel
+          # Nodes do not run the cluster receptionist: any member could write to its replicated data.
+          typed.library-extensions = []
+          serializers.akka-data-replication = "io.countersign.deploy.cluster.internal.DiscardingSerializer"
+          serialization-bindings."akka.cluster.ddata.Replicator$ReplicatorMessage" = none
           # An actor works through a parcel before the next has its turn.
           default-dispatcher.throughput = 64
           default-dispatcher.fork-join-executor { parallelism-min = 1, parallelism-factor = 0.5, parallelism-max = 4 }
@@ -90,7 +94,6 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
             trusted-selection-paths = [
               "/system/cluster/core/daemon"
               "/system/cluster/heartbeatReceiver"
-              "/system/clusterReceptionist/replicator"
               "/user/presence"
               "/user/presence/member"
             ]
@@ -104,6 +107,11 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
               handshake-timeout = 30 s
               # Doubled three times, then begun anew: a node that comes back is called within a second.
               outbound-restart-backoff = 100 ms
+              # A peer can make a stream fail, and by default Akka ends the node after five failures.
+              inbound-max-restarts = 1000000
+              outbound-max-restarts = 1000000
+              # FrameFilter reads actor paths and manifests, so peers must spell them out.
+              compression { actor-refs.max = off, manifests.max = off }
               quarantine-idle-outbound-after = 1 h
               shutdown-flush-timeout = 300 ms
               tcp.connection-timeout = 10 s
@@ -122,6 +130,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           unreachable-nodes-reaper-interval = 1 s
           allow-weakly-up-members = 1 s
           run-coordinated-shutdown-when-down = on
+          # Keeps the gossip below MembershipFilter.MAX_GOSSIP while nodes restart in a loop.
+          prune-gossip-tombstones-after = 2 h
           # Names settings that must be equal on all nodes; none of ours are.
           configuration-compatibility-check.enforce-on-join = off
           # Nobody is downed in a hurry, so nobody need be asked in a hurry: these messages were most
@@ -131,11 +141,6 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
             acceptable-heartbeat-pause = 20 s
             expected-response-after = 4 s
             threshold = 8.0
-          }
-          typed.receptionist {
-            write-consistency = local
-            pruning-interval = 1 s
-            distributed-data { gossip-interval = 1 s, notify-subscribers-interval = 200 ms }
           }
         }
         coordinated-shutdown {
@@ -174,6 +179,15 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
 
   /** The settings, over the libraries' own defaults only. */
   public Config toConfig() {
+    return toConfig(listen);
+  }
+
+  /**
+   * The settings of a node that others reach through NAT, a port mapping or a load balancer.
+   *
+   * @param bind the local address of its socket
+   */
+  public Config toConfig(Endpoint bind) {
     String seedNodes =
         seeds.stream()
             .map(this::address)
@@ -182,6 +196,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
     String own =
         """
         akka.remote.artery.canonical { hostname = %s, port = %d }
+        akka.remote.artery.bind { hostname = %s, port = %d }
         akka.remote.artery.advanced.maximum-frame-size = %d
         akka.scheduler.tick-duration = %s
         akka.cluster.seed-node-timeout = %s
@@ -191,6 +206,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
             .formatted(
                 ConfigUtil.quoteString(listen.host()),
                 listen.port(),
+                ConfigUtil.quoteString(bind.host()),
+                bind.port(),
                 MAXIMUM_FRAME,
                 role == Role.COORDINATOR ? EXACT_TIMERS : TIMERS,
                 role == Role.COORDINATOR ? BEGINS_ANEW : ASKS_AGAIN,

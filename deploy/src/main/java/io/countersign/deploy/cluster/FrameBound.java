@@ -2,27 +2,38 @@ package io.countersign.deploy.cluster;
 
 import io.countersign.deploy.tls.ForwardingEngine;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
 /**
  * An engine for the called side that ends the connection when a peer, though enrolled, announces a
- * frame above the bound (I8). Everything else goes to the engine inside.
+ * frame above the bound or sends one that the inspector refuses (I8). Everything else goes to the
+ * engine inside.
  */
 final class FrameBound extends ForwardingEngine {
   private final int maximum;
   private final FrameScanner scanner;
+  private boolean ended;
 
-  FrameBound(SSLEngine inside, int maximum) {
+  /**
+   * @param inspector as for {@link FrameScanner}; refuses with {@link ForbiddenFrameException}
+   */
+  FrameBound(SSLEngine inside, int maximum, ObjIntConsumer<byte[]> inspector) {
     super(inside);
     this.maximum = maximum;
-    this.scanner = new FrameScanner(maximum);
+    this.scanner = new FrameScanner(maximum, inspector);
   }
 
   @Override
   public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length)
       throws SSLException {
+    if (ended) {
+      return new SSLEngineResult(
+          SSLEngineResult.Status.CLOSED, SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING, 0, 0);
+    }
     int[] before = new int[length];
     for (int i = 0; i < length; i++) {
       before[i] = targets[offset + i].position();
@@ -30,12 +41,26 @@ final class FrameBound extends ForwardingEngine {
     SSLEngineResult result = super.unwrap(source, targets, offset, length);
     for (int i = 0; i < length; i++) {
       ByteBuffer target = targets[offset + i];
-      long tooLong = scanner.scan(target, before[i], target.position());
-      if (tooLong >= 0) {
-        throw new SSLException(
-            "frame:size: the peer announces a frame of " + tooLong + " octets, at most " + maximum);
+      Optional<String> refusal = refusal(target, before[i]);
+      if (refusal.isPresent()) {
+        ended = true;
+        target.position(before[i]); // Akka may still flush its buffer while it closes.
+        closeOutbound();
+        throw new SSLException(refusal.get());
       }
     }
     return result;
+  }
+
+  private Optional<String> refusal(ByteBuffer plaintext, int from) {
+    try {
+      long tooLong = scanner.scan(plaintext, from, plaintext.position());
+      return tooLong < 0
+          ? Optional.empty()
+          : Optional.of(
+              "frame:size: the peer announces a frame of " + tooLong + " octets, at most " + maximum);
+    } catch (ForbiddenFrameException e) {
+      return Optional.of("frame:forbidden: the peer sent " + e.getMessage());
+    }
   }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * its length in four octets, big-endian. Anything else is refused (I8).
  */
 public final class ParcelSerializer extends JSerializer {
+  static final int IDENTIFIER = 0x0c5f;
+
   private static final byte VERSION = 1;
   private static final String CHECK = "parcel:form";
 
@@ -24,7 +26,7 @@ public final class ParcelSerializer extends JSerializer {
 
   @Override
   public int identifier() {
-    return 0x0c5f;
+    return IDENTIFIER;
   }
 
   @Override

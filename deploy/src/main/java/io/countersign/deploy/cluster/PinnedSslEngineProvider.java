@@ -1,27 +1,48 @@
 package io.countersign.deploy.cluster;
 
 import akka.remote.artery.tcp.SSLEngineProvider;
+import io.countersign.deploy.cluster.internal.ConnectionLimits;
+import io.countersign.deploy.cluster.internal.TlsConnection;
 import io.countersign.deploy.tls.RingTls;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjIntConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import scala.Option;
 
-/** Artery's TLS with the ring's pinned certificates, both ways (M5). */
+/**
+ * Artery's TLS with the ring's pinned certificates, both ways (M5). Inbound connections are limited
+ * in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
+ */
 public final class PinnedSslEngineProvider implements SSLEngineProvider {
   private final RingTls tls;
   private final int maximumFrame;
+  private final ConnectionLimits limits;
+  private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
   /**
    * @param maximumFrame longest frame that a peer may send, in octets
    */
   public PinnedSslEngineProvider(RingTls tls, int maximumFrame) {
+    this(tls, maximumFrame, new ConnectionLimits(ConnectionLimits.HANDSHAKE_TIMEOUT));
+  }
+
+  PinnedSslEngineProvider(RingTls tls, int maximumFrame, ConnectionLimits limits) {
+    this.limits = limits;
     this.tls = tls;
     this.maximumFrame = maximumFrame;
   }
 
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return new FrameBound(tls.server(), maximumFrame);
+    SSLEngine engine = limits.admit(tls.server());
+    ObjIntConsumer<byte[]> inspector =
+        TlsConnection.current()
+            .flatMap(connection -> connection.system().settings().setup().get(RingSetup.class))
+            .<ObjIntConsumer<byte[]>>map(setup -> new PeerInspector(engine, setup.ring(), peers))
+            .orElse((start, length) -> {});
+    return new FrameBound(engine, maximumFrame, inspector);
   }
 
   @Override

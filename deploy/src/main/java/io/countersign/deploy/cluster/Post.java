@@ -1,18 +1,22 @@
 package io.countersign.deploy.cluster;
 
+import akka.actor.ActorIdentity;
 import akka.actor.Address;
+import akka.actor.Identify;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
+import akka.pattern.Patterns;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -22,11 +26,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import scala.Option;
 
 /**
- * Delivers sealed messages to parties by name: to where the receptionist lists them; and as long as
- * it does not know a node that has just joined, which takes it some seconds, to the address that
- * the ring's record gives. A party that is not there gets nothing, now or later, and the sender's
+ * Delivers sealed messages to parties by name, at the addresses of the ring's record. It asks each
+ * member for its party's actor and then sends to that incarnation only, so that nothing queued for
+ * it reaches the next one. A party that is not there gets nothing, now or later, and the sender's
  * deadline notices. Messages travel in {@link Parcel}s, when {@link Batching} says.
  *
  * <p>Thread: an actor; {@link #outbox} may be used by any.
@@ -35,13 +40,15 @@ public final class Post {
   /** Name of the party's actor below its node's guardian. */
   public static final String PARTY = "party";
 
+  private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(3);
+
   private final ActorContext<Message> context;
   private final TimerScheduler<Message> timers;
   private final String name;
   private final Cluster cluster;
   private final Map<String, Address> addresses;
-  private final ActorRef<Receptionist.Listing> listings;
-  private final Map<String, Line> lines = new HashMap<>();
+  private final Map<String, ActorRef<Parcel>> anyIncarnation = new HashMap<>();
+  private final Map<String, Incarnation> incarnations = new HashMap<>();
   private final Map<String, Batching> batches = new HashMap<>();
 
   /** Parties for whom a {@link Flush} is in the mailbox. */
@@ -56,15 +63,15 @@ public final class Post {
 
   private record Deliver(String to, SealedEnvelope message) implements Message {}
 
-  private record Listed(Receptionist.Listing listing) implements Message {}
+  /** The answer of a member; without an actor if there was none in time. */
+  private record Identified(String party, Incarnation incarnation) implements Message {}
 
   /**
-   * What is known of one party.
+   * One run of a party's node.
    *
-   * @param usual where it is by the record; whoever lives there would get it, also later
-   * @param listed its present lives, and no other
+   * @param actor empty while the member is being asked
    */
-  private record Line(Optional<ActorRef<Parcel>> usual, Set<ActorRef<Parcel>> listed) {}
+  private record Incarnation(UniqueAddress member, Optional<ActorRef<Parcel>> actor) {}
 
   private Post(
       ActorContext<Message> context,
@@ -76,7 +83,6 @@ public final class Post {
     this.name = name;
     this.cluster = Cluster.get(context.getSystem());
     this.addresses = addresses;
-    this.listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
   }
 
   /**
@@ -106,7 +112,7 @@ public final class Post {
         party);
   }
 
-  /** Under which a party is found. */
+  /** A key under which a program may register a party with the receptionist; nodes do not. */
   public static ServiceKey<Parcel> key(String party) {
     return ServiceKey.create(Parcel.class, "party-" + party);
   }
@@ -116,7 +122,7 @@ public final class Post {
         .onMessage(Deliver.class, this::onDeliver)
         .onMessage(Arrived.class, this::onArrived)
         .onMessage(Flush.class, this::onFlush)
-        .onMessage(Listed.class, this::onListed)
+        .onMessage(Identified.class, this::onIdentified)
         .build();
   }
 
@@ -167,49 +173,70 @@ public final class Post {
 
   private void send(String to) {
     Parcel parcel = new Parcel(name, batchOf(to).take(System.nanoTime()));
-    if (parcel.envelopes().isEmpty()) {
-      return;
-    }
-    Line line = lines.computeIfAbsent(to, this::subscribe);
-    Optional<ActorRef<Parcel>> joining =
-        line.usual().filter(party -> isJoining(party.path().address(), line));
-    if (joining.isPresent()) {
-      joining.get().tell(parcel);
-    } else {
-      line.listed().forEach(party -> party.tell(parcel));
+    Address address = addresses.get(to);
+    if (address != null && !parcel.envelopes().isEmpty()) {
+      recipient(to, address).ifPresent(party -> party.tell(parcel));
     }
   }
 
   /**
-   * Whether a node is there that the receptionist does not know yet. Nothing is sent to an address
-   * where nobody may be: it would be kept for whoever comes, who would take it for a replay.
+   * Nothing is sent to an address where nobody may be: it would be kept for whoever comes, who
+   * would take it for a replay.
    */
-  private boolean isJoining(Address address, Line line) {
+  private Optional<ActorRef<Parcel>> recipient(String party, Address address) {
+    ActorRef<Parcel> any =
+        anyIncarnation.computeIfAbsent(
+            party,
+            unused ->
+                ActorRefResolver.get(context.getSystem())
+                    .resolveActorRef(address + "/user/" + PARTY));
     ClusterEvent.CurrentClusterState seen = cluster.state();
     for (Member member : seen.getMembers()) {
       if (member.address().equals(address)) {
         // A member is down as soon as its next life asks to join, which waits for its removal.
-        return line.listed().isEmpty() || member.status() == MemberStatus.down();
+        return member.status() == MemberStatus.down()
+            ? Optional.of(any)
+            : identified(party, member.uniqueAddress(), any).or(() -> Optional.of(any));
       }
     }
     // Before it has joined, a node answers, and does not ask, unless it is a coordinator.
-    return !seen.getMembers().iterator().hasNext()
-        && !cluster.selfMember().hasRole(Role.COORDINATOR.label());
+    boolean joining =
+        !seen.getMembers().iterator().hasNext()
+            && !cluster.selfMember().hasRole(Role.COORDINATOR.label());
+    return joining ? Optional.of(any) : Optional.empty();
   }
 
-  private Line subscribe(String party) {
-    context.getSystem().receptionist().tell(Receptionist.subscribe(key(party), listings));
-    ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
-    return new Line(
-        Optional.ofNullable(addresses.get(party))
-            .map(address -> resolver.resolveActorRef(address + "/user/" + PARTY)),
-        Set.of());
+  /** The party's actor in this member, if it is known; otherwise the member is asked for it. */
+  private Optional<ActorRef<Parcel>> identified(
+      String party, UniqueAddress member, ActorRef<Parcel> any) {
+    Incarnation known = incarnations.get(party);
+    if (known != null && known.member().equals(member)) {
+      return known.actor();
+    }
+    incarnations.put(party, new Incarnation(member, Optional.empty()));
+    context.pipeToSelf(
+        Patterns.ask(Adapter.toClassic(any), new Identify(Option.empty()), IDENTIFY_TIMEOUT),
+        (answer, failure) ->
+            new Identified(
+                party,
+                new Incarnation(
+                    member,
+                    answer instanceof ActorIdentity identity
+                        ? identity.getActorRef().map(Adapter::toTyped)
+                        : Optional.empty())));
+    return Optional.empty();
   }
 
-  private Behavior<Message> onListed(Listed message) {
-    String party = message.listing().getKey().id().substring("party-".length());
-    Set<ActorRef<Parcel>> listed = message.listing().getAllServiceInstances(key(party));
-    lines.computeIfPresent(party, (unused, line) -> new Line(line.usual(), listed));
+  private Behavior<Message> onIdentified(Identified message) {
+    Incarnation answer = message.incarnation();
+    Incarnation asked = incarnations.get(message.party());
+    if (asked != null && asked.member().equals(answer.member())) {
+      if (answer.actor().isPresent()) {
+        incarnations.put(message.party(), answer);
+      } else {
+        incarnations.remove(message.party());
+      }
+    }
     return Behaviors.same();
   }
 }

@@ -28,12 +28,13 @@ import java.util.UUID;
  * @param node name of this node in the ring's record
  * @param recordFile the ring's record, a compact JWS
  * @param recordPin SHA-256 of the record's payload
- * @param listen where the cluster transport is bound and reached
+ * @param listen where other nodes reach this one: its address in the ring's record
  * @param identity P-256 signature key, PEM
  * @param agreement P-256 agreement key, PEM
  * @param tls key and certificate of the transport
  * @param log folder of the node's log
  * @param part what the role needs besides
+ * @param bind the local addresses of its sockets
  */
 public record NodeConfig(
     String ring,
@@ -45,7 +46,33 @@ public record NodeConfig(
     Path agreement,
     TlsFiles tls,
     Path log,
-    Part part) {
+    Part part,
+    Bind bind) {
+
+  /** A node that binds the addresses at which it is reached. */
+  public NodeConfig(
+      String ring,
+      String node,
+      Path recordFile,
+      Octets recordPin,
+      Endpoint listen,
+      Path identity,
+      Path agreement,
+      TlsFiles tls,
+      Path log,
+      Part part) {
+    this(ring, node, recordFile, recordPin, listen, identity, agreement, tls, log, part,
+        new Bind(listen, Optional.empty()));
+  }
+
+  /**
+   * The local addresses of a node's sockets. They differ from those at which it is reached behind
+   * NAT, a port mapping or a load balancer. That of a guard is {@link GuardPart#listen}.
+   *
+   * @param listen of the cluster port, the link, or the UDP port of a heartbeat source or satellite
+   * @param api of a coordinator's HTTP API; if empty, {@link CoordinatorPart#api}
+   */
+  public record Bind(Endpoint listen, Optional<Endpoint> api) {}
 
   /** The node's role. */
   public Role role() {

@@ -140,12 +140,27 @@ public final class NodeConfigReader {
     Path agreement = fields.path("agreement");
     TlsFiles tls = tls(fields);
     Path log = fields.path("log");
-    Part part = part(fields, problems);
+    BindReader local = new BindReader(fields, problems);
+    Part part = part(fields, local, problems);
+    NodeConfig.Bind bind =
+        new NodeConfig.Bind(
+            local.of("listen", listen),
+            part instanceof CoordinatorPart coordinator
+                ? Optional.of(local.of("api", coordinator.api()))
+                : Optional.empty());
+    local.close();
     fields.close();
-    return new NodeConfig(ring, node, recordFile, pin, listen, identity, agreement, tls, log, part);
+    return new NodeConfig(
+        ring, node, recordFile, pin, listen, identity, agreement, tls, log, part, bind);
   }
 
-  private static Part part(Fields fields, Problems problems) {
+  private static GuardPart guard(Fields fields, BindReader local, Problems problems) {
+    GuardPart guard = GuardReader.guard(fields, problems);
+    return new GuardPart(
+        local.of("guard", guard.listen()), guard.folder(), guard.threats(), guard.webhook());
+  }
+
+  private static Part part(Fields fields, BindReader local, Problems problems) {
     String role = fields.text("role");
     switch (role) {
       case "device" -> {
@@ -158,7 +173,7 @@ public final class NodeConfigReader {
                 device.oneOf("split", "off", List.of("on", "off")).equals("on"),
                 lockOut(device, problems),
                 device.has("guard")
-                    ? Optional.of(GuardReader.guard(device.object("guard"), problems))
+                    ? Optional.of(guard(device.object("guard"), local, problems))
                     : Optional.empty());
         device.close();
         return part;

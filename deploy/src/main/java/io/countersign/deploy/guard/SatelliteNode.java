@@ -96,7 +96,7 @@ public final class SatelliteNode implements AutoCloseable {
       bind(channel);
       channel.configureBlocking(false);
       channel.register(selector, SelectionKey.OP_READ);
-      LOG.info("satellite {} answers at {}", config.node(), config.listen());
+      LOG.info("satellite {} answers at {}", config.node(), config.bind().listen());
       ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
       while (!Thread.currentThread().isInterrupted() && !isRevoked()) {
         buffer.clear();
@@ -127,11 +127,11 @@ public final class SatelliteNode implements AutoCloseable {
 
   private void bind(DatagramChannel channel) throws IOException {
     try {
-      BeatPort.bind(channel, config.listen());
+      BeatPort.bind(channel, config.bind().listen());
     } catch (IOException e) {
       BindException failed =
           new BindException(
-              "the satellite cannot be asked at " + config.listen() + ": " + e.getMessage());
+              "the satellite cannot be asked at " + config.bind().listen() + ": " + e.getMessage());
       failed.initCause(e);
       throw failed;
     }

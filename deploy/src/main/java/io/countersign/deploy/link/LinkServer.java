@@ -12,6 +12,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import io.countersign.deploy.cluster.internal.ConnectionLimits;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.protocol.wire.Outbox;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The device's side of its link: it listens, and only its message server's certificate is let in
@@ -37,10 +39,11 @@ public final class LinkServer implements Outbox {
   /** Answers that wait for a slow message server; more are lost, and asked for again. */
   private static final int ANSWERS_WAITING = 512;
 
-  private static final int BACKLOG = 16;
+  private static final int BACKLOG = 100;
 
   private final RingTls tls;
   private final Endpoint listen;
+  private final ConnectionLimits limits = new ConnectionLimits(ConnectionLimits.HANDSHAKE_TIMEOUT);
   private Optional<BoundedSourceQueue<ByteString>> connection = Optional.empty();
 
   /**
@@ -63,7 +66,7 @@ public final class LinkServer implements Outbox {
         .bindWithTls(
             listen.host(),
             listen.port(),
-            tls::server,
+            () -> limits.admit(tls.server()),
             BACKLOG,
             List.of(),
             Optional.of(LinkStreams.GONE),
@@ -89,8 +92,8 @@ public final class LinkServer implements Outbox {
         .second()
         .whenComplete(
             (done, failure) -> {
-              ended(streams.first());
-              LOG.info(
+              // Strangers must not be able to fill the output.
+              LOG.atLevel(ended(streams.first()) ? Level.INFO : Level.DEBUG).log(
                   "a connection from {} ended{}",
                   incoming.remoteAddress(),
                   failure == null ? "" : ": " + failure.getMessage());
@@ -112,8 +115,13 @@ public final class LinkServer implements Outbox {
     connection = Optional.of(queue);
   }
 
-  private synchronized void ended(BoundedSourceQueue<ByteString> queue) {
-    connection = connection.filter(present -> present != queue);
+  /** Forgets a connection; true if it was the message server's. */
+  private synchronized boolean ended(BoundedSourceQueue<ByteString> queue) {
+    boolean current = connection.filter(present -> present == queue).isPresent();
+    if (current) {
+      connection = Optional.empty();
+    }
+    return current;
   }
 
   private synchronized Optional<BoundedSourceQueue<ByteString>> connection() {

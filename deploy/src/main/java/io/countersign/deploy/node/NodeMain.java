@@ -148,7 +148,7 @@ public final class NodeMain {
     } catch (IOException e) {
       throw new NodeStopException(
           NodeExit.UNAVAILABLE,
-          "the heartbeat source cannot send from " + config.listen() + ": " + e.getMessage(),
+          "the heartbeat source cannot send from " + config.bind().listen() + ": " + e.getMessage(),
           e);
     } catch (IllegalArgumentException e) {
       throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
@@ -173,7 +173,7 @@ public final class NodeMain {
           PeerPolicy.link(ring, config.node())
               .telling(refused -> LOG.warn("a caller was refused: {}", refused.getMessage()));
       RingTls tls = new RingTls(keys.tls(), ring, policy, clock);
-      return Surroundings.link(new LinkServer(tls, config.listen()), config.listen());
+      return Surroundings.link(new LinkServer(tls, config.bind().listen()), config.bind().listen());
     }
     return Surroundings.cluster(config.node(), settings, ring, coordinators(ring));
   }
@@ -212,7 +212,12 @@ public final class NodeMain {
     } catch (akka.remote.RemoteTransportException | CompletionException e) {
       throw new NodeStopException(
           NodeExit.UNAVAILABLE,
-          "the node cannot listen at " + config.listen() + ": " + e.getMessage(),
+          "the node cannot listen at "
+              + config.bind().listen()
+              + ": "
+              + e.getMessage()
+              + ". End the program that has the port; or, if that is no address of this machine,"
+              + " add bind { host = \"0.0.0.0\" } to node.conf",
           e);
     }
   }
@@ -222,7 +227,7 @@ public final class NodeMain {
         config.isBehindMessageServer()
             ? ConfigFactory.parseString("akka.actor.provider = local")
             : part.settings();
-    return own.withFallback(settings.toConfig());
+    return own.withFallback(settings.toConfig(config.bind().listen()));
   }
 
   private void ending(NodeExit how, String why) {

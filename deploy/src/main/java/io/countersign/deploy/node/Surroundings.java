@@ -2,7 +2,6 @@ package io.countersign.deploy.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.receptionist.Receptionist;
 import io.countersign.deploy.cluster.ClusterSettings;
 import io.countersign.deploy.cluster.Parcel;
 import io.countersign.deploy.cluster.Post;
@@ -37,7 +36,6 @@ interface Surroundings {
       ActorRef<Parcel> party =
           guardian.spawn(Post.addressee(post, part.party(Post.outbox(post))), Post.PARTY);
       guardian.watch(party);
-      guardian.getSystem().receptionist().tell(Receptionist.register(Post.key(name), party));
       guardian.spawn(Presence.create(settings, ring, name, coordinators, rejoin), "presence");
     };
   }

@@ -4,11 +4,10 @@ import akka.actor.AddressFromURIString;
 import akka.actor.BootstrapSetup;
 import akka.actor.Cancellable;
 import akka.actor.setup.ActorSystemSetup;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.receptionist.Receptionist;
+import akka.cluster.Cluster;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.model.HttpResponse;
@@ -16,7 +15,6 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import io.countersign.deploy.cluster.AkkaClassLoader;
 import io.countersign.deploy.cluster.ClusterSettings;
-import io.countersign.deploy.cluster.Parcel;
 import io.countersign.deploy.cluster.Post;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.SelfSigned;
@@ -96,15 +94,13 @@ final class SmallCluster {
   private static Behavior<Void> receiving(CountDownLatch arrived) {
     return Behaviors.setup(
         context -> {
-          ActorRef<Parcel> party =
-              context.spawn(
+context.spawn(
                   Behaviors.receiveMessage(
                       message -> {
                         arrived.countDown();
                         return Behaviors.same();
                       }),
                   Post.PARTY);
-          context.getSystem().receptionist().tell(Receptionist.register(Post.key(NAME), party));
           CompletionStage<ServerBinding> unused =
               Http.get(context.getSystem())
                   .newServerAt("127.0.0.1", 0)
@@ -114,13 +110,12 @@ final class SmallCluster {
   }
 
   /**
-   * @param listed counted down when the cluster has told the sender who else is there
+   * @param listed counted down when the sender is a member
    */
   private static Behavior<Void> sending(Endpoint receiver, CountDownLatch listed) {
     return Behaviors.setup(
         context -> {
-          ActorRef<Receptionist.Listing> reader = context.spawn(reading(listed), "reader");
-          context.getSystem().receptionist().tell(Receptionist.subscribe(Post.key(NAME), reader));
+          Cluster.get(context.getSystem()).registerOnMemberUp(listed::countDown);
           Outbox outbox =
               Post.outbox(
                   context.spawn(
@@ -140,16 +135,6 @@ final class SmallCluster {
                       () -> outbox.send(NAME, message),
                       context.getExecutionContext());
           return Behaviors.empty();
-        });
-  }
-
-  private static Behavior<Receptionist.Listing> reading(CountDownLatch listed) {
-    return Behaviors.receiveMessage(
-        listing -> {
-          if (!listing.getServiceInstances(Post.key(NAME)).isEmpty()) {
-            listed.countDown();
-          }
-          return Behaviors.same();
         });
   }
 

@@ -27,7 +27,7 @@ class FrameScannerTest {
     ByteBuffer octets = ByteBuffer.allocate(9).order(ByteOrder.LITTLE_ENDIAN);
     octets.put(new byte[5]).putInt(-1);
 
-    assertThat(new FrameScanner(MAXIMUM).scan(octets, 0, 9)).isEqualTo(0xffffffffL);
+    assertThat(new FrameScanner(MAXIMUM, (start, length) -> {}).scan(octets, 0, 9)).isEqualTo(0xffffffffL);
   }
 
   /** A preamble and frames of these lengths; the last frame's octets may be missing. */
@@ -45,7 +45,7 @@ class FrameScannerTest {
   }
 
   private static long scanInPieces(byte[] octets, int piece) {
-    FrameScanner scanner = new FrameScanner(MAXIMUM);
+    FrameScanner scanner = new FrameScanner(MAXIMUM, (start, length) -> {});
     ByteBuffer buffer = ByteBuffer.wrap(octets);
     for (int at = 0; at < octets.length; at += piece) {
       long tooLong = scanner.scan(buffer, at, Math.min(octets.length, at + piece));

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.util.ByteString;
+import io.countersign.deploy.cluster.OpenSockets;
+import io.countersign.deploy.cluster.internal.ConnectionLimits;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
@@ -18,12 +20,16 @@ import io.countersign.protocol.wire.Subject;
 import io.countersign.protocol.wire.WireException;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -155,6 +161,24 @@ class LinkTest {
       server().send(TestRing.COORDINATOR, TWO, ABOUT);
       assertThat(heard.said.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isNotNull();
       device.expectNoMessage(Duration.ofMillis(100));
+    }
+  }
+
+  @Test
+  void strangersAreLimitedAndTheMessageServerStillConnects() throws Exception {
+    List<Socket> strangers = new ArrayList<>();
+    try {
+      for (int i = 0; i < ConnectionLimits.MAX_PENDING + 20; i++) {
+        strangers.add(new Socket(InetAddress.getByName(address.host()), address.port()));
+      }
+      OpenSockets.awaitAtMost(ConnectionLimits.MAX_PENDING, strangers);
+      try (LinkClient client = client(TestRing.server(1))) {
+        heard.await(true);
+        assertThat(client.send(ONE).toCompletableFuture().get()).isTrue();
+        device.expectMessage(PATIENCE, ONE);
+      }
+    } finally {
+      OpenSockets.close(strangers);
     }
   }
 

@@ -1,0 +1,56 @@
+package io.countersign.deploy.cluster;
+
+import io.countersign.protocol.evidence.Ring;
+import java.security.cert.CertificateEncodingException;
+import java.util.Map;
+import java.util.function.ObjIntConsumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The inspector of one inbound connection: it finds the peer by its certificate at the first frame,
+ * and applies a {@link FrameFilter} for that peer. Used by one thread at a time.
+ */
+final class PeerInspector implements ObjIntConsumer<byte[]> {
+  private final SSLEngine engine;
+  private final Ring ring;
+  private final Map<String, Peer> peers;
+  private @Nullable Peer peer;
+  private @Nullable FrameFilter filter;
+
+  /**
+   * @param peers by name; a concurrent map that all connections of the port share
+   */
+  PeerInspector(SSLEngine engine, Ring ring, Map<String, Peer> peers) {
+    this.engine = engine;
+    this.ring = ring;
+    this.peers = peers;
+  }
+
+  @Override
+  public void accept(byte[] start, int length) {
+    if (peer == null || filter == null) {
+      Ring.Party party = party();
+      peer =
+          peers.computeIfAbsent(
+              party.name(), unused -> new Peer(ring.name(), party, System.nanoTime()));
+      filter = new FrameFilter(peer);
+    }
+    try {
+      filter.check(start, length);
+    } catch (ForbiddenFrameException e) {
+      peer.warn(e, System.nanoTime());
+      throw e;
+    }
+  }
+
+  private Ring.Party party() {
+    try {
+      return ring.partyOfTls(engine.getSession().getPeerCertificates()[0].getEncoded())
+          .orElseThrow(() -> new ForbiddenFrameException("a certificate that is not pinned"));
+    } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
+      throw new ForbiddenFrameException("no certificate");
+    }
+  }
+}

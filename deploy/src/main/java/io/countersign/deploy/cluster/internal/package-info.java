@@ -1,0 +1,5 @@
+/** Transport classes that the cluster port and the link share. Not part of the public API. */
+@NullMarked
+package io.countersign.deploy.cluster.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package io.countersign.deploy.config;
+
+import java.util.Optional;
+
+/**
+ * The reader of {@code bind} in a {@code node.conf}: the local addresses of a node that others
+ * reach through NAT, a port mapping or a load balancer.
+ */
+final class BindReader {
+  private final Optional<Fields> bind;
+  private final Optional<String> host;
+  private final Problems problems;
+
+  BindReader(Fields node, Problems problems) {
+    this.bind = node.has("bind") ? Optional.of(node.object("bind")) : Optional.empty();
+    this.host = bind.filter(fields -> fields.has("host")).map(fields -> fields.text("host"));
+    this.problems = problems;
+  }
+
+  /** The local address of one socket: its own setting, else the common host, else as announced. */
+  Endpoint of(String socket, Endpoint announced) {
+    String localHost = host.orElse(announced.host());
+    int localPort = announced.port();
+    if (bind.isPresent() && bind.get().has(socket)) {
+      Fields own = bind.get().object(socket);
+      localHost = own.text("host", localHost);
+      localPort = own.has("port") ? own.number("port") : localPort;
+      own.close();
+    }
+    try {
+      return new Endpoint(localHost, localPort);
+    } catch (IllegalArgumentException e) {
+      problems.add("bind." + socket + ": " + e.getMessage());
+      return announced;
+    }
+  }
+
+  /** Reports settings for sockets that this node does not have. */
+  void close() {
+    bind.ifPresent(Fields::close);
+  }
+}

@@ -1,0 +1,162 @@
+package io.countersign.deploy.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.cluster.internal.ConnectionLimits;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.tls.PeerPolicy;
+import io.countersign.deploy.tls.RingTls;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.testing.RingForge;
+import io.countersign.protocol.testing.TestRing;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Nodes of a test ring in this process, with the product's transport, on free loopback ports. */
+final class LoopbackCluster implements AutoCloseable {
+  static final TestRing KEYS = TestRing.of(2, 2, 2, 2);
+  static final String COORDINATOR = TestRing.COORDINATOR;
+  static final String DEVICE = "device-1";
+  static final String OTHER = "device-2";
+  static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  /** A system that is terminated does not leave its cluster, like a process that is killed. */
+  private static final String ABRUPT =
+      "akka.coordinated-shutdown.run-by-actor-system-terminate = off\n";
+
+  private final Path folder;
+  private final Ring ring;
+  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+  private Duration handshakeTimeout = Duration.ofMinutes(10);
+
+  LoopbackCluster(Path folder, String host) throws IOException {
+    this.folder = folder;
+    Map<String, String> addresses = new HashMap<>();
+    List<ServerSocket> reserved = new ArrayList<>();
+    for (String name : List.of(COORDINATOR, DEVICE, OTHER)) {
+      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host));
+      reserved.add(socket);
+      addresses.put(name, host + ":" + socket.getLocalPort());
+    }
+    for (ServerSocket socket : reserved) {
+      socket.close();
+    }
+    RingForge forge = new RingForge(KEYS);
+    this.ring =
+        forge.open(
+            forge.withParties(
+                parties ->
+                    parties.stream()
+                        .map(p -> at(p, addresses.getOrDefault(p.name(), p.address())))
+                        .toList()));
+  }
+
+  private static RingRecord.PartyEntry at(RingRecord.PartyEntry p, String address) {
+    return new RingRecord.PartyEntry(
+        p.name(), p.role(), address, p.identity(), p.agreement(), p.tls(), "", false);
+  }
+
+  Ring ring() {
+    return ring;
+  }
+
+  Endpoint address(String name) {
+    return Endpoint.parse(ring.party(name).orElseThrow().address());
+  }
+
+  /** For nodes that start from now on. */
+  void handshakeTimeout(Duration timeout) {
+    handshakeTimeout = timeout;
+  }
+
+  /** The settings of a node whose only seed is the coordinator. */
+  ClusterSettings settings(String name) {
+    return new ClusterSettings(
+        ring.name(),
+        address(name),
+        ring.party(name).orElseThrow().role(),
+        List.of(address(COORDINATOR)));
+  }
+
+  /**
+   * @param overrides of Akka's settings, in HOCON
+   */
+  ActorSystem<Void> start(String name, String overrides, Behavior<Void> guardian)
+      throws IOException {
+    return start(name, address(name), overrides, guardian);
+  }
+
+  ActorSystem<Void> start(String name, Endpoint bind, String overrides, Behavior<Void> guardian)
+      throws IOException {
+    Path keystore = folder.resolve(name + ".p12");
+    Files.write(keystore, KEYS.keystore(name, "of a test".toCharArray()));
+    Path passphrase = Files.writeString(folder.resolve(name + ".pass"), "of a test");
+    RingTls tls =
+        new RingTls(
+            TlsKeys.read(keystore, passphrase), ring, PeerPolicy.cluster(ring), Clock.systemUTC());
+    ConnectionLimits limits = new ConnectionLimits(handshakeTimeout);
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            guardian,
+            ring.name(),
+            ActorSystemSetup.create(
+                BootstrapSetup.create(
+                    ConfigFactory.parseString(ABRUPT + overrides)
+                        .withFallback(settings(name).toConfig(bind))),
+                SSLEngineProviderSetup.create(
+                    unused ->
+                        new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME, limits)),
+                new RingSetup(ring)));
+    systems.add(system);
+    return system;
+  }
+
+  static void awaitStatus(ActorSystem<?> system, MemberStatus status) {
+    await("status " + status, () -> Cluster.get(system).selfMember().status().equals(status));
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(end - System.nanoTime()).as("time left for: " + what).isPositive();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    }
+  }
+
+  static void kill(ActorSystem<?> system) {
+    system.terminate();
+    system
+        .getWhenTerminated()
+        .toCompletableFuture()
+        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .join();
+  }
+
+  @Override
+  public void close() {
+    systems.forEach(ActorSystem::terminate);
+    systems.forEach(LoopbackCluster::kill);
+  }
+}
