@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
 import akka.pattern.Patterns;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Ring;
@@ -23,13 +24,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Notices that this node and its coordinator live in different clusters, which happens when the
- * coordinator was started anew while the two could not hear each other: the coordinator answers,
- * and says several times in a row that this node is no member of its cluster. Then the node must
- * restart to join. A coordinator that is no member anywhere yet is waited for longer: it comes in
- * once the former lives of all who ended have been removed. Of several coordinators a majority has
- * to be here, or none of the others may answer. One that answers as a fellow member is here,
- * whoever calls it unreachable: that is another's broken link.
+ * The watch over this node's membership. It asks the coordinators whether they are alive and count
+ * this node as a member, and restarts the node when {@link RejoinPolicy} says that it is in another
+ * cluster than they are. A coordinator that answers as a fellow member is here, whoever calls it
+ * unreachable: that is another's broken link.
  *
  * <p>A node that reaches a coordinator and is not let in asks two companions, too ({@link Seeds}),
  * and in the end all; one that does not reach it would only call it unreachable. On every node this
@@ -41,13 +39,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
 
   private static final Duration EVERY = Duration.ofSeconds(3);
   private static final Duration ANSWER = EVERY.minusMillis(500);
-  private static final int STRANGE_LOOKS = 3;
 
-  /**
-   * While the coordinator may still come in. Of several one may be on its way back while another is
-   * not missed yet.
-   */
-  private static final int PATIENT_LOOKS = 7;
+  /** While all seems well, the coordinators are asked at every so many looks. */
+  private static final int LOOKS_PER_CHECK = 5;
 
   private static final int FEW_COMPANIONS = 2;
   private static final int LOOKS_BEFORE_ALL = 4;
@@ -58,12 +52,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private final List<Address> companions;
   private final Runnable restart;
 
-  /**
-   * Looks in a row that found a coordinator alive and not here, and of these in another cluster.
-   */
-  private int strange;
-
-  private int abroad;
+  private final RejoinPolicy policy = new RejoinPolicy();
+  private long looks;
 
   /** Looks that found a coordinator alive before this node was let in. */
   private int outside;
@@ -98,14 +88,15 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       TimerScheduler<Message> timers,
       List<Address> coordinators,
       List<Address> companions,
-      Runnable restart) {
+      Runnable restart,
+      Duration every) {
     super(context);
     this.setup = RingSetup.of(context.getSystem());
     this.cluster = Cluster.get(context.getSystem());
     this.coordinators = coordinators;
     this.companions = companions;
     this.restart = restart;
-    timers.startTimerWithFixedDelay(new Look(), EVERY);
+    timers.startTimerWithFixedDelay(new Look(), every);
   }
 
   /**
@@ -119,12 +110,25 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       String self,
       List<Endpoint> coordinators,
       Runnable restart) {
+    return create(settings, ring, self, coordinators, restart, EVERY);
+  }
+
+  /**
+   * @param every time between two looks
+   */
+  static Behavior<Message> create(
+      ClusterSettings settings,
+      Ring ring,
+      String self,
+      List<Endpoint> coordinators,
+      Runnable restart,
+      Duration every) {
     List<Address> others = addresses(settings, coordinators);
     List<Address> companions = addresses(settings, Seeds.companions(ring, self));
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Presence(context, timers, others, companions, restart)));
+                timers -> new Presence(context, timers, others, companions, restart, every)));
   }
 
   private static List<Address> addresses(ClusterSettings settings, List<Endpoint> endpoints) {
@@ -149,30 +153,42 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       ActorRef unused =
           Adapter.actorOf(getContext(), Props.create(Membership.class, Membership::new), MEMBER);
     }
-    boolean waits = !joined && !companions.isEmpty();
-    if (waits && answered) {
+    RejoinPolicy.View view = view(seen);
+    if (view == RejoinPolicy.View.OUTSIDE && answered && !companions.isEmpty()) {
       askCompanions(++outside);
     }
-    boolean apart = seen.joined() && !seen.isMajority();
-    strange = apart && answered ? strange + 1 : 0;
-    abroad = apart && elsewhere ? abroad + 1 : 0;
+    boolean mustRestart =
+        policy.mustRestart(
+            new RejoinPolicy.Round(view, answered, elsewhere, !fellows.isEmpty(), seen.all()));
     answered = false;
     elsewhere = false;
     fellows.clear();
-    if (strange >= PATIENT_LOOKS || seen.all() == 1 && abroad >= STRANGE_LOOKS) {
+    if (mustRestart) {
       getContext()
           .getLog()
-          .warn("the coordinator lives in another cluster than this node, which restarts to join");
+          .warn(
+              "the coordinator lives in another cluster than this node ({}), which restarts to join",
+              cluster.selfMember().status());
       restart.run();
-    } else if (strange >= STRANGE_LOOKS && isInTheWay()) {
+    } else if (seen.joined() && policy.isCoordinatorWaiting() && isInTheWay()) {
       getContext()
           .getLog()
           .warn("the coordinator comes back only without this node, which does not reach another");
       cluster.down(cluster.selfAddress());
-    } else if (seen.joined() || waits) {
-      askSilent();
+    } else {
+      askCoordinators();
     }
     return this;
+  }
+
+  private RejoinPolicy.View view(Coordinators seen) {
+    if (seen.joined()) {
+      return seen.isMajority() ? RejoinPolicy.View.MAJORITY : RejoinPolicy.View.MINORITY;
+    }
+    // Akka reports a node as removed until it has been accepted.
+    return cluster.selfMember().status() == MemberStatus.removed()
+        ? RejoinPolicy.View.OUTSIDE
+        : RejoinPolicy.View.ACCEPTED;
   }
 
   /**
@@ -185,11 +201,13 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
             .anyMatch(link -> link.from().equals(cluster.selfMember()));
   }
 
-  /** Asks coordinators that somebody calls unreachable, or that are no members here. */
-  private void askSilent() {
+  /** Asks all coordinators unless a majority seems reachable; then it checks those now and then. */
+  private void askCoordinators() {
     Coordinators reachable = Coordinators.seen(cluster, setup.ring(), Set.of());
-    if (!reachable.isMajority()) {
-      coordinators.stream().filter(one -> !reachable.there().contains(one)).forEach(this::ask);
+    if (!reachable.isMajority() || policy.isInDoubt()) {
+      coordinators.forEach(this::ask);
+    } else if (++looks % LOOKS_PER_CHECK == 0) {
+      coordinators.stream().filter(reachable.there()::contains).forEach(this::ask);
     }
   }
 

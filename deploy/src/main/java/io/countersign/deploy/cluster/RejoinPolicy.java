@@ -1,0 +1,74 @@
+package io.countersign.deploy.cluster;
+
+/**
+ * The decision when a node restarts in order to join its coordinators' cluster. Akka lets a process
+ * join only once, so a node in the wrong cluster has no other way. A node never restarts while no
+ * coordinator answers. {@link Presence} reports one {@link Round} every few seconds.
+ */
+final class RejoinPolicy {
+  /** Rounds after which the only coordinator's "you are no member" is final. */
+  static final int DENIED_ROUNDS = 3;
+
+  /**
+   * Rounds during which a coordinator may still come in: it waits until the previous incarnations
+   * of all restarted nodes are removed.
+   */
+  static final int PATIENT_ROUNDS = 7;
+
+  /** Rounds after which a node that no coordinator confirms restarts, whatever it believes. */
+  static final int BACKSTOP_ROUNDS = 20;
+
+  /** The node's own view of its membership. */
+  enum View {
+    /** No cluster has accepted it yet. */
+    OUTSIDE,
+    /** A member accepted it, and no leader has moved it up; or it is on its way out. */
+    ACCEPTED,
+    /** It is up, without a majority of the coordinators. */
+    MINORITY,
+    /** It is up, with a majority of the coordinators. */
+    MAJORITY
+  }
+
+  /**
+   * The node's view, and what coordinators answered since the last round.
+   *
+   * @param alive a coordinator's process answered
+   * @param denied a coordinator is up in a cluster of which this node is no member
+   * @param confirmed a coordinator is up in a cluster of which this node is a member
+   * @param coordinators in the ring's record
+   */
+  record Round(View view, boolean alive, boolean denied, boolean confirmed, int coordinators) {}
+
+  // Consecutive rounds of each kind.
+  private int apart;
+  private int denied;
+  private int unconfirmed;
+
+  /** Counts a round; true if the node must restart. */
+  boolean mustRestart(Round round) {
+    // If the member that accepted a node ends before it has told the others, they ignore the node
+    // for ever and it stays ACCEPTED.
+    boolean forgotten = round.view() == View.ACCEPTED && !round.confirmed();
+    boolean minority = round.view() == View.MINORITY;
+    apart = (minority || forgotten) && round.alive() ? apart + 1 : 0;
+    denied = minority && round.denied() ? denied + 1 : 0;
+    // The own view can be stale for ever: a node monitors only some members, and learns of the
+    // others by gossip. A node outside waits without limit until there is a cluster to join.
+    boolean reachable = round.view() == View.OUTSIDE ? round.denied() : round.alive();
+    unconfirmed = reachable && !round.confirmed() ? unconfirmed + 1 : 0;
+    return apart >= PATIENT_ROUNDS
+        || (round.coordinators() == 1 && denied >= DENIED_ROUNDS)
+        || unconfirmed >= BACKSTOP_ROUNDS;
+  }
+
+  /** Whether a coordinator has been alive outside this node's cluster for a while. */
+  boolean isCoordinatorWaiting() {
+    return apart >= DENIED_ROUNDS;
+  }
+
+  /** Whether the last round left the node's membership in doubt. */
+  boolean isInDoubt() {
+    return unconfirmed > 0;
+  }
+}
