@@ -54,10 +54,12 @@ final class AgentActor {
 
   private Behavior<Message> serving(AgentMemory memory) {
     return Behaviors.receive(Message.class)
-        .onMessage(Ask.class, m -> {
- m.release().run();
- return step(memory, new Input.Asked(m.from(), m.ask(), now()));
-})
+        .onMessage(
+            Ask.class,
+            m -> {
+              m.release().run();
+              return step(memory, new Input.Asked(m.from(), m.ask(), now()));
+            })
         .onMessage(
             CardSigned.class,
             m -> step(memory, new Input.CardSigned(m.request(), m.approval(), m.jws(), now())))

@@ -95,7 +95,11 @@ public final class AgentNode {
     REFUSALS
   }
 
-  private AgentNode(ActorContext<Message> context, AgentSetup setup, EnvelopeOpener opener, InboundLimit inbound) {
+  private AgentNode(
+      ActorContext<Message> context,
+      AgentSetup setup,
+      EnvelopeOpener opener,
+      InboundLimit inbound) {
     this.inbound = inbound;
     this.context = context;
     this.setup = setup;
@@ -219,7 +223,7 @@ public final class AgentNode {
   /** Where other nodes' logs stand is recorded, so that theirs cannot be cut off unseen (I7). */
   private Behavior<Message> onHeads(String from, AgentProtocol.AgentHeads told) {
     Ring.Party self = setup.ring().party(setup.name()).orElseThrow();
-    OwnHead.require(told.heads(), self, setup.log().head());
+    OwnHead.require(from, told.heads(), self, setup.log());
     HeadWitness.Taken taken =
         heads.take(
             told.heads(),

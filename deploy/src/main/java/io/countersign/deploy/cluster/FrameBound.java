@@ -58,7 +58,10 @@ final class FrameBound extends ForwardingEngine {
       return tooLong < 0
           ? Optional.empty()
           : Optional.of(
-              "frame:size: the peer announces a frame of " + tooLong + " octets, at most " + maximum);
+              "frame:size: the peer announces a frame of "
+                  + tooLong
+                  + " octets, at most "
+                  + maximum);
     } catch (ForbiddenFrameException e) {
       return Optional.of("frame:forbidden: the peer sent " + e.getMessage());
     }

@@ -48,7 +48,10 @@ final class FrameScanner {
         int step = Math.min(toSkip, to - at);
         int read = frameLength - toSkip;
         if (frameLength > 0 && read < retained.length) {
-          buffer.duplicate().clear().get(at, retained, read, Math.min(step, retained.length - read));
+          buffer
+              .duplicate()
+              .clear()
+              .get(at, retained, read, Math.min(step, retained.length - read));
         }
         toSkip -= step;
         at += step;

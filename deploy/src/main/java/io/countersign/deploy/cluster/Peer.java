@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that has shown its certificate, with the state that all its connections share. Thread-safe.
+ * A node that has shown its certificate, with the state that all its connections share.
+ * Thread-safe.
  */
 final class Peer {
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);

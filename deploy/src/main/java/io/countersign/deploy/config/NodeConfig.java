@@ -61,7 +61,17 @@ public record NodeConfig(
       TlsFiles tls,
       Path log,
       Part part) {
-    this(ring, node, recordFile, recordPin, listen, identity, agreement, tls, log, part,
+    this(
+        ring,
+        node,
+        recordFile,
+        recordPin,
+        listen,
+        identity,
+        agreement,
+        tls,
+        log,
+        part,
         new Bind(listen, Optional.empty()));
   }
 

@@ -93,10 +93,11 @@ public final class LinkServer implements Outbox {
         .whenComplete(
             (done, failure) -> {
               // Strangers must not be able to fill the output.
-              LOG.atLevel(ended(streams.first()) ? Level.INFO : Level.DEBUG).log(
-                  "a connection from {} ended{}",
-                  incoming.remoteAddress(),
-                  failure == null ? "" : ": " + failure.getMessage());
+              LOG.atLevel(ended(streams.first()) ? Level.INFO : Level.DEBUG)
+                  .log(
+                      "a connection from {} ended{}",
+                      incoming.remoteAddress(),
+                      failure == null ? "" : ": " + failure.getMessage());
             });
   }
 

@@ -94,13 +94,13 @@ final class SmallCluster {
   private static Behavior<Void> receiving(CountDownLatch arrived) {
     return Behaviors.setup(
         context -> {
-context.spawn(
-                  Behaviors.receiveMessage(
-                      message -> {
-                        arrived.countDown();
-                        return Behaviors.same();
-                      }),
-                  Post.PARTY);
+          context.spawn(
+              Behaviors.receiveMessage(
+                  message -> {
+                    arrived.countDown();
+                    return Behaviors.same();
+                  }),
+              Post.PARTY);
           CompletionStage<ServerBinding> unused =
               Http.get(context.getSystem())
                   .newServerAt("127.0.0.1", 0)

@@ -27,7 +27,8 @@ class FrameBoundTest {
 
   private final SSLContext context = context();
   private final SSLEngine caller = context.createSSLEngine("localhost", 1);
-  private final SSLEngine called = new FrameBound(context.createSSLEngine(), MAXIMUM, (start, length) -> {});
+  private final SSLEngine called =
+      new FrameBound(context.createSSLEngine(), MAXIMUM, (start, length) -> {});
   private final ByteBuffer toCalled = ByteBuffer.allocate(1 << 17);
   private final ByteBuffer toCaller = ByteBuffer.allocate(1 << 17);
   private final ByteBuffer received = ByteBuffer.allocate(1 << 17);

@@ -27,7 +27,8 @@ class FrameScannerTest {
     ByteBuffer octets = ByteBuffer.allocate(9).order(ByteOrder.LITTLE_ENDIAN);
     octets.put(new byte[5]).putInt(-1);
 
-    assertThat(new FrameScanner(MAXIMUM, (start, length) -> {}).scan(octets, 0, 9)).isEqualTo(0xffffffffL);
+    assertThat(new FrameScanner(MAXIMUM, (start, length) -> {}).scan(octets, 0, 9))
+        .isEqualTo(0xffffffffL);
   }
 
   /** A preamble and frames of these lengths; the last frame's octets may be missing. */

@@ -54,9 +54,10 @@ class RingAddressesTest {
             "user@amber:25520", "write HOST:PORT",
             "tcp://amber:25520", "write HOST:PORT")
         .forEach((address, fix) -> assertRefused(example.replace(AMBER, address), fix));
-    assertRefused(example.replace("desk-fra.fra.svc.cluster.local:8443", "desk_fra:8443"), "api 'desk_fra:8443'");
     assertRefused(
-        example.replace("ring = continent", "ring = \"-bad\""), "begin it with a letter");
+        example.replace("desk-fra.fra.svc.cluster.local:8443", "desk_fra:8443"),
+        "api 'desk_fra:8443'");
+    assertRefused(example.replace("ring = continent", "ring = \"-bad\""), "begin it with a letter");
   }
 
   @Test

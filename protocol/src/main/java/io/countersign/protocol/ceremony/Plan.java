@@ -187,7 +187,19 @@ public record Plan(
       RingBefore before) {
     List<String> all =
         new ArrayList<>(
-            formProblems(v, ring, nonce, issued, notAfter, lead, seats, agents, keys, guard, manufacturers, before));
+            formProblems(
+                v,
+                ring,
+                nonce,
+                issued,
+                notAfter,
+                lead,
+                seats,
+                agents,
+                keys,
+                guard,
+                manufacturers,
+                before));
     all.addAll(AddressCheck.problems(ring, seats, before));
     return List.copyOf(all);
   }
