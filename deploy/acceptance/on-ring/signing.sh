@@ -59,6 +59,9 @@ wait $!
 verifies substituted.sig
 expect 6 download "$id" --document main.pem
 [ ! -e main.pem.sig ] || fail "the signature of another document was written"
+cp "$COUNTERSIGN_HOME/rings/local/nodes/coordinator/journal/events.journal" journal-copy
+expect 0 audit evidence "${id:0:12}" journal-copy -o - >archived.evidence
+cmp -s archived.evidence document.evidence || fail "the journal's copy gives other evidence"
 
 echo "a closed pipe ends a command quietly"
 expect 0 status | true

@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import java.util.List;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -12,6 +13,17 @@ import java.util.Optional;
 /** A request in a journal's file that no coordinator has open: an archive, or a copy (M18). */
 public final class ArchivedRequest {
   private ArchivedRequest() {}
+
+  /**
+   * The ids of the requests in a file that start with a prefix of lower-case hex digits.
+   *
+   * @throws IOException if the file is no journal, damaged or cannot be read
+   */
+  public static List<String> ids(Path journal, String prefix) throws IOException {
+    return JournalArchive.persistenceIds(journal, RequestDirectory.PREFIX + prefix).stream()
+        .map(id -> id.substring(RequestDirectory.PREFIX.length()))
+        .toList();
+  }
 
   /**
    * How it came to be signed. Nothing is checked here.

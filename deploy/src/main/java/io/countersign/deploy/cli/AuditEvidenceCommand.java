@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "Write the evidence of an old signature: who asked, approved and signed. The coordinator",
       "gives that of the last ones itself; older requests are in archives beside its journal.",
       "Nothing is checked here: countersign verify FILE FILE.sig --evidence does.",
-      "Example: countersign audit evidence 9c41... archive-20261223T123153126Z.journal",
+      "Example: countersign audit evidence 9c41e0b2 archive-20261223T123153126Z.journal",
       "Exit codes: 0 written, 1 local error, or the archive has no such signature."
     },
     mixinStandardHelpOptions = true)
@@ -34,7 +34,7 @@ final class AuditEvidenceCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "REQUEST",
-      description = "The request's id, 64 hexadecimal digits; the coordinator's log has it.")
+      description = "The request's id, or a unique prefix; the coordinator's log has it.")
   private String request = "";
 
   @Parameters(
@@ -54,21 +54,19 @@ final class AuditEvidenceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!request.matches("[0-9a-f]{64}")) {
-      throw new CommandFailure(ExitCode.LOCAL, "a request's id has 64 digits of 0-9 and a-f");
-    }
+    String prefix = RequestIds.digits(request);
     Ring ring = record.ring(options);
     RecordFolder records = RecordFolder.beside(record.file(options));
     records.obey(ring);
+    String id =
+        RequestIds.unique(prefix, ArchivedRequest.ids(archive, prefix))
+            .orElseThrow(this::notInArchive);
     EvidenceFile evidence =
-        ArchivedRequest.evidence(archive, Octets.ofHex(request), ring, records)
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.LOCAL, archive + " has no signature of that request"));
+        ArchivedRequest.evidence(archive, Octets.ofHex(id), ring, records)
+            .orElseThrow(this::notInArchive);
     OutputFile target =
         OutputFile.of(
-            output.isEmpty() ? request + ".evidence" : output,
+            output.isEmpty() ? id + ".evidence" : output,
             OutputFile.Existing.forced(force),
             CommandInputs.of(options, archive, record.file(options)));
     target.writePrivately(Octets.of(evidence.octets()));
@@ -76,5 +74,9 @@ final class AuditEvidenceCommand implements Callable<Integer> {
       Console.print(target.toString());
     }
     return ExitCode.DONE.code();
+  }
+
+  private CommandFailure notInArchive() {
+    return new CommandFailure(ExitCode.LOCAL, archive + " has no signature of that request");
   }
 }

@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.local.CertificateFiles;
@@ -52,7 +55,7 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
   private Path certificates = Path.of("");
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     TranscriptFile transcript = TranscriptFile.read(file, /* whole= */ true);
     if (plan.isPresent()) {
       requirePlan(transcript.plan(), plan.get());
@@ -64,9 +67,9 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
     }
     if (!certificates.toString().isEmpty()) {
-      CertificateFiles.write(certificates.resolve("temporary"), transcript.temporary());
+      write(certificates.resolve("temporary"), transcript.temporary());
       if (report.outcome().isPresent()) {
-        CertificateFiles.write(certificates, report.outcome().get().certificates());
+        write(certificates, report.outcome().get().certificates());
       }
     }
     if (options.json()) {
@@ -76,6 +79,19 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
     }
     boolean ended = report.waitingFor().isEmpty() && report.fault().isEmpty();
     return (ended ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED).code();
+  }
+
+  /** Writes each certificate to NAME.pem in a folder, which is made if it is missing. */
+  private void write(Path folder, Map<String, Octets> byName)
+      throws IOException, InterruptedException {
+    PrivateFiles.folder(folder);
+    List<Path> inputs = List.of(file, plan.orElse(file));
+    for (Map.Entry<String, Octets> one : byName.entrySet()) {
+      String pem = PublicKeyFile.pem("CERTIFICATE", one.getValue().toByteArray());
+      String name = folder.resolve(one.getKey() + ".pem").toString();
+      OutputFile.of(name, OutputFile.Existing.REPLACE, inputs)
+          .writePrivately(Octets.of(pem.getBytes(StandardCharsets.US_ASCII)));
+    }
   }
 
   private static void requirePlan(Plan found, Path file) throws IOException {
