@@ -1,6 +1,5 @@
 package io.countersign.coordinator;
 
-import java.util.List;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -8,6 +7,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** A request in a journal's file that no coordinator has open: an archive, or a copy (M18). */

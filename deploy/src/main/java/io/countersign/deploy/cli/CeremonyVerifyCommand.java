@@ -1,15 +1,14 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.local.PrivateFiles;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.nio.charset.StandardCharsets;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.TranscriptFile;
-import io.countersign.deploy.local.CertificateFiles;
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
@@ -39,6 +40,9 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class SignCommand implements Callable<Integer> {
   private static final Duration SHORTEST_VALIDITY = Duration.ofMinutes(5);
+
+  /** Part of the first release's answer to a request whose size is zero or unknown. */
+  private static final String FIRST_RELEASE_SIZE_REFUSAL = "size must be at least 1 octet";
 
   @Mixin private RingOptions options = new RingOptions();
 
@@ -128,6 +132,7 @@ final class SignCommand implements Callable<Integer> {
             CommandInputs.of(options, source.path()));
     target.signature().apartFromJson(options.json());
     try (Session session = Session.open(options.existing())) {
+      RecordSync.refresh(session);
       ExpiryNotice.print(session, options.existing());
       Ring.KeySet keySet = session.key(key);
       Document document =
@@ -136,9 +141,7 @@ final class SignCommand implements Callable<Integer> {
       Requests.Wish wish = new Requests.Wish(document, name, keySet, algorithm, mode, valid);
       target.requireReplaceable(content -> !evidence.later() && isSignature(wish, content));
       Requests requests = session.requests();
-      Signing signing =
-          new Signing(session.api(), requests, Clock.systemUTC(), new Progress(Console::say));
-      SigningOutcome outcome = signing.run(wish, wait);
+      SigningOutcome outcome = sign(session, requests, wish);
       if (outcome instanceof SigningOutcome.Signed signed) {
         deliver(session, wish, signed, target);
         requests.ended(wish);
@@ -149,6 +152,22 @@ final class SignCommand implements Callable<Integer> {
           evidence.later() ? "bundle" : "signature",
           target,
           options.json());
+    }
+  }
+
+  private SigningOutcome sign(Session session, Requests requests, Requests.Wish wish)
+      throws IOException, InterruptedException {
+    try {
+      return new Signing(session.api(), requests, Clock.systemUTC(), new Progress(Console::say))
+          .run(wish, wait);
+    } catch (ApiException e) {
+      if (String.valueOf(e.getMessage()).contains(FIRST_RELEASE_SIZE_REFUSAL)) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "this ring's coordinator is too old to sign a digest or an empty file: upgrade the"
+                + " ring's nodes");
+      }
+      throw e;
     }
   }
 

@@ -146,7 +146,8 @@ final class ApiLine {
     try {
       if (keys.records().obey(keys.ring()) == 0) {
         for (Answer next = next(any); next.status() == OK; next = next(any)) {
-          String record = Json.read("api", next.body().toByteArray(), RecordBody.class).record();
+          String record =
+              Json.readIgnoringUnknown("api", next.body().toByteArray(), RecordBody.class).record();
           Ring.Next found = keys.ring().next(record);
           keys.records().keep(found);
           keys.ring().take(found);
