@@ -1,5 +1,6 @@
 package io.countersign.deploy.node;
 
+import io.countersign.deploy.config.Endpoint;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -53,6 +54,10 @@ final class CoordinatorPart implements NodePart {
 
   private final String name;
   private final NodeConfig.CoordinatorPart config;
+
+  /** The local address of the API; others call {@code config.api()}. */
+  private final Endpoint bind;
+
   private final NodeKeys keys;
   private final CoordinatorLog log;
   private final Clock clock;
@@ -61,6 +66,7 @@ final class CoordinatorPart implements NodePart {
   private CoordinatorPart(
       String name,
       NodeConfig.CoordinatorPart config,
+      Endpoint bind,
       NodeKeys keys,
       CoordinatorLog log,
       Clock clock,
@@ -68,6 +74,7 @@ final class CoordinatorPart implements NodePart {
     this.database = database;
     this.name = name;
     this.config = config;
+    this.bind = bind;
     this.keys = keys;
     this.log = log;
     this.clock = clock;
@@ -93,7 +100,8 @@ final class CoordinatorPart implements NodePart {
       log.close();
       throw log.unwritable().get(); // Another can serve.
     }
-    return new CoordinatorPart(name, coordinator, keys, log, clock, database);
+    Endpoint bind = config.bind().api().orElse(coordinator.api());
+    return new CoordinatorPart(name, coordinator, bind, keys, log, clock, database);
   }
 
   /** The embedded journal, or the one that it shares with others. */
@@ -230,8 +238,8 @@ final class CoordinatorPart implements NodePart {
     return new HttpSetup(
         name,
         keys.ring(),
-        config.api().host(),
-        config.api().port(),
+        bind.host(),
+        bind.port(),
         config.tokens() ? tls::serverOfTokens : tls::server,
         clock,
         HttpSetup.Limits.defaults(),
@@ -253,10 +261,10 @@ final class CoordinatorPart implements NodePart {
                     if (bound.failure() != null) {
                       throw new NodeStopException(
                           NodeExit.UNAVAILABLE,
-                          "/v1 cannot listen at " + config.api() + ": " + bound.failure(),
+                          "/v1 cannot listen at " + bind + ": " + bound.failure(),
                           bound.failure());
                     }
-                    context.getLog().info("/v1 listens at {}", config.api());
+                    context.getLog().info("/v1 listens at {}", bind);
                     return Behaviors.same();
                   })
               .build();
