@@ -94,7 +94,7 @@ final class EventSerializer extends SerializerWithStringManifest {
     Class<? extends RequestEvent> type = TYPES.get(manifest);
     if (type == null) {
       throw new IllegalArgumentException(
-          "event '" + manifest + "' is not known to this program; it knows " + TYPES.keySet());
+          "event '" + manifest + "' is not known; upgrade Countersign on this machine");
     }
     try {
       RequestEvent event = MAPPER.readValue(octets, type);

@@ -40,7 +40,7 @@ final class TokenSerializer extends SerializerWithStringManifest {
         case ENDED -> EventSerializer.MAPPER.readValue(octets, TokenEvent.Ended.class);
         default ->
             throw new IllegalArgumentException(
-                "event '" + manifest + "' is not known to this program");
+                "event '" + manifest + "' is not known; upgrade Countersign on this machine");
       };
     } catch (IOException e) {
       throw new IllegalArgumentException("octets are not an event " + manifest, e);

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.journal;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
@@ -55,8 +56,11 @@ public final class JournalArchive {
   private static void scan(Path file, Consumer<FramePayload.Write> writes) throws IOException {
     try (SeekableByteChannel in = Files.newByteChannel(file)) {
       Optional<Integer> version = Frame.version(JournalScan.read(in, 0, Frame.FILE_HEADER_OCTETS));
-      if (version.isEmpty() || version.get() != JournalLimits.VERSION) {
+      if (version.isEmpty()) {
         throw new IOException(file + " is no journal of requests");
+      }
+      if (version.get() != JournalLimits.VERSION) {
+        throw new IOException(file + ": " + Versions.unreadable(version.get(), JournalLimits.VERSION));
       }
       long at = Frame.FILE_HEADER_OCTETS;
       while (at < in.size()) {

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.journal;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -62,7 +63,7 @@ final class JournalScan {
       throw new JournalDamaged(
           store.name(),
           0,
-          "it is of version " + version.get() + ", this program reads " + JournalLimits.VERSION);
+          Versions.unreadable(version.get(), JournalLimits.VERSION));
     }
     boolean begun =
         in.size() < Frame.FILE_HEADER_OCTETS

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.shared;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -192,10 +193,7 @@ public record Database(String url, String user, String password, String life) {
       }
       if (row.getInt(1) != VERSION) {
         throw new NotOurDatabase(
-            "the database has tables of version "
-                + row.getInt(1)
-                + ", this program knows "
-                + VERSION);
+"the database's tables: " + Versions.unreadable(row.getInt(1), VERSION));
       }
       if (!row.getString(3).equals(genesis.hex())) {
         throw new NotOurDatabase(

@@ -115,7 +115,7 @@ class JournalRecoveryTest {
     Files.write(file, later);
     assertThatExceptionOfType(JournalDamaged.class)
         .isThrownBy(this::open)
-        .withMessageContaining("it is of version 2, this program reads 1");
+        .withMessageContaining("this is version 2, this build reads up to 1; upgrade");
 
     Files.writeString(file, "this is not a journal at all");
     assertThatExceptionOfType(JournalDamaged.class).isThrownBy(this::open);
