@@ -33,7 +33,8 @@ import java.util.concurrent.CompletionStage;
  * TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
  */
 final class Listener {
-  private static final int BACKLOG = 1024;
+  /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
+  private static final int BACKLOG = 4096;
 
   private final HttpSetup setup;
   private final HttpApi.Answers answers;

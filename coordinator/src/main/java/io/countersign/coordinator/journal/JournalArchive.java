@@ -60,7 +60,8 @@ public final class JournalArchive {
         throw new IOException(file + " is no journal of requests");
       }
       if (version.get() != JournalLimits.VERSION) {
-        throw new IOException(file + ": " + Versions.unreadable(version.get(), JournalLimits.VERSION));
+        throw new IOException(
+            file + ": " + Versions.unreadable(version.get(), JournalLimits.VERSION));
       }
       long at = Frame.FILE_HEADER_OCTETS;
       while (at < in.size()) {

@@ -61,9 +61,7 @@ final class JournalScan {
     Optional<Integer> version = Frame.version(head);
     if (version.isPresent() && version.get() != JournalLimits.VERSION) {
       throw new JournalDamaged(
-          store.name(),
-          0,
-          Versions.unreadable(version.get(), JournalLimits.VERSION));
+          store.name(), 0, Versions.unreadable(version.get(), JournalLimits.VERSION));
     }
     boolean begun =
         in.size() < Frame.FILE_HEADER_OCTETS

@@ -193,7 +193,7 @@ public record Database(String url, String user, String password, String life) {
       }
       if (row.getInt(1) != VERSION) {
         throw new NotOurDatabase(
-"the database's tables: " + Versions.unreadable(row.getInt(1), VERSION));
+            "the database's tables: " + Versions.unreadable(row.getInt(1), VERSION));
       }
       if (!row.getString(3).equals(genesis.hex())) {
         throw new NotOurDatabase(

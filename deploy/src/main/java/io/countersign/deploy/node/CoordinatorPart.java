@@ -1,6 +1,5 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.config.Endpoint;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -26,6 +25,7 @@ import io.countersign.coordinator.shared.Database;
 import io.countersign.coordinator.shared.Lease;
 import io.countersign.coordinator.shared.SharedJournal;
 import io.countersign.coordinator.shared.SharedRecords;
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.PeerPolicy;
