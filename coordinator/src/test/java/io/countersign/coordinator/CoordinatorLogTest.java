@@ -62,7 +62,7 @@ class CoordinatorLogTest {
   void aSignedRequestMakesThreeRecordsOfWhichTheLastNamesItsSignature() throws IOException {
     SignedRequest request = request();
     Octets signature;
-    try (TestCoordinator coordinator = start()) {
+    try (TestCoordinator coordinator = start(PatientLimits.DEFAULT)) {
       coordinator.submit(request, DOCUMENT);
       CoordinatorCommand.Found found = coordinator.found(request.id(), PATIENCE);
       signature = Octets.of(found.signature().orElseThrow().octets().toByteArray());
@@ -96,7 +96,7 @@ class CoordinatorLogTest {
   void aSignatureIsNotGivenOutBeforeItsRecordIsSynced() throws Exception {
     SignedRequest request = request();
     net.watch(holdingAt(DeviceProtocol.SignPartially.class));
-    try (TestCoordinator coordinator = start()) {
+    try (TestCoordinator coordinator = start(PatientLimits.DEFAULT)) {
       coordinator.submit(request, DOCUMENT);
       log.awaitHeld();
 
@@ -292,8 +292,12 @@ class CoordinatorLogTest {
 
   /** Starts one, which ends with the test at the latest. */
   private TestCoordinator start() {
+    return start(CoordinatorLimits.defaults());
+  }
+
+  private TestCoordinator start(CoordinatorLimits limits) {
     TestCoordinator coordinator =
-        TestCoordinator.start(RING, net, folder, CoordinatorLimits.defaults(), disk -> disk, log);
+        TestCoordinator.start(RING, net, folder, limits, disk -> disk, log);
     started.add(coordinator);
     return coordinator;
   }
