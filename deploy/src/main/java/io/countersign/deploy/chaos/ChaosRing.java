@@ -1,5 +1,15 @@
 package io.countersign.deploy.chaos;
 
+import io.countersign.protocol.log.Rollback;
+import io.countersign.protocol.log.LogOwner;
+import io.countersign.protocol.log.FileLogStore;
+import io.countersign.deploy.node.LogOwners;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.config.NodeConfig;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
@@ -31,6 +41,9 @@ final class ChaosRing implements Closeable {
   private final ApiClient api;
   private final Supervisor supervisor;
   private final Clock clock;
+
+  /** Devices that have run with an old disk. */
+  private final Set<String> forked = ConcurrentHashMap.newKeySet();
 
   /**
    * Opens it; {@link #start} starts its nodes.
@@ -89,6 +102,7 @@ final class ChaosRing implements Closeable {
       throws InterruptedException {
     long end = System.nanoTime() + wait.toNanos();
     while (System.nanoTime() < end && !over.getAsBoolean()) {
+      nodes.stream().filter(forked::contains).forEach(this::acceptRollback);
       try {
         StatusView status = api.status();
         if (nodes.stream().allMatch(node -> isUp(status, node))) {
@@ -102,6 +116,31 @@ final class ChaosRing implements Closeable {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
     return false;
+  }
+
+  /**
+   * A device has its newest disk back. If it signed a head with the old one meanwhile, it will
+   * halt, and the drill then does what an operator would.
+   */
+  void mayHaveForked(String device) {
+    forked.add(device);
+  }
+
+  private void acceptRollback(String device) {
+    NodeProcess process = new NodeProcess(folder.node(device));
+    if (!process.givenUp() || process.held()) {
+      return;
+    }
+    NodeConfig node = NodeConfigReader.read(folder.node(device).config());
+    try (NodeKeys own = NodeKeys.open(node, clock)) {
+      LogOwner owner = LogOwners.of(device, own.identity());
+      if (Rollback.accept(FileLogStore.open(node.log()), owner, clock, "drill", "old-disk")
+          .isPresent()) {
+        process.release();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the rollback of " + device + " cannot be accepted", e);
+    }
   }
 
   private boolean isUp(StatusView status, String node) {

@@ -107,6 +107,9 @@ final class Nemesis implements Callable<Boolean> {
       }
     } finally {
       done.undo().run();
+      if (kind.equals(OLD_DISK)) {
+        ring.mayHaveForked(node);
+      }
       chronicle.add("over", Map.of("number", number));
     }
     if (!ring.await(done.victims(), BACK, over) && !over.getAsBoolean()) {
