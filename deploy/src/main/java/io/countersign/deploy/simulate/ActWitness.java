@@ -74,6 +74,11 @@ final class ActWitness {
     documents.put(request, document);
   }
 
+  /** A restored node has lost its answers, so it cannot be held to them. */
+  void forget(String node) {
+    said.keySet().removeIf(key -> key.startsWith(node + " "));
+  }
+
   private boolean isDocument(@Nullable Octets content, Octets request) {
     Octets document = documents.get(request);
     return content != null && document != null && document.equals(content);

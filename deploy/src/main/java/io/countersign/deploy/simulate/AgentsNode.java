@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.Behavior;
 import io.countersign.agent.AgentLimits;
 import io.countersign.agent.AgentNode;
@@ -24,8 +25,9 @@ final class AgentsNode extends Node {
   @Override
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
     KnownRing known = world().known();
+    Ring ring = ring(files);
     List<AgentSetup.Seat> seats =
-        known.ring().agentsAt(name()).stream()
+        ring.agentsAt(name()).stream()
             .map(agent -> new AgentSetup.Seat(known.card(agent.name()), AgentPolicy.AUTO))
             .toList();
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock());
@@ -35,7 +37,7 @@ final class AgentsNode extends Node {
     return AgentNode.create(
         new AgentSetup(
             name(),
-            known.ring(),
+            ring,
             known.identity(name()),
             known.agreement(name()),
             seats,
@@ -47,7 +49,7 @@ final class AgentsNode extends Node {
             secureRandom(),
             () -> RESIDENT,
             AgentLimits.DEFAULT,
-            next -> {},
+            new SimulatedRecords(files),
             Optional.of(world().timeline()::ready)));
   }
 }

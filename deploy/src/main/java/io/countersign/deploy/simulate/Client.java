@@ -1,5 +1,9 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
@@ -48,24 +52,63 @@ final class Client {
   private boolean accepted;
   private @Nullable Octets signature;
   private boolean settled;
+  private boolean cardsExpired;
   private final ActorRef<Reply> line;
   private int questions;
 
   /** Which life of the coordinator was asked last; 0 if that has answered. */
   private int asked;
 
+  /** The content of a request: what is to be signed, with which key, and how. */
+  private record Order(
+      String key,
+      String purpose,
+      String name,
+      SignatureAlgorithm algorithm,
+      String mode,
+      Octets document) {}
+
   /**
+   * A client with a document of its own.
+   *
    * @param lied whether a device did, so that it may be blamed
    */
-  Client(World world, CoordinatorNode coordinator, Predicate<String> lied, int number) {
+  static Client ofDocument(
+      World world, CoordinatorNode coordinator, Predicate<String> lied, int number) {
+    String name = "client-" + number;
+    Random random = world.random(name);
+    byte[] document =
+        ("Document " + number + " of " + random.nextLong()).getBytes(StandardCharsets.US_ASCII);
+    SignatureAlgorithm[] all = SignatureAlgorithm.values();
+    SignatureAlgorithm algorithm = all[random.nextInt(all.length)];
+    String mode = MODES.get(random.nextInt(MODES.size()));
+    Order order = new Order(KEY, "document", "document.txt", algorithm, mode, Octets.of(document));
+    return new Client(world, coordinator, lied, name, order);
+  }
+
+  /** An administrator who has the ring's next record signed with the admin key. */
+  static Client ofRecord(
+      World world, CoordinatorNode coordinator, Predicate<String> lied, RingRecord next) {
+    Ring ring = world.known().ring();
+    Order order =
+        new Order(
+            RingRecord.SWA,
+            "admin",
+            Renewal.requestName(ring, next),
+            SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+            "parallel",
+            Octets.of(RingChange.unsigned(ring, next).octets()));
+    return new Client(world, coordinator, lied, "administrator", order);
+  }
+
+  private Client(
+      World world, CoordinatorNode coordinator, Predicate<String> lied, String name, Order order) {
     this.lied = lied;
     this.world = world;
     this.coordinator = coordinator;
-    this.name = "client-" + number;
-    Random random = world.random(name);
-    this.document =
-        ("Document " + number + " of " + random.nextLong()).getBytes(StandardCharsets.US_ASCII);
-    this.request = request(world, random, document);
+    this.name = name;
+    this.document = order.document().toByteArray();
+    this.request = request(world, world.random("nonce of " + name), order);
     this.line =
         world
             .actors()
@@ -79,22 +122,22 @@ final class Client {
                 Props.empty());
   }
 
-  private static SignedRequest request(World world, Random random, byte[] document) {
-    SignatureAlgorithm[] all = SignatureAlgorithm.values();
-    SignatureAlgorithm algorithm = all[random.nextInt(all.length)];
+  private static SignedRequest request(World world, Random random, Order order) {
+    SignatureAlgorithm algorithm = order.algorithm();
+    byte[] document = order.document().toByteArray();
     byte[] nonce = new byte[16];
     random.nextBytes(nonce);
     Instant now = SimulatedClock.rightAt(world.timeline().now());
     SigningRequest wanted =
         new SigningRequest(
             SigningRequest.VERSION,
-            KEY,
-            "document",
+            order.key(),
+            order.purpose(),
             algorithm.label(),
-            MODES.get(random.nextInt(MODES.size())),
+            order.mode(),
             HexFormat.of().formatHex(digest(algorithm, document)),
             document.length,
-            "document.txt",
+            order.name(),
             SigningRequest.FORM_CONTENT,
             NAME,
             now.getEpochSecond(),
@@ -124,6 +167,11 @@ final class Client {
   /** Whether it has the answer to its last question. */
   boolean isDone() {
     return settled;
+  }
+
+  /** All cards have expired, so its request has to be refused. */
+  void expectRefusal() {
+    cardsExpired = true;
   }
 
   /** Asks once more for what it has; the answer must be the same. */
@@ -193,6 +241,13 @@ final class Client {
   }
 
   private void ended(Found found) {
+    if (cardsExpired) {
+      if (found.view().state().equals(RequestView.SIGNED)) {
+        world.trace().broken("I2", name, "has a signature although all cards have expired");
+      }
+      settled = true;
+      return;
+    }
     if (!found.view().state().equals(RequestView.SIGNED)) {
       world.trace().broken("I6", name, "is " + found.view().state() + ": " + found.view().reason());
       return;
@@ -218,7 +273,7 @@ final class Client {
   /** By Java's own verifier. */
   private boolean verifies(Octets given) {
     return JavaVerifier.verifies(
-        world.known().ring().key(KEY).orElseThrow().publicKey(),
+        world.known().ring().key(request.request().key()).orElseThrow().publicKey(),
         request.request().algorithm(),
         document,
         given);

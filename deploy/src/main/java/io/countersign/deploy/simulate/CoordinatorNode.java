@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -52,19 +53,20 @@ final class CoordinatorNode extends Node {
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
     coordinator = null;
     KnownRing known = world().known();
+    Ring ring = ring(files);
     SyncedJournal journal = SyncedJournal.get(world().actors());
     journal.openAgain(new SimulatedJournal(files), clock());
     CoordinatorLog log =
         CoordinatorLog.open(
             new SimulatedLog(name(), files),
             name(),
-            known.ring(),
+            ring,
             known.identity(name())::sign,
             clock());
     CoordinatorSetup setup =
         new CoordinatorSetup(
             name(),
-            known.ring(),
+            ring,
             known.identity(name())::sign,
             known.agreement(name()),
             outbox,
@@ -73,7 +75,7 @@ final class CoordinatorNode extends Node {
             new EmbeddedDirectory(journal.file(), clock()),
             log,
             LIMITS,
-            next -> {},
+            new SimulatedRecords(files),
             false);
     return Behaviors.setup(
         context -> {

@@ -58,7 +58,7 @@ final class DeviceNode extends Node {
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
     witness.begins(name());
     KnownRing known = world().known();
-    Ring ring = known.ring();
+    Ring ring = ring(files);
     DeviceLog log =
         DeviceLog.open(
             new SimulatedLog(name(), files),
@@ -73,7 +73,7 @@ final class DeviceNode extends Node {
             name(),
             ring,
             new Heartbeat(
-                ring.guard(name()).orElseThrow().heartbeat(), ring.epoch(), PulseNode.SOFTWARE),
+                ring.guard(name()).orElseThrow().heartbeat(), PulseNode.SOFTWARE),
             opener(),
             clock()::reading,
             new SimulatedMarks(name(), files),
@@ -100,7 +100,7 @@ final class DeviceNode extends Node {
             secureRandom(),
             limits(),
             Gate.ALWAYS,
-            next -> {});
+            new SimulatedRecords(files));
     return GuardedDevice.create(guard, device);
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate;
 
+import java.util.Collection;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.agent.Card;
 import io.countersign.device.ShareVault;
@@ -35,6 +36,7 @@ import java.util.Map;
 final class KnownRing {
   private static final String FILE = "known-ring.json";
 
+  private final String record;
   private final Ring ring;
   private final Map<String, IdentitySigner> identities = new HashMap<>();
   private final Map<String, AgreementKey> agreements = new HashMap<>();
@@ -50,10 +52,8 @@ final class KnownRing {
       Map<String, Map<String, List<String>>> shares) {}
 
   private KnownRing(Content content) {
-    this.ring =
-        Ring.pinned(
-            content.record(),
-            Jws.parse(content.record(), RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
+    this.record = content.record();
+    this.ring = pinned(record);
     this.shares = content.shares();
     content.identities().forEach((n, key) -> identities.put(n, IdentitySigner.fromPem(pem(key))));
     content.agreements().forEach((n, key) -> agreements.put(n, AgreementKey.fromPem(pem(key))));
@@ -96,8 +96,20 @@ final class KnownRing {
     }
   }
 
+  private static Ring pinned(String record) {
+    return Ring.pinned(record, Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
+  }
+
+  /** Record 0, shared by all runs: nobody may apply a later record to it. */
   Ring ring() {
     return ring;
+  }
+
+  /** A ring of the caller's own with these later records applied. Slow. */
+  Ring ownRing(Collection<String> later) {
+    Ring own = pinned(record);
+    later.forEach(text -> own.take(own.next(text)));
+    return own;
   }
 
   List<String> names(Role role) {

@@ -41,6 +41,14 @@ final class Medium {
     durable = length;
   }
 
+  /** Another medium with what is durable on this one. */
+  Medium durableCopy() {
+    Medium copy = new Medium();
+    copy.append(copy(0, durable));
+    copy.sync();
+    return copy;
+  }
+
   byte[] copy(int from, int to) {
     return Arrays.copyOfRange(octets, from, to);
   }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.simulate;
 
+import java.util.Map;
+import java.util.HashMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -11,11 +13,20 @@ final class Nemesis {
   /** Longer than a device may act without its heartbeat. */
   private static final Duration LEAST_STALL = Duration.ofSeconds(8);
 
+  /** Long enough for the coordinator to notice that the node is away, even in a storm. */
+  private static final Duration RESTORING = Duration.ofSeconds(14);
+
+  private static final Duration POWERING_UP = Duration.ofSeconds(5);
+  private static final Duration MOST_UPTIME = Duration.ofDays(400);
+
   private final World world;
   private final Network network;
   private final List<Node> nodes;
   private final List<PulseNode> pulses;
   private final Random random;
+
+  /** The backups that have not been restored yet, by node. */
+  private final Map<String, SimulatedDisk.Backup> backups = new HashMap<>();
 
   private enum Fault {
     KILL,
@@ -28,7 +39,9 @@ final class Nemesis {
     FULL_DISK,
     PULSES,
     DEAF,
-    STALL
+    STALL,
+    MOVE,
+    RESTORE
   }
 
   Nemesis(World world, Network network, List<Node> nodes, List<PulseNode> pulses) {
@@ -41,9 +54,17 @@ final class Nemesis {
 
   /** Plans so many faults between two times. */
   void plan(int faults, Duration from, Duration to) {
+    world.timeline().after(from, this::backUp);
     for (int i = 0; i < faults; i++) {
       world.timeline().after(from.plus(part(to.minus(from))), this::strike);
     }
+  }
+
+  /** Not the coordinator: its journal has the only copy of the requests that it accepted. */
+  private void backUp() {
+    nodes.stream()
+        .filter(node -> !(node instanceof CoordinatorNode))
+        .forEach(node -> backups.put(node.name(), node.disk().backUp()));
   }
 
   private Duration part(Duration most) {
@@ -105,6 +126,19 @@ final class Nemesis {
         say("guard of " + device.name() + " stands still");
         device.stallGuard(LEAST_STALL.plus(lasts));
       }
+      case MOVE -> {
+        Duration uptime = part(MOST_UPTIME);
+        say(node.name() + " moves to another host, up for " + uptime.toDays() + " days");
+        node.kill(true);
+        node.clock().moveToHost(uptime);
+        then(lasts, node::start);
+      }
+      case RESTORE -> {
+        SimulatedDisk.Backup backup = backups.remove(node.name());
+        if (backup != null && !node.isErased()) {
+          node.restore(backup, RESTORING);
+        }
+      }
     }
   }
 
@@ -120,6 +154,23 @@ final class Nemesis {
 
   private void say(String what) {
     world.trace().say("nemesis", what);
+  }
+
+  /** Switches every machine off for so long; then they come back within a few seconds. */
+  void outage(Duration lasts) {
+    say("the whole site is off for " + lasts.toDays() + " days");
+    nodes.forEach(node -> node.kill(true));
+    pulses.forEach(PulseNode::stop);
+    Timeline timeline = world.timeline();
+    while (timeline.step(timeline.now())) {
+      // The processes end.
+    }
+    timeline.skip(lasts);
+    for (Node node : nodes) {
+      node.clock().boot();
+      then(part(POWERING_UP), node::start);
+    }
+    pulses.forEach(pulse -> then(part(POWERING_UP), pulse::start));
   }
 
   /** From now on nothing is broken but what was erased. */

@@ -120,7 +120,7 @@ final class Network {
   /** A node sends. */
   void send(Node from, String to, SealedEnvelope envelope) {
     WireMessage message = ears.hear(from, to, envelope);
-    witness.left(from.name(), message);
+    witness.left(from.name(), to, message);
     if (!interceptor.takes(from.name(), to, message)) {
       carry(from.name(), to, message, envelope);
     }

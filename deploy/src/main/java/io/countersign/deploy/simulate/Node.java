@@ -1,5 +1,7 @@
 package io.countersign.deploy.simulate;
 
+import io.countersign.protocol.log.Rollback;
+import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
@@ -27,10 +29,14 @@ abstract class Node {
   private final World world;
   private final Network network;
   private final String name;
+  private final Witness witness;
   private final SimulatedClock clock;
   private final SimulatedDisk disk;
   private int life;
   private boolean erased;
+  private boolean takesRecords;
+  private boolean held;
+  private int halts;
   private @Nullable ActorRef<Object> process;
   private SimulatedDisk.@Nullable Mount mount;
 
@@ -38,6 +44,7 @@ abstract class Node {
     this.world = world;
     this.network = network;
     this.name = name;
+    this.witness = witness;
     this.clock = new SimulatedClock(world.timeline());
     this.disk =
         new SimulatedDisk(
@@ -69,6 +76,16 @@ abstract class Node {
 
   final LogOwner owner() {
     return LogOwners.of(name, world.known().identity(name));
+  }
+
+  /** The ring as a process that starts now reads it. */
+  final Ring ring(SimulatedDisk.Mount files) {
+    return takesRecords ? world.known().ownRing(files.records().values()) : world.known().ring();
+  }
+
+  /** From its next start on it can apply ring records, which makes a start slow. */
+  final void takeRecords() {
+    takesRecords = true;
   }
 
   final World world() {
@@ -106,7 +123,7 @@ abstract class Node {
 
   /** Starts its process, unless one runs. */
   final void start() {
-    if (isUp() || erased) {
+    if (isUp() || erased || held) {
       return;
     }
     life++;
@@ -129,6 +146,7 @@ abstract class Node {
                   name + "-" + own,
                   Props.empty());
       world.trace().say(name, "starts");
+      witness.rollbacks().started(name);
       network.starts(this);
     } catch (IOException | RuntimeException e) {
       ended(files, e);
@@ -144,10 +162,53 @@ abstract class Node {
     NodeExit exit = Failures.exitOf(cause);
     world.trace().say(name, "ends with " + exit + ": " + cause.getMessage());
     switch (exit) {
-      case ERASED -> erased = true;
+      case ERASED -> {
+        erased = true;
+        witness.rollbacks().erased(name);
+      }
+      case INTEGRITY -> {
+        witness.rollbacks().halts(name);
+        // The operator tries a plain restart first.
+        world.timeline().after(SUPERVISOR, ++halts % 2 == 1 ? this::start : this::acceptRollback);
+      }
       case LOG_UNWRITABLE, UNAVAILABLE, REJOIN -> world.timeline().after(SUPERVISOR, this::start);
       default -> world.trace().broken("I8", name, "ended by itself with " + exit + ": " + cause);
     }
+  }
+
+  private void acceptRollback() {
+    if (isUp()) {
+      return;
+    }
+    try {
+      Rollback.accept(new SimulatedLog(name, disk.mount()), owner(), clock, "operator", "restored")
+          .ifPresent(accepted -> world.trace().say(name, "has its rollback accepted"));
+    } catch (IOException e) {
+      world.trace().say(name, "cannot have its rollback accepted yet: " + e.getMessage());
+    }
+    start();
+  }
+
+  /** Switches the machine off, replaces its folder by a copy, and starts it after a while. */
+  final void restore(SimulatedDisk.Backup backup, Duration takes) {
+    kill(true);
+    world.trace().say(name, "is restored from a copy with " + backup.entries() + " entries");
+    disk.restore(backup);
+    witness.restored(name, backup.entries());
+    held = true;
+    world
+        .timeline()
+        .after(
+            takes,
+            () -> {
+              held = false;
+              start();
+            });
+  }
+
+  /** True while its folder is being restored. */
+  final boolean isHeld() {
+    return held;
   }
 
   /**

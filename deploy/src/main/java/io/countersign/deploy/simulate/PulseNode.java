@@ -50,7 +50,7 @@ final class PulseNode {
             name,
             ring.party(name).orElseThrow().serial(),
             Octets.of(id),
-            ring.epoch(),
+            Beat.EPOCH,
             SOFTWARE,
             known.identity(name)::sign);
     for (String device : devices) {

@@ -35,7 +35,12 @@ final class SimulatedClock extends NodeClock {
 
   /** The machine was switched off and on. */
   void boot() {
-    booted = timeline.now();
+    moveToHost(Duration.ZERO);
+  }
+
+  /** From now on these are the clocks of another machine, which has been up for so long. */
+  void moveToHost(Duration uptime) {
+    booted = timeline.now().minus(uptime);
     boots++;
   }
 

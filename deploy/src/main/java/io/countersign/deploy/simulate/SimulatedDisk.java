@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate;
 
+import java.util.List;
 import io.countersign.protocol.guard.Mark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +29,16 @@ final class SimulatedDisk {
   private final Map<Integer, Medium> segments = new TreeMap<>();
   private final Map<Integer, Integer> told = new TreeMap<>();
   private final Medium journal = new Medium();
+  private final Map<Long, String> records = new TreeMap<>();
   private @Nullable Mark mark;
   private boolean full;
+
+  /** Lines of the log that are durable. */
+  private long entries;
+
+  /** A copy of the log and of the guard's mark; it can be restored once. */
+  record Backup(
+      Map<Integer, Medium> segments, Map<Integer, Integer> told, long entries, @Nullable Mark mark) {}
 
   /**
    * @param recorded is told each line of the log once it is durable
@@ -66,6 +75,11 @@ final class SimulatedDisk {
 
     Medium journal() {
       return journal;
+    }
+
+    /** The ring records after number 0, by their sequence. */
+    Map<Long, String> records() {
+      return records;
     }
 
     /** Before each thing that a process does with its disk. */
@@ -123,13 +137,31 @@ final class SimulatedDisk {
     if (medium.durable() > from) {
       String text = new String(medium.copy(from, medium.durable()), StandardCharsets.US_ASCII);
       int end = text.lastIndexOf('\n') + 1;
-      text.substring(0, end).lines().forEach(recorded);
+      List<String> lines = text.substring(0, end).lines().toList();
+      entries += lines.size();
+      lines.forEach(recorded);
       told.put(segment, from + end);
     }
   }
 
   Mount mount() {
     return new Mount();
+  }
+
+  Backup backUp() {
+    Map<Integer, Medium> copies = new TreeMap<>();
+    segments.forEach((number, medium) -> copies.put(number, medium.durableCopy()));
+    return new Backup(copies, Map.copyOf(told), entries, mark);
+  }
+
+  /** Puts a copy in the place of what is there; no process may be running. */
+  void restore(Backup backup) {
+    segments.clear();
+    segments.putAll(backup.segments());
+    told.clear();
+    told.putAll(backup.told());
+    entries = backup.entries();
+    mark = backup.mark();
   }
 
   /** Whether it takes nothing more. */

@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate;
 
+import java.time.Instant;
 import akka.actor.typed.ActorSystem;
 import io.countersign.protocol.evidence.Role;
 import java.time.Duration;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a whole ring under one seed: clients ask while the {@link Nemesis} breaks things; then
- * everything is mended, and whatever was accepted has to be signed soon (I6).
+ * everything is mended, and whatever was accepted has to be signed soon (I6). Some runs go on with
+ * an outage of the whole site, after which the ring has to sign again (I9).
  */
 public final class Simulation {
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -19,6 +21,15 @@ public final class Simulation {
   private static final Duration MENDED = Duration.ofSeconds(30);
   private static final Duration DEADLINE = Duration.ofSeconds(100);
   private static final Duration ASKED_AGAIN = Duration.ofSeconds(130);
+  private static final Duration SETTLING = Duration.ofSeconds(20);
+  private static final Duration RECOVERY = Duration.ofSeconds(90);
+  private static final Duration WEEKEND = Duration.ofDays(3);
+
+  /** The known ring's cards and certificates last a hundred years. */
+  private static final Duration PAST_EXPIRY = Duration.ofDays(101 * 365);
+
+  private static final int OUTAGE_ONE_IN = 5;
+  private static final int PAST_EXPIRY_ONE_IN = 4;
   private static final int MOST_FAULTS = 8;
   private static final int MOST_CLIENTS = 4;
   private static final String COORDINATOR = "coordinator";
@@ -44,7 +55,7 @@ public final class Simulation {
     world = new World(seed, timeline, trace, known, actors);
     ears = new Eavesdropper(trace, known);
     silence = new SilenceWitness(trace, timeline, known);
-    witness = new Witness(new ActWitness(trace, known.ring(), COORDINATOR), silence);
+    witness = new Witness(new ActWitness(trace, known.ring(), COORDINATOR), silence, new RollbackWitness(trace, COORDINATOR));
     Network network = new Network(timeline, trace, world.random("network"), ears, witness);
     for (String name : known.names(Role.DEVICE)) {
       devices.add(new DeviceNode(world, network, name, witness));
@@ -97,6 +108,9 @@ public final class Simulation {
     impostor.rest();
     until(DEADLINE, true);
     requireSigned();
+    if (isSound()) {
+      witness.rollbacks().requireSettled();
+    }
     if (isSound() && random.nextBoolean()) {
       coordinator.kill(true);
       world.timeline().after(LOOK, coordinator::start);
@@ -104,10 +118,63 @@ public final class Simulation {
       until(ASKED_AGAIN, true);
       requireSigned();
     }
+    if (random.nextInt(OUTAGE_ONE_IN) == 0) {
+      signAfterOutage(random.nextInt(PAST_EXPIRY_ONE_IN) == 0);
+    }
   }
 
-  private void begin(int number) {
-    Client client = new Client(world, coordinator, impostor::isSuspect, number);
+  private void signAfterOutage(boolean pastExpiry) {
+    runFor(SETTLING, false);
+    if (!isSound() || !canSign()) {
+      return;
+    }
+    List<DeviceNode> intact = devices.stream().filter(device -> !device.isErased()).toList();
+    if (pastExpiry) {
+      nodes.forEach(Node::takeRecords);
+    }
+    Duration outage = pastExpiry ? PAST_EXPIRY : WEEKEND;
+    nemesis.outage(outage);
+    if (pastExpiry) {
+      renew();
+    }
+    begin(MOST_CLIENTS + 1);
+    runFor(SETTLING, false);
+    runFor(RECOVERY, true);
+    intact.stream()
+        .filter(DeviceNode::isErased)
+        .forEach(device -> world.trace().broken("I9", device.name(), "is erased by an outage"));
+    requireSigned();
+    if (isSound()) {
+      world.trace().say("ring", "signs again after " + outage.toDays() + " days");
+    }
+  }
+
+  /** Expired cards approve their own renewal, and nothing else. */
+  private void renew() {
+    begin(MOST_CLIENTS + 2).expectRefusal();
+    runFor(RECOVERY, true);
+    Instant now = SimulatedClock.rightAt(world.timeline().now());
+    Client administrator =
+        Client.ofRecord(world, coordinator, impostor::isSuspect, RenewalRecord.of(world.known(), now));
+    begin(administrator);
+    runFor(RECOVERY, true);
+    if (administrator.isDone()) {
+      world.trace().say("ring", "has renewed its cards and certificates");
+    }
+    runFor(SETTLING, false);
+  }
+
+  private void runFor(Duration time, boolean orDone) {
+    until(world.timeline().now().plus(time), orDone);
+  }
+
+  private Client begin(int number) {
+    Client client = Client.ofDocument(world, coordinator, impostor::isSuspect, number);
+    begin(client);
+    return client;
+  }
+
+  private void begin(Client client) {
     clients.add(client);
     witness.asks(client.request(), client.document());
     client.begin();
@@ -124,19 +191,29 @@ public final class Simulation {
 
   private void until(Duration end, boolean orDone) {
     while (isSound()
-        && !(orDone && clients.stream().allMatch(Client::isDone))
+        && !(orDone && isDone())
         && world.timeline().step(end)) {
       // Everything happens in the steps.
     }
   }
 
-  private void requireSigned() {
+  private boolean isDone() {
+    return clients.stream().allMatch(Client::isDone)
+        && !witness.rollbacks().isPending()
+        && nodes.stream().noneMatch(Node::isHeld);
+  }
+
+  private boolean canSign() {
     int need = world.known().ring().key(Client.KEY).orElseThrow().record().threshold();
     long left =
         devices.stream()
             .filter(device -> !device.isErased() && !impostor.isSuspect(device.name()))
             .count();
-    if (isSound() && left >= need) {
+    return left >= need;
+  }
+
+  private void requireSigned() {
+    if (isSound() && canSign()) {
       clients.stream()
           .filter(client -> !client.isDone())
           .forEach(

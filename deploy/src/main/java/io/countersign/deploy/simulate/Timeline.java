@@ -78,6 +78,11 @@ final class Timeline {
     return entry;
   }
 
+  /** Lets a long time pass in one step. Whatever was due in it is done late, and once. */
+  void skip(Duration time) {
+    now += time.toNanos();
+  }
+
   /**
    * Does the next thing.
    *
@@ -102,7 +107,7 @@ final class Timeline {
       return false;
     }
     later.remove();
-    now = next.at;
+    now = Math.max(now, next.at);
     Runnable task = next.task;
     next.task = null;
     if (task != null) {

@@ -9,8 +9,10 @@ import java.time.Duration;
 final class Witness {
   private final ActWitness acts;
   private final SilenceWitness silence;
+  private final RollbackWitness rollbacks;
 
-  Witness(ActWitness acts, SilenceWitness silence) {
+  Witness(ActWitness acts, SilenceWitness silence, RollbackWitness rollbacks) {
+    this.rollbacks = rollbacks;
     this.acts = acts;
     this.silence = silence;
   }
@@ -23,6 +25,17 @@ final class Witness {
   /** A line of a node's log is durable. */
   void logged(String node, String line) {
     acts.logged(node, line);
+    rollbacks.logged(node, line);
+  }
+
+  RollbackWitness rollbacks() {
+    return rollbacks;
+  }
+
+  /** A node's folder is replaced by a copy whose log has this many entries. */
+  void restored(String node, long entries) {
+    acts.forget(node);
+    rollbacks.restored(node, entries);
   }
 
   /** A device's process begins. */
@@ -41,7 +54,8 @@ final class Witness {
   }
 
   /** A message leaves a node. */
-  void left(String node, WireMessage message) {
+  void left(String node, String to, WireMessage message) {
+    rollbacks.left(node, to, message);
     if (message instanceof DeviceProtocol.Act) {
       silence.acts(node);
     }

@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The judge of I5 itself: two of three sources are needed, and sixteen seconds of silence erase.
@@ -19,66 +17,78 @@ class SilenceWitnessTest {
   private final Trace trace = new Trace(timeline, null);
   private final SilenceWitness witness = new SilenceWitness(trace, timeline, KnownRing.get());
 
-  private void beats(long millis, int... sources) {
-    timeline.step(Duration.ofMillis(millis));
+  private void pass(int seconds, boolean guardRuns) {
+    for (int second = 0; second < seconds; second++) {
+      timeline.step(timeline.now().plusSeconds(1));
+      witness.look(DEVICE, guardRuns);
+    }
+  }
+
+  private void beats(int... sources) {
     for (int source : sources) {
       witness.beats(DEVICE, "pulse-" + source, timeline.now());
     }
   }
 
-  private Optional<String> erasing(long millis) {
-    timeline.step(Duration.ofMillis(millis));
+  private Optional<String> erasing() {
     witness.destroys(DEVICE);
-    witness.erased(DEVICE);
     return trace.broken();
   }
 
   @Test
-  void beatsThatComeTooLateSaveNoDeviceHoweverMany() {
-    beats(14_400, 2);
-    beats(16_001, 1);
-    beats(16_003, 3);
+  void beatsThatComeTooLateSaveNoDevice() {
+    pass(17, true);
+    beats(1, 2, 3);
 
-    assertThat(erasing(16_004)).isEmpty();
+    assertThat(erasing()).isEmpty();
   }
 
   @Test
-  void aSilenceThatEndedAWhileAgoErasesNobody() {
-    beats(15_000, 1, 2);
-
-    assertThat(erasing(16_500)).isPresent();
-  }
-
-  @Test
-  void aBeatThatWasLostWithItsProcessSavesNoDevice() {
-    beats(15_000, 1, 2);
-    witness.begins(DEVICE);
-
-    assertThat(erasing(16_500)).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void sourcesMayConfirmALongTimeOffUnlessTheDeviceHasArmed(boolean armed) {
-    beats(2_000, 1, 2);
-    witness.begins(DEVICE);
-    beats(16_000, 2, 3);
-    if (armed) {
-      witness.arms(DEVICE);
-    }
-    beats(17_300, 1);
-
-    assertThat(erasing(17_800).isPresent()).isEqualTo(armed);
-  }
-
-  @Test
-  void aDeviceThatHearsItsSourcesAndNeverArmsMustNotErase() {
-    beats(1_000, 1, 2);
-    witness.begins(DEVICE);
-    for (long millis = 6_000; millis <= 20_000; millis += 2_000) {
-      beats(millis, 1, 2);
+  void aDeviceThatHearsItsSourcesMustNotErase() {
+    for (int i = 0; i < 10; i++) {
+      pass(2, true);
+      beats(1, 2);
     }
 
-    assertThat(erasing(20_500)).isPresent();
+    assertThat(erasing()).isPresent();
+  }
+
+  @Test
+  void timeWithoutARunningGuardMustNotErase() {
+    pass(2, true);
+    pass(100, false);
+    pass(1, true);
+
+    assertThat(erasing()).get().asString().contains("is erased after running");
+  }
+
+  @Test
+  void timeWithoutARunningGuardStillDisarms() {
+    beats(1, 2);
+    pass(100, false);
+    assertThat(trace.broken()).isEmpty();
+    witness.acts(DEVICE);
+
+    assertThat(trace.broken()).get().asString().contains("acts after");
+  }
+
+  @Test
+  void aRestartMustNotResetTheClock() {
+    witness.begins(DEVICE, Duration.ofSeconds(12));
+    pass(8, true);
+    assertThat(trace.broken()).isEmpty();
+    pass(1, true);
+
+    assertThat(trace.broken()).get().asString().contains("has its shares");
+  }
+
+  @Test
+  void beatsThatAnEarlierProcessHeardArmNothing() {
+    beats(1, 2);
+    witness.begins(DEVICE);
+    beats(3);
+    witness.arms(DEVICE);
+
+    assertThat(trace.broken()).get().asString().contains("opens its shares");
   }
 }

@@ -5,54 +5,64 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A whole ring under many seeds (issue 7, item 1). {@code -Dcountersign.seed}, {@code
- * -Dcountersign.seeds} and {@code -Dcountersign.seconds} choose others; a seed that breaks prints
- * the command that shows what happened.
+ * A whole ring under a fixed list of seeds. A seed that breaks prints the command that shows what
+ * happened; {@code countersign drill simulate} runs other seeds.
  */
 @Tag("simulation")
 class SimulationTest {
-  private static final long FROM = Long.getLong("countersign.seed", 1);
-  private static final long SEEDS = Long.getLong("countersign.seeds", 400);
-  private static final long SECONDS = Long.getLong("countersign.seconds", 50);
+  private static final long SEEDS = 200;
 
-  /** A planted bug is searched for until it is found, or this many seeds found nothing. */
+  /** Set when a bug was planted: seeds are run until it is found, or this many found nothing. */
   private static final String PLANTED = "planted.bug";
 
   private static final long HUNTED_SEEDS = 1000;
 
+  /** Parts of trace lines that show that the rarer faults, and the answers to them, occur. */
+  private static final List<String> EVENTS =
+      List.of(
+          "ends with ERASED",
+          "moves to another host",
+          "has lost entries that the coordinator recorded",
+          "ends with INTEGRITY",
+          "has its rollback accepted",
+          "signs again after 3 days",
+          "has renewed its cards and certificates");
+
   @Test
   void whatHasToHoldHoldsUnderEverySeed() throws InterruptedException {
-    boolean hunts = System.getProperty(PLANTED) != null;
-    Runs runs =
-        Runs.of(
-            FROM,
-            hunts ? HUNTED_SEEDS : SEEDS,
-            Runtime.getRuntime().availableProcessors(),
-            hunts ? Duration.ofHours(1) : Duration.ofSeconds(SECONDS),
-            1,
-            done -> {});
+    if (System.getProperty(PLANTED) != null) {
+      hunt();
+      return;
+    }
+    Set<String> seen = ConcurrentHashMap.newKeySet();
 
-    System.out.printf(
-        "%d seeds from %d, %d documents signed%n", runs.seeds(), runs.from(), runs.signed());
-    runs.broken().forEach(broken -> System.out.println(broken.shown()));
-    assertThat(runs.broken()).isEmpty();
-    assertThat(runs.signed()).isGreaterThanOrEqualTo(runs.seeds());
+    List<Outcome> outcomes =
+        LongStream.rangeClosed(1, SEEDS)
+            .parallel()
+            .mapToObj(
+                seed ->
+                    Simulation.run(
+                        seed, line -> EVENTS.stream().filter(line::contains).forEach(seen::add)))
+            .toList();
+
+    assertThat(outcomes.stream().filter(run -> run.broken().isPresent()).map(Outcome::shown))
+        .isEmpty();
+    assertThat(outcomes.stream().mapToLong(Outcome::signed).sum()).isGreaterThanOrEqualTo(SEEDS);
+    assertThat(seen).containsExactlyInAnyOrderElementsOf(EVENTS);
   }
 
-  /**
-   * Silent up to its limit, a device hears a beat and ends before its mark says so: it may erase.
-   */
-  @Test
-  void aBeatThatWasLostWithItsProcessSavesNoDevice() {
-    for (long seed : new long[] {1_798_158_255L, 1_798_159_313L, 1_798_160_064L, 1_798_160_825L}) {
-      List<String> trace = new ArrayList<>();
-      assertThat(Simulation.run(seed, trace::add).broken()).isEmpty();
-      assertThat(trace).anyMatch(line -> line.contains("ends with ERASED"));
-    }
+  private static void hunt() throws InterruptedException {
+    int threads = Runtime.getRuntime().availableProcessors();
+    Runs runs = Runs.of(1, HUNTED_SEEDS, threads, Duration.ofHours(1), 1, done -> {});
+
+    assertThat(runs.broken().stream().map(Outcome::shown)).isEmpty();
   }
 
   @Test
@@ -60,8 +70,8 @@ class SimulationTest {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
 
-    Outcome once = Simulation.run(FROM + 1, first::add);
-    Outcome again = Simulation.run(FROM + 1, second::add);
+    Outcome once = Simulation.run(2, first::add);
+    Outcome again = Simulation.run(2, second::add);
 
     assertThat(second).isEqualTo(first).isNotEmpty();
     assertThat(again).isEqualTo(once);

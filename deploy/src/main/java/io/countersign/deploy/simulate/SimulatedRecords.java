@@ -1,0 +1,20 @@
+package io.countersign.deploy.simulate;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.wire.RecordTaker;
+import java.io.IOException;
+import java.util.Optional;
+
+/** The ring records after number 0 on a node's simulated disk. */
+record SimulatedRecords(SimulatedDisk.Mount disk) implements RecordTaker.Keeper {
+  @Override
+  public void keep(Ring.Next next) throws IOException {
+    disk.require(true);
+    disk.records().put(next.sequence(), next.text());
+  }
+
+  @Override
+  public Optional<String> text(long sequence) {
+    return Optional.ofNullable(disk.records().get(sequence));
+  }
+}

@@ -1,0 +1,74 @@
+package io.countersign.deploy.simulate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.log.Rollback;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each of the simulator's checks for restored folders can fail. */
+class RollbackWitnessTest {
+  private static final DeviceProtocol VOTE =
+      new DeviceProtocol.Voted(Octets.EMPTY, 1, Octets.EMPTY, 1, Octets.EMPTY);
+
+  private final Trace trace = new Trace(new Timeline(new Random(1)), null);
+  private final RollbackWitness witness = new RollbackWitness(trace, "coordinator");
+
+  @BeforeEach
+  void theCoordinatorRecordsEntryTen() {
+    witness.logged("coordinator", line("witness", "\"n\":10,\"node\":\"amber\""));
+  }
+
+  private static String line(String kind, String body) {
+    return "{\"n\":3,\"at\":\"2026-06-01T08:00:00.000Z\",\"prev\":\"%s\",\"kind\":\"%s\",\"body\":{%s}}"
+        .formatted("0".repeat(64), kind, body);
+  }
+
+  @Test
+  void aVoteOnAWitnessedRollbackBreaks() {
+    witness.restored("amber", 8);
+    witness.left("amber", "coordinator", VOTE);
+
+    assertThat(trace.broken().orElseThrow()).contains("acts for the coordinator");
+  }
+
+  @Test
+  void aWitnessedRollbackThatNeverHaltsBreaks() {
+    witness.restored("amber", 8);
+    witness.requireSettled();
+
+    assertThat(trace.broken().orElseThrow()).contains("has not got over");
+  }
+
+  @Test
+  void aHaltThatDoesNotLastBreaks() {
+    witness.restored("amber", 8);
+    witness.logged("amber", line(Rollback.FOUND, ""));
+    witness.started("amber");
+
+    assertThat(trace.broken().orElseThrow()).contains("was not accepted");
+  }
+
+  @Test
+  void aHaltWithoutARollbackBreaks() {
+    witness.halts("amber");
+
+    assertThat(trace.broken().orElseThrow()).contains("was not rolled back");
+  }
+
+  @Test
+  void anAcceptedRollbackBreaksNothing() {
+    witness.restored("amber", 8);
+    witness.logged("amber", line(Rollback.FOUND, ""));
+    witness.halts("amber");
+    witness.logged("amber", line(Rollback.ACCEPTED, ""));
+    witness.started("amber");
+    witness.left("amber", "coordinator", VOTE);
+    witness.requireSettled();
+
+    assertThat(trace.broken()).isEmpty();
+  }
+}
