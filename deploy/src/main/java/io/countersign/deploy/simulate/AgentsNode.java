@@ -1,12 +1,12 @@
 package io.countersign.deploy.simulate;
 
-import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.Behavior;
 import io.countersign.agent.AgentLimits;
 import io.countersign.agent.AgentNode;
 import io.countersign.agent.AgentPolicy;
 import io.countersign.agent.AgentSetup;
 import io.countersign.agent.ApprovalHistory;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;

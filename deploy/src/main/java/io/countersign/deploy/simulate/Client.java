@@ -1,9 +1,5 @@
 package io.countersign.deploy.simulate;
 
-import io.countersign.protocol.evidence.internal.Renewal;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
@@ -14,8 +10,12 @@ import io.countersign.coordinator.CoordinatorCommand.NotFound;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.countersign.deploy.simulate;
 
-import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -13,6 +12,7 @@ import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.EmbeddedDirectory;
 import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.journal.SyncedJournal;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
@@ -58,11 +58,7 @@ final class CoordinatorNode extends Node {
     journal.openAgain(new SimulatedJournal(files), clock());
     CoordinatorLog log =
         CoordinatorLog.open(
-            new SimulatedLog(name(), files),
-            name(),
-            ring,
-            known.identity(name())::sign,
-            clock());
+            new SimulatedLog(name(), files), name(), ring, known.identity(name())::sign, clock());
     CoordinatorSetup setup =
         new CoordinatorSetup(
             name(),

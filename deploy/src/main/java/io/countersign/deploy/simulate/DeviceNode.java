@@ -72,8 +72,7 @@ final class DeviceNode extends Node {
         new GuardSetup(
             name(),
             ring,
-            new Heartbeat(
-                ring.guard(name()).orElseThrow().heartbeat(), PulseNode.SOFTWARE),
+            new Heartbeat(ring.guard(name()).orElseThrow().heartbeat(), PulseNode.SOFTWARE),
             opener(),
             clock()::reading,
             new SimulatedMarks(name(), files),

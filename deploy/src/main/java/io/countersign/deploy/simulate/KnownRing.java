@@ -1,6 +1,5 @@
 package io.countersign.deploy.simulate;
 
-import java.util.Collection;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.agent.Card;
 import io.countersign.device.ShareVault;
@@ -24,6 +23,7 @@ import java.security.PrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

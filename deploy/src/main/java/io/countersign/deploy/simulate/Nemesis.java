@@ -1,9 +1,9 @@
 package io.countersign.deploy.simulate;
 
-import java.util.Map;
-import java.util.HashMap;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /** Does to the ring what the seed says, and mends it after a while. */

@@ -1,16 +1,16 @@
 package io.countersign.deploy.simulate;
 
-import io.countersign.protocol.log.Rollback;
-import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import io.countersign.deploy.node.Failures;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.deploy.node.NodeExit;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogOwner;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;

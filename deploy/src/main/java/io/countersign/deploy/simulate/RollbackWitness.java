@@ -81,7 +81,8 @@ final class RollbackWitness {
 
   /** A message leaves a node. */
   void left(String node, String to, WireMessage message) {
-    boolean act = message instanceof DeviceProtocol.Act || message instanceof AgentProtocol.Approved;
+    boolean act =
+        message instanceof DeviceProtocol.Act || message instanceof AgentProtocol.Approved;
     if (act && to.equals(coordinator) && mustHalt.contains(node)) {
       trace.broken("I6", node, "acts for the coordinator on a rolled-back log");
     }

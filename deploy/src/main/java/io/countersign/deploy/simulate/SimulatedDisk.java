@@ -1,10 +1,10 @@
 package io.countersign.deploy.simulate;
 
-import java.util.List;
 import io.countersign.protocol.guard.Mark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -38,7 +38,10 @@ final class SimulatedDisk {
 
   /** A copy of the log and of the guard's mark; it can be restored once. */
   record Backup(
-      Map<Integer, Medium> segments, Map<Integer, Integer> told, long entries, @Nullable Mark mark) {}
+      Map<Integer, Medium> segments,
+      Map<Integer, Integer> told,
+      long entries,
+      @Nullable Mark mark) {}
 
   /**
    * @param recorded is told each line of the log once it is durable

@@ -1,9 +1,9 @@
 package io.countersign.deploy.simulate;
 
-import java.time.Instant;
 import akka.actor.typed.ActorSystem;
 import io.countersign.protocol.evidence.Role;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -55,7 +55,11 @@ public final class Simulation {
     world = new World(seed, timeline, trace, known, actors);
     ears = new Eavesdropper(trace, known);
     silence = new SilenceWitness(trace, timeline, known);
-    witness = new Witness(new ActWitness(trace, known.ring(), COORDINATOR), silence, new RollbackWitness(trace, COORDINATOR));
+    witness =
+        new Witness(
+            new ActWitness(trace, known.ring(), COORDINATOR),
+            silence,
+            new RollbackWitness(trace, COORDINATOR));
     Network network = new Network(timeline, trace, world.random("network"), ears, witness);
     for (String name : known.names(Role.DEVICE)) {
       devices.add(new DeviceNode(world, network, name, witness));
@@ -155,7 +159,8 @@ public final class Simulation {
     runFor(RECOVERY, true);
     Instant now = SimulatedClock.rightAt(world.timeline().now());
     Client administrator =
-        Client.ofRecord(world, coordinator, impostor::isSuspect, RenewalRecord.of(world.known(), now));
+        Client.ofRecord(
+            world, coordinator, impostor::isSuspect, RenewalRecord.of(world.known(), now));
     begin(administrator);
     runFor(RECOVERY, true);
     if (administrator.isDone()) {
@@ -190,9 +195,7 @@ public final class Simulation {
   }
 
   private void until(Duration end, boolean orDone) {
-    while (isSound()
-        && !(orDone && isDone())
-        && world.timeline().step(end)) {
+    while (isSound() && !(orDone && isDone()) && world.timeline().step(end)) {
       // Everything happens in the steps.
     }
   }

@@ -87,7 +87,11 @@ final class Chain {
     Object format = record.body().get("format");
     if (!Long.valueOf(LogLimits.FORMAT).equals(format)) {
       throw new MalformedLine(
-          "the log is of format " + format + ", this program reads format " + LogLimits.FORMAT + "; upgrade Countersign on this machine");
+          "the log is of format "
+              + format
+              + ", this program reads format "
+              + LogLimits.FORMAT
+              + "; upgrade Countersign on this machine");
     }
     Object name = record.body().get("node");
     Object serial = record.body().get("serial");
