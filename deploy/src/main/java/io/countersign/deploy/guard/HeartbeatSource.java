@@ -142,7 +142,7 @@ public final class HeartbeatSource implements AutoCloseable {
       made = true;
       return new HeartbeatSource(
           config.node(),
-          config.listen(),
+          config.bind().listen(),
           part,
           sealer,
           keys,
