@@ -25,27 +25,36 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
   /**
    * Reads the file before anything else is done.
    *
-   * @throws CommandFailure if it is empty, a folder, or results of something else lie beside it
+   * @throws CommandFailure if it is a folder, or results of something else lie beside it
    */
   static DemoFiles of(String name, boolean force) throws IOException {
     Path file = SignCommand.regular(name);
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, file + " is not a regular file: the demo reads it several times");
+    }
     Document document;
     try (InputStream in = Files.newInputStream(file)) {
       document = Document.read(in, List.of(ALGORITHM.hashAlgorithm()));
     }
-    if (document.size() == 0) {
-      throw new CommandFailure(ExitCode.LOCAL, file + " is empty: there is nothing to sign");
-    }
     DemoFiles files =
         new DemoFiles(file, Path.of(name + ".sig"), Path.of(name + ".public.pem"), document);
+    files.output(files.signature());
+    files.output(files.publicKey());
     if (!force) {
       files.requireFree();
     }
-    if (!Files.isWritable(file.toAbsolutePath().resolveSibling(""))) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "the folder of " + file + " cannot be written: copy the file elsewhere");
-    }
     return files;
+  }
+
+  /** One of the two results; both are read again afterwards, so they must be files. */
+  OutputFile output(Path result) {
+    OutputFile output =
+        OutputFile.of(argument(result), OutputFile.Existing.REPLACE, List.of(file));
+    if (!output.isFile()) {
+      throw new CommandFailure(ExitCode.LOCAL, result + " is not a regular file: move it away");
+    }
+    return output;
   }
 
   /** What an earlier demo left may be replaced, anything else not. */
