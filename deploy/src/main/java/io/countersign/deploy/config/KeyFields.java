@@ -23,10 +23,6 @@ final class KeyFields {
   private final Problems problems;
   private final AgentRights rights = new AgentRights();
 
-  KeyFields(List<String> devices, Problems problems) {
-    this(1, devices, problems);
-  }
-
   /**
    * @param version of the file
    * @param devices that have a share of a key that names none
