@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A default ring, and one made by the released build with its erase-after of one day, keep their shares and sign after three days
 # switched off and after a move to another host. Needs $RELEASED, libfaketime, and time and mount namespaces.
+# Arguments: the rings to check, "default" or "released" (default: both).
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -43,7 +44,7 @@ signs_later() {
     export LD_PRELOAD=$3 FAKETIME=+$4d FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1
     trap "\"$2\" down 2>\"$1/down\"" EXIT
     "$2" up 2>"$1/up"
-    "$2" sign "$1/file" --force --wait 2m 2>"$1/sign"
+    "$2" sign "$1/file" --force --wait 2m >/dev/null 2>"$1/sign"
     "$2" status >"$1/status"
   ' later "$work" "$countersign" "$faketime" "$1" || fail "$(cat "$work/up" "$work/sign" 2>&1)"
   openssl dgst -sha256 -verify "$work/main.pem" -signature "$work/file.sig" "$work/file" >/dev/null || fail "the signature is wrong"
@@ -70,9 +71,18 @@ survives() {
   say "$1 signs from another folder on a host with another boot id and 400 days of uptime"
 }
 
-make_ring "$countersign"
-survives "a default ring" 0
-
-COUNTERSIGN_HOME=$work/released
-make_ring "$released"
-survives "a ring made by the released build" 1
+[ $# -gt 0 ] || set -- default released
+for ring; do
+  COUNTERSIGN_HOME=$work/$ring
+  case $ring in
+    default)
+      make_ring "$countersign"
+      survives "a default ring" 0
+      ;;
+    released)
+      make_ring "$released"
+      survives "a ring made by the released build" 1
+      ;;
+    *) fail "unknown ring '$ring': name default or released" ;;
+  esac
+done
