@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /**
  * A card's PKCS#12 file (RFC 7292; AES-256 and HMAC-SHA-256 under the PIN): one key under the
@@ -35,7 +37,7 @@ final class CardFile {
   static void write(Path file, String name, char[] pin, KeyPair pair) {
     ByteArrayOutputStream octets = new ByteArrayOutputStream();
     try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
+      KeyStore store = emptyStore(pin);
       store.load(null, null);
       X509Certificate certificate = CardCertificate.selfSigned(name, pair);
       store.setKeyEntry(name, pair.getPrivate(), pin, new Certificate[] {certificate});
@@ -82,11 +84,14 @@ final class CardFile {
   }
 
   private static KeyStore load(Path file, char[] pin) throws GeneralSecurityException, IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new CardException("card " + file + " is a pipe or a device: name the card's file");
+    }
     if (Files.size(file) > MAX_OCTETS) {
       throw new IOException(Files.size(file) + " octets, at most " + MAX_OCTETS);
     }
     byte[] octets = Files.readAllBytes(file);
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    KeyStore store = emptyStore(pin);
     try {
       store.load(new ByteArrayInputStream(octets), pin);
     } catch (IOException e) {
@@ -96,6 +101,13 @@ final class CardFile {
       throw e;
     }
     return store;
+  }
+
+  /** Java 17's own PKCS#12 takes only printable ASCII as a password. */
+  private static KeyStore emptyStore(char[] pin) throws GeneralSecurityException {
+    return CharBuffer.wrap(pin).chars().allMatch(c -> c >= ' ' && c <= '~')
+        ? KeyStore.getInstance("PKCS12")
+        : KeyStore.getInstance("PKCS12-AES256-AES128", new BouncyCastleProvider());
   }
 
   private static CardException wrongPin(Path file, Exception e) {

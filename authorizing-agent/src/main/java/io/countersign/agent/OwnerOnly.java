@@ -25,10 +25,10 @@ final class OwnerOnly {
   private OwnerOnly() {}
 
   /**
-   * @throws CardException if the file is missing, no regular file, or others may read or write it
+   * @throws CardException if the file is missing or a folder, or others may read or write it
    */
   static void require(String what, Path file) {
-    if (!Files.isRegularFile(file)) {
+    if (!Files.exists(file) || Files.isDirectory(file)) {
       throw new CardException(what + " " + file + " is missing: point the node at the right file");
     }
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);

@@ -1,12 +1,11 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.engine.SecretFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
@@ -19,8 +18,6 @@ public final class PinFile {
 
   public static final int MAX_CHARS = 128;
 
-  private static final int MAX_OCTETS = 4 * MAX_CHARS;
-
   private PinFile() {}
 
   /**
@@ -30,42 +27,28 @@ public final class PinFile {
    */
   public static char[] read(Path file) {
     OwnerOnly.require("PIN file", file);
-    ByteBuffer octets = ByteBuffer.allocate(MAX_OCTETS);
-    CharBuffer chars = CharBuffer.allocate(MAX_OCTETS);
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      int read = 0;
-      while (read >= 0 && octets.hasRemaining()) {
-        read = channel.read(octets);
-      }
-      if (StandardCharsets.UTF_8.newDecoder().decode(octets.flip(), chars, false).isError()) {
-        throw new CardException("PIN file " + file + " is not UTF-8 text");
-      }
+    byte[] line;
+    try {
+      line = SecretFile.firstLine(file);
     } catch (IOException e) {
       throw new CardException("PIN file " + file + " cannot be read: " + e.getMessage(), e);
-    } finally {
-      Arrays.fill(octets.array(), (byte) 0);
     }
-    return firstLine(file, chars.flip());
-  }
-
-  private static char[] firstLine(Path file, CharBuffer chars) {
+    CharBuffer chars = CharBuffer.allocate(line.length);
     try {
-      int length = 0;
-      while (length < chars.limit() && chars.get(length) != '\n' && chars.get(length) != '\r') {
-        length++;
+      if (StandardCharsets.UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(line), chars, true)
+          .isError()) {
+        throw new CardException("PIN file " + file + " is not UTF-8 text: save it as UTF-8");
       }
-      if (length < MIN_CHARS || length > MAX_CHARS) {
+      if (chars.position() < MIN_CHARS || chars.position() > MAX_CHARS) {
         throw new CardException(
-            "PIN file "
-                + file
-                + " must hold a PIN of "
-                + MIN_CHARS
-                + " to "
-                + MAX_CHARS
-                + " characters on its first line");
+            "PIN file %s must hold a PIN of %d to %d characters on its first line"
+                .formatted(file, MIN_CHARS, MAX_CHARS));
       }
-      return Arrays.copyOf(chars.array(), length);
+      return Arrays.copyOf(chars.array(), chars.position());
     } finally {
+      Arrays.fill(line, (byte) 0);
       Arrays.fill(chars.array(), '\0');
     }
   }

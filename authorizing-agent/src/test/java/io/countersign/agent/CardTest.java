@@ -134,4 +134,17 @@ class CardTest {
     Card.create(file, name, PIN, PAIR);
     return Card.open(file, name, PIN);
   }
+
+  @Test
+  void aPinMayHaveAnyCharacters() {
+    Path file = folder.resolve("legal-1.p12");
+    char[] pin = "Gr\u00fc\u00dfe \u5bc6".toCharArray();
+    Card.create(file, "legal-1", pin, PAIR);
+
+    try (Card card = Card.open(file, "legal-1", pin)) {
+      assertThat(card.publicKey()).isEqualTo(PAIR.getPublic());
+    }
+    assertThatThrownBy(() -> Card.open(file, "legal-1", "Gr\u00f6\u00dfe".toCharArray()))
+        .hasMessageContaining("the PIN is not that of card");
+  }
 }

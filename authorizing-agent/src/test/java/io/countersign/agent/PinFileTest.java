@@ -35,7 +35,7 @@ class PinFileTest {
           .hasMessageNotContaining("abc");
     }
     Path binary = folder.resolve("binary");
-    Files.write(binary, new byte[] {(byte) 0xff, (byte) 0xfe, 1, 2, 3, 4});
+    Files.write(binary, new byte[] {(byte) 0xff, (byte) 0xfd, 1, 2, 3, 4});
     Files.setPosixFilePermissions(binary, PosixFilePermissions.fromString("rw-------"));
     assertThatThrownBy(() -> PinFile.read(binary))
         .isInstanceOf(CardException.class)

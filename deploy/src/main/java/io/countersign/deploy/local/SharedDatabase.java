@@ -1,6 +1,7 @@
 package io.countersign.deploy.local;
 
 import io.countersign.deploy.local.RingFolder.NodeFolder;
+import io.countersign.protocol.engine.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +23,16 @@ public record SharedDatabase(String url, String user, Path passwordFile) {
    * @return whether there was one
    */
   public boolean giveTo(RingFolder ring) throws IOException {
+    // The password's file may be a pipe, which can be read once.
+    Path source = passwordFile;
     boolean given = false;
     for (NodeFolder node : ring.coordinators()) {
       String config = Files.readString(node.config());
       if (!GIVEN.matcher(config).find()) {
         Path copy = node.keys().resolve("database.password");
         Files.deleteIfExists(copy);
-        PrivateFiles.create(copy, Files.readAllBytes(passwordFile));
+        PrivateFiles.create(copy, SecretFile.read(source));
+        source = copy;
         PrivateFiles.replace(node.config(), config + text());
         given = true;
       }

@@ -1,11 +1,8 @@
 package io.countersign.protocol.engine;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Secrets: the passphrase; erased when closed. Thread: one.
  */
 public final class Passphrase implements AutoCloseable {
-  private static final int OCTETS_MAX = 4096;
-
   private final @Nullable SecureBuffer secure;
   private final ByteBuffer octets;
   private int length;
@@ -34,25 +29,18 @@ public final class Passphrase implements AutoCloseable {
    * @throws IOException if the file cannot be read, is empty or longer than 4096 octets
    */
   public static Passphrase read(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      long size = channel.size();
-      if (size > OCTETS_MAX) {
-        throw new IOException(
-            "it has " + size + " octets, a passphrase file has at most " + OCTETS_MAX);
+    Passphrase passphrase = new Passphrase(SecretFile.workspace(SecretFile.MAX_LINE_BYTES));
+    boolean read = false;
+    try {
+      passphrase.length = SecretFile.firstLine(file, passphrase.octets);
+      if (passphrase.length == 0) {
+        throw new IOException("it is empty: write the passphrase as its first line");
       }
-      Passphrase passphrase = new Passphrase((int) size);
-      boolean read = false;
-      try {
-        passphrase.fill(channel, (int) size);
-        if (passphrase.length == 0) {
-          throw new IOException("it is empty: write the passphrase as its first line");
-        }
-        read = true;
-        return passphrase;
-      } finally {
-        if (!read) {
-          passphrase.close();
-        }
+      read = true;
+      return passphrase;
+    } finally {
+      if (!read) {
+        passphrase.close();
       }
     }
   }
@@ -62,19 +50,6 @@ public final class Passphrase implements AutoCloseable {
     Passphrase copy = new Passphrase(passphrase.length);
     copy.octets.put(0, passphrase);
     return copy;
-  }
-
-  private void fill(FileChannel channel, int size) throws IOException {
-    ByteBuffer to = octets.slice(0, size);
-    while (to.hasRemaining()) {
-      if (channel.read(to) < 0) {
-        throw new EOFException("file became shorter while it was read");
-      }
-    }
-    length = 0;
-    while (length < size && octets.get(length) != '\n' && octets.get(length) != '\r') {
-      length++;
-    }
   }
 
   int length() {

@@ -1,52 +1,118 @@
 package io.countersign.protocol.engine;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Reads passphrase and key files so that the returned array is the only copy in this process: the
- * JDK's own readers leave one in a buffer outside the heap that they keep (invariant I1).
+ * The reader of all files that hold a secret: keys, passphrases, PINs and passwords. A file may be
+ * a pipe. The returned array is the only copy in this process, whereas the JDK's readers leave one
+ * in a cached buffer outside the heap (invariant I1).
  */
 public final class SecretFile {
-  private static final int OCTETS_MAX = 1 << 16;
+  /** Longest file of a passphrase, PIN or password, in bytes. */
+  static final int MAX_LINE_BYTES = 4096;
+
+  private static final int MAX_BYTES = 1 << 16;
 
   private SecretFile() {}
+
+  private interface Reading {
+    /** Leaves the result at the start of the buffer and returns its length. */
+    int into(ByteBuffer work) throws IOException;
+  }
 
   /**
    * The whole file, which the caller wipes.
    *
-   * @throws IOException if it cannot be read or has more than 65536 octets
+   * @throws IOException if it cannot be read or has more than 65536 bytes
    */
   public static byte[] read(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      long size = channel.size();
-      if (size > OCTETS_MAX) {
-        throw new IOException(
-            file + " has " + size + " octets, a passphrase or key file has at most " + OCTETS_MAX);
+    return copied(MAX_BYTES + 1, work -> fill(file, work, MAX_BYTES));
+  }
+
+  /** As {@link #read}, but text with a byte-order mark comes as UTF-8 without the mark. */
+  public static byte[] readText(Path file) throws IOException {
+    return copied(workspace(MAX_BYTES), work -> toUtf8(file, work, fill(file, work, MAX_BYTES)));
+  }
+
+  /**
+   * The first line as {@link #readText} gives it, without its end; it may be empty. The caller
+   * wipes it.
+   *
+   * @throws IOException if the file cannot be read or has more than 4096 bytes
+   */
+  public static byte[] firstLine(Path file) throws IOException {
+    return copied(workspace(MAX_LINE_BYTES), work -> firstLine(file, work));
+  }
+
+  /** The same at the start of a direct buffer of {@link #workspace} bytes; returns its length. */
+  static int firstLine(Path file, ByteBuffer work) throws IOException {
+    int size = toUtf8(file, work, fill(file, work, MAX_LINE_BYTES));
+    int length = 0;
+    while (length < size && work.get(length) != '\n' && work.get(length) != '\r') {
+      length++;
+    }
+    return length;
+  }
+
+  /** Room to convert a file of that size: the first half for bytes, the second for characters. */
+  static int workspace(int maxBytes) {
+    return 4 * maxBytes;
+  }
+
+  private static byte[] copied(int capacity, Reading reading) throws IOException {
+    ByteBuffer work = ByteBuffer.allocateDirect(capacity);
+    try {
+      byte[] bytes = new byte[reading.into(work)];
+      work.get(0, bytes);
+      return bytes;
+    } finally {
+      for (int i = 0; i < capacity; i++) {
+        work.put(i, (byte) 0);
       }
-      return read(channel, ByteBuffer.allocateDirect((int) size));
     }
   }
 
-  private static byte[] read(FileChannel channel, ByteBuffer direct) throws IOException {
-    try {
-      while (direct.hasRemaining()) {
-        if (channel.read(direct) < 0) {
-          throw new EOFException("file became shorter while it was read");
+  private static int fill(Path file, ByteBuffer work, int maxBytes) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a folder: name a file");
+    }
+    ByteBuffer to = work.slice(0, maxBytes + 1);
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      while (channel.read(to) >= 0) {
+        if (!to.hasRemaining()) {
+          throw new IOException(
+              file + " is too long: a file of this kind has at most " + maxBytes + " bytes");
         }
       }
-      byte[] octets = new byte[direct.flip().remaining()];
-      direct.get(octets);
-      return octets;
-    } finally {
-      direct.clear();
-      while (direct.hasRemaining()) {
-        direct.put((byte) 0);
-      }
     }
+    return to.position();
+  }
+
+  private static int toUtf8(Path file, ByteBuffer work, int size) throws IOException {
+    int mark = size < 2 ? 0 : (work.get(0) & 0xff) << 8 | work.get(1) & 0xff;
+    if (mark == 0xefbb && size >= 3 && work.get(2) == (byte) 0xbf) {
+      for (int i = 3; i < size; i++) {
+        work.put(i - 3, work.get(i));
+      }
+      return size - 3;
+    }
+    if (mark != 0xfffe && mark != 0xfeff) {
+      return size;
+    }
+    int half = work.capacity() / 2;
+    ByteBuffer bytes = work.slice(0, half);
+    CharBuffer chars = work.slice(half, half).asCharBuffer();
+    if (StandardCharsets.UTF_16.newDecoder().decode(work.slice(0, size), chars, true).isError()) {
+      throw new IOException(file + " begins as UTF-16 text but is not: save it as UTF-8");
+    }
+    StandardCharsets.UTF_8.newEncoder().encode(chars.flip(), bytes, true);
+    return bytes.position();
   }
 }

@@ -36,7 +36,7 @@ class PassphraseTest {
     }
     assertThatExceptionOfType(IOException.class)
         .isThrownBy(() -> read("x".repeat(4097)))
-        .withMessageContaining("it has 4097 octets");
+        .withMessageContaining("at most 4096 bytes");
   }
 
   @Test
