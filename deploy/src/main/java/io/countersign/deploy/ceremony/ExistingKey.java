@@ -95,6 +95,10 @@ public final class ExistingKey {
       if (Files.notExists(Path.of(file))) {
         throw new NoSuchFileException(file);
       }
+      if (!Files.isRegularFile(Path.of(file))) {
+        throw new IllegalArgumentException(
+            file + " is a pipe or a folder, and a ceremony reads it twice: name a regular file");
+      }
     }
     Process process =
         new ProcessBuilder(JavaCommand.self(HEAP, words))

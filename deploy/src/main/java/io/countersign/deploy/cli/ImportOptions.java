@@ -5,7 +5,10 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.ceremony.PlanKey;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,7 +23,7 @@ final class ImportOptions {
       description = {
         "RSA private key that the ring's key main shall be, so that its public key stays: PKCS#8"
             + " or",
-        "PKCS#1, PEM or DER, 2048, 3072 or 4096 bits, e = 65537. The file is left as it is:"
+        "PKCS#1 (PEM or DER) or PKCS#12, 2048, 3072 or 4096 bits, e = 65537. The file is left as it is:"
             + " whoever",
         "has a copy of it signs without the ring."
       })
@@ -31,6 +34,8 @@ final class ImportOptions {
       paramLabel = "FILE",
       description = "File whose first line opens an encrypted key.")
   private @Nullable Path passphrase;
+
+  private final List<MemoryFile> copies = new ArrayList<>();
 
   /**
    * The key for documents of a new ring: the one that is named, or a new one.
@@ -46,10 +51,34 @@ final class ImportOptions {
       }
       return LocalPlan.Main.fresh(shape);
     }
-    return ExistingKey.main(
-        new PlanKey.Existing(
-            file.toAbsolutePath().toString(),
-            secret == null ? "" : secret.toAbsolutePath().toString()));
+    String name = forChildren(file);
+    try {
+      return ExistingKey.main(
+          new PlanKey.Existing(name, secret == null ? "" : forChildren(secret)));
+    } catch (IllegalArgumentException refused) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, String.valueOf(refused.getMessage()).replace(name, file.toString()));
+    }
+  }
+
+  /** A name that child processes can open: they inherit no pipe and no /dev/stdin. */
+  private String forChildren(Path file) throws IOException {
+    Path absolute = file.toAbsolutePath();
+    boolean ours = absolute.startsWith("/dev") || absolute.startsWith("/proc");
+    if (Files.notExists(file) || Files.isRegularFile(file) && !ours) {
+      return absolute.toString();
+    }
+    MemoryFile copy = MemoryFile.of(file);
+    copies.add(copy);
+    return copy.path().toString();
+  }
+
+  /** Drops the secrets that came from pipes. */
+  void forget() throws IOException {
+    for (MemoryFile copy : copies) {
+      copy.close();
+    }
+    copies.clear();
   }
 
   /**

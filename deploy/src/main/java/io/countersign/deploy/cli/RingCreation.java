@@ -26,10 +26,14 @@ final class RingCreation {
    */
   void run() throws IOException, InterruptedException {
     RingPlan plan = shape.plan(options.ring());
-    RingFolder made =
-        new RingMaking(options.home(), Console::say, Clock.systemUTC())
-            .make(plan, existing.main(plan));
-    shape.database().giveTo(made);
+    try {
+      RingFolder made =
+          new RingMaking(options.home(), Console::say, Clock.systemUTC())
+              .make(plan, existing.main(plan));
+      shape.database().giveTo(made);
+    } finally {
+      existing.forget();
+    }
   }
 
   /**

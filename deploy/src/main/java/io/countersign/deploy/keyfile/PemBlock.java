@@ -29,11 +29,11 @@ final class PemBlock {
    *     encrypted form
    */
   static byte[] der(byte[] file) {
-    if (file.length > 0 && file[0] == SEQUENCE) {
+    int begin = indexOf(file, BEGIN, 0);
+    if (begin < 0 && file.length > 0 && file[0] == SEQUENCE) {
       return file.clone();
     }
     String other = "";
-    int begin = indexOf(file, BEGIN, 0);
     while (begin >= 0) {
       int from = begin + BEGIN.length;
       int to = indexOf(file, DASHES, from);
@@ -60,7 +60,8 @@ final class PemBlock {
 
   private static CheckFailed damaged() {
     return new CheckFailed(
-        "import:form", "it is damaged or no key file: give a PEM or DER file of PKCS#8 or PKCS#1");
+        "import:form",
+        "it is damaged or no key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");
   }
 
   private static byte[] decode(byte[] file, int from, int to) {
@@ -71,7 +72,7 @@ final class PemBlock {
       if (indexOf(text, ascii("Proc-Type"), 0) >= 0) {
         throw new CheckFailed(
             "import:encryption",
-            "it is encrypted in the old form of PKCS#1: write it anew with"
+            "it is encrypted in the old form of PKCS#1: convert it with"
                 + " 'openssl pkcs8 -topk8 -in KEY -out NEW'");
       }
       return Arrays.copyOf(decoded, Base64.getMimeDecoder().decode(text, decoded));

@@ -27,6 +27,7 @@ import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 public final class RsaKeyFile {
   private static final int RSA_NUMBERS = 9;
   private static final int MULTI_PRIME = 1;
+  private static final int PKCS12_VERSION = 3;
 
   private RsaKeyFile() {}
 
@@ -40,7 +41,7 @@ public final class RsaKeyFile {
    * @throws IOException if a file cannot be read or is longer than 65536 octets
    */
   public static ImportedKey read(Path file, Optional<Path> passphrase) throws IOException {
-    byte[] octets = SecretFile.read(file);
+    byte[] octets = SecretFile.readText(file);
     try {
       byte[] der = PemBlock.der(octets);
       try {
@@ -63,6 +64,11 @@ public final class RsaKeyFile {
     }
     if (first instanceof ASN1Sequence && second instanceof ASN1BitString) {
       throw new CheckFailed("import:type", "it is a public key: give the file of the private key");
+    }
+    if (first instanceof ASN1Integer version
+        && version.hasValue(PKCS12_VERSION)
+        && second instanceof ASN1Sequence) {
+      return info(Pkcs12Key.read(key, passphrase));
     }
     if (first instanceof ASN1Integer && second instanceof ASN1Sequence) {
       return info(key);
@@ -140,6 +146,7 @@ public final class RsaKeyFile {
 
   private static CheckFailed notWhole() {
     return new CheckFailed(
-        "import:form", "it is damaged or no key file: give a PEM or DER file of PKCS#8 or PKCS#1");
+        "import:form",
+        "it is damaged or no key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");
   }
 }

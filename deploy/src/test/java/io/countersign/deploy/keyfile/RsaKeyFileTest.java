@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
@@ -53,13 +57,59 @@ class RsaKeyFileTest {
   @Test
   void readsAnEncryptedKeyWithItsPassphraseAndNoOther()
       throws IOException, OperatorCreationException {
-    byte[] encrypted = pem("ENCRYPTED PRIVATE KEY", encrypted());
+    byte[] encrypted = pem("ENCRYPTED PRIVATE KEY", encrypted(SECRET));
     Path right = Files.writeString(folder.resolve("right"), SECRET + "\n");
     Path wrong = Files.writeString(folder.resolve("wrong"), "another\n");
 
     assertThat(read(encrypted, Optional.of(right)).modulusBits()).isEqualTo(2048);
     assertRefused("import:passphrase", () -> read(encrypted, Optional.of(wrong)));
     assertRefused("import:passphrase-missing", () -> read(encrypted));
+  }
+
+  @Test
+  void readsPemThatAnEditorSaved() throws IOException {
+    String text = new String(pem("PRIVATE KEY", pkcs8), StandardCharsets.US_ASCII);
+
+    assertThat(read(ascii("0: our release key\n" + text)).modulusBits()).isEqualTo(2048);
+    assertThat(read(text.getBytes(StandardCharsets.UTF_16)).modulusBits()).isEqualTo(2048);
+  }
+
+  @Test
+  void aPassphraseFileMeansTheLineOrWhatOpensslReads()
+      throws IOException, OperatorCreationException {
+    Path file = Files.writeString(folder.resolve("windows"), "\ufeff" + SECRET + "\r\n");
+
+    for (String used : new String[] {SECRET, "\ufeff" + SECRET + "\r"}) {
+      assertThat(read(encrypted(used), Optional.of(file)).modulusBits()).isEqualTo(2048);
+    }
+  }
+
+  @Test
+  void readsTheOneKeyOfAPkcs12File() throws IOException, GeneralSecurityException {
+    Optional<Path> right = Optional.of(Files.writeString(folder.resolve("right"), SECRET));
+    Optional<Path> wrong = Optional.of(Files.writeString(folder.resolve("wrong"), "another"));
+    byte[] one = pkcs12("release");
+    byte[] two = pkcs12("release", "other");
+
+    assertThat(read(one, right).modulusBits()).isEqualTo(2048);
+    assertRefused("import:passphrase", () -> read(one, wrong));
+    assertRefused("import:passphrase-missing", () -> read(one));
+    assertRefused("import:type", () -> read(two, right));
+  }
+
+  private static byte[] pkcs12(String... aliases) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    PrivateKey key = KeyFactory.getInstance("RSA").generatePrivate(InsecureExistingKeys.blum());
+    for (String alias : aliases) {
+      store.setEntry(
+          alias,
+          new KeyStore.PrivateKeyEntry(key, new Certificate[] {TestCertificates.of(key)}),
+          new KeyStore.PasswordProtection(SECRET.toCharArray()));
+    }
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    store.store(file, SECRET.toCharArray());
+    return file.toByteArray();
   }
 
   @Test
@@ -136,12 +186,12 @@ class RsaKeyFileTest {
         "Bag Attributes\n" + new String(pem("PRIVATE KEY", pkcs8), StandardCharsets.US_ASCII));
   }
 
-  private byte[] encrypted() throws OperatorCreationException, IOException {
+  private byte[] encrypted(String passphrase) throws OperatorCreationException, IOException {
     return new PKCS8EncryptedPrivateKeyInfoBuilder(pkcs8)
         .build(
             new JcePKCSPBEOutputEncryptorBuilder(NISTObjectIdentifiers.id_aes256_CBC)
                 .setProvider(new BouncyCastleProvider())
-                .build(SECRET.toCharArray()))
+                .build(passphrase.toCharArray()))
         .getEncoded();
   }
 

@@ -1,0 +1,78 @@
+package io.countersign.deploy.keyfile;
+
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.bouncycastle.asn1.ASN1Sequence;
+
+/**
+ * The passphrase of an encrypted key, in each way that its file may have been meant: as the line
+ * that a person sees, and as openssl reads it, with any byte-order mark and carriage return.
+ */
+final class KeyPassphrase {
+  private KeyPassphrase() {}
+
+  /**
+   * The key that one of the readings opens. Without a file, the empty passphrase is tried.
+   *
+   * @param opener gives the key for the right passphrase, else nothing
+   * @throws CheckFailed {@code import:passphrase-missing}, {@code import:passphrase}
+   */
+  static ASN1Sequence open(Optional<Path> file, Function<byte[], Optional<ASN1Sequence>> opener)
+      throws IOException {
+    if (file.isEmpty()) {
+      return opener
+          .apply(new byte[0])
+          .orElseThrow(
+              () ->
+                  new CheckFailed(
+                      "import:passphrase-missing",
+                      "it is encrypted: name the file whose first line is its passphrase with"
+                          + " --import-passphrase-file"));
+    }
+    List<byte[]> readings = List.of(SecretFile.firstLine(file.get()), upToLineFeed(file.get()));
+    try {
+      for (byte[] reading : readings) {
+        Optional<ASN1Sequence> key = opener.apply(reading);
+        if (key.isPresent()) {
+          return key.get();
+        }
+      }
+      throw new CheckFailed(
+          "import:passphrase", "the first line of the passphrase file does not open it");
+    } finally {
+      readings.forEach(reading -> Arrays.fill(reading, (byte) 0));
+    }
+  }
+
+  /** The passphrase as characters, which the caller wipes: UTF-8 if it is that, else Latin-1. */
+  static char[] characters(byte[] passphrase) {
+    CharBuffer chars = CharBuffer.allocate(passphrase.length);
+    ByteBuffer bytes = ByteBuffer.wrap(passphrase);
+    if (StandardCharsets.UTF_8.newDecoder().decode(bytes, chars, true).isError()) {
+      StandardCharsets.ISO_8859_1.newDecoder().decode(bytes.rewind(), chars.clear(), true);
+    }
+    char[] exact = Arrays.copyOf(chars.array(), chars.position());
+    Arrays.fill(chars.array(), '\0');
+    return exact;
+  }
+
+  private static byte[] upToLineFeed(Path file) throws IOException {
+    byte[] bytes = SecretFile.read(file);
+    int length = 0;
+    while (length < bytes.length && bytes[length] != '\n') {
+      length++;
+    }
+    byte[] line = Arrays.copyOf(bytes, length);
+    Arrays.fill(bytes, (byte) 0);
+    return line;
+  }
+}
