@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.Said;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  */
 public record TranscriptFile(Plan plan, List<String> lines) {
   /** Everything that one ceremony can say is less. */
-  private static final long MOST_OCTETS = 256L * 1024 * 1024;
+  private static final int MOST_OCTETS = 256 * 1024 * 1024;
 
   private static final int MOST_LINES = 1 << 20;
   private static final int LONGEST_LINE = Jws.MAX_CHARS + 1024;
@@ -41,13 +42,16 @@ public record TranscriptFile(Plan plan, List<String> lines) {
    * @throws EvidenceException if it has no plan, or ends in the middle of a line and must not
    */
   public static TranscriptFile read(Path file, boolean whole) throws IOException {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new IOException(file + " is a pipe or a folder: name the transcript's file");
+    }
     if (Files.size(file) > MOST_OCTETS) {
       throw new EvidenceException(
           "ceremony:transcript", file + " has more than " + MOST_OCTETS + " octets");
     }
     List<String> lines = new ArrayList<>();
     boolean ended;
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+    try (InputStream in = new BufferedInputStream(TextFile.open(file, MOST_OCTETS))) {
       ended = readLines(in, lines);
     }
     if (lines.isEmpty() || whole && !ended) {
@@ -67,7 +71,8 @@ public record TranscriptFile(Plan plan, List<String> lines) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int octet = in.read(); octet >= 0; octet = in.read()) {
       if (octet == '\n') {
-        lines.add(line.toString(StandardCharsets.ISO_8859_1));
+        String text = line.toString(StandardCharsets.ISO_8859_1);
+        lines.add(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
         line.reset();
       } else {
         line.write(octet);

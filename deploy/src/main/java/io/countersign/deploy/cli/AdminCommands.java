@@ -1,10 +1,11 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -218,7 +219,7 @@ final class AdminCommands {
     try (Session session = Session.open(options.existing())) {
       Administration administration = new Administration(session, options.existing(), clock);
       for (Path file : files) {
-        administration.obey(Files.readString(file).strip());
+        administration.obey(TextFile.line(file, Jws.MAX_CHARS));
       }
       Console.say(
           "record %d of ring %s".formatted(session.ring().sequence(), session.ring().name()));

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
@@ -24,11 +25,19 @@ final class EvidenceFiles {
    * @throws CommandFailure if it is no evidence
    */
   static EvidenceFile read(Path file) throws IOException {
-    byte[] octets;
-    try (InputStream in = Files.newInputStream(file)) {
-      octets = in.readNBytes(EvidenceFile.MAX_OCTETS + 1);
+    byte[] bytes = endedByLineFeed(TextFile.bytes(file, EvidenceFile.MAX_OCTETS));
+    return checked(() -> EvidenceFile.parse(bytes));
+  }
+
+  /** Editors change a file's last line end, add one or drop it. */
+  private static byte[] endedByLineFeed(byte[] bytes) {
+    int end = bytes.length;
+    while (end > 0 && " \t\r\n".indexOf(bytes[end - 1]) >= 0) {
+      end--;
     }
-    return checked(() -> EvidenceFile.parse(octets));
+    byte[] line = end + 1 == bytes.length ? bytes : Arrays.copyOf(bytes, end + 1);
+    line[end] = '\n';
+    return line;
   }
 
   /** A document, whatever hash function the evidence wants. */

@@ -2,14 +2,12 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -64,12 +62,9 @@ final class RecordOptions {
   }
 
   private static Ring read(Path file, Octets pin) throws IOException {
-    byte[] text;
-    try (InputStream in = Files.newInputStream(file)) {
-      text = in.readNBytes(Jws.MAX_CHARS + 2);
-    }
+    String text = TextFile.line(file, Jws.MAX_CHARS);
     try {
-      return Ring.pinned(new String(text, StandardCharsets.ISO_8859_1).strip(), pin);
+      return Ring.pinned(text, pin);
     } catch (CheckFailed e) {
       throw new CommandFailure(
           ExitCode.INTEGRITY,

@@ -1,13 +1,12 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -45,9 +44,7 @@ final class RingPin {
               + "'"
               + (Name.isValid(word) ? ", of which no requester is here" : ""));
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      String text = new String(in.readNBytes(Jws.MAX_CHARS + 2), StandardCharsets.ISO_8859_1);
-      return Jws.parse(text.strip(), RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
-    }
+    String text = TextFile.line(file, Jws.MAX_CHARS);
+    return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
   }
 }

@@ -2,12 +2,12 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.ceremony.Person;
 import io.countersign.deploy.ceremony.TypedAnswer;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.ceremony.RosterView;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class RosterOptions {
   /** Who answers. */
   Person person() throws IOException {
     String wanted =
-        file.toString().isEmpty() ? hash : Files.readString(file).lines().findFirst().orElse("");
+        file.toString().isEmpty() ? hash : TextFile.line(file, 4096).lines().findFirst().orElse("");
     if (accept || !wanted.isBlank() || nonInteractive) {
       return roster -> {
         lines(roster).forEach(Console::say);

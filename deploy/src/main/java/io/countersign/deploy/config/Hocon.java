@@ -3,12 +3,12 @@ package io.countersign.deploy.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Reads a file of settings, bounded in length and depth (I8). */
 final class Hocon {
@@ -18,6 +18,10 @@ final class Hocon {
   /** The parser's time grows with the square of the levels of one path a.b.c. */
   private static final int LONGEST_LINE = 16 * 1024;
 
+  /** A word processor's quotation mark, outside comments and quoted text. */
+  private static final Pattern TYPOGRAPHIC_QUOTE =
+      Pattern.compile("^[^#/\"\\n]*[\\u201c\\u201d\\u201e]", Pattern.MULTILINE);
+
   private Hocon() {}
 
   /**
@@ -26,14 +30,17 @@ final class Hocon {
    */
   static Config parse(Path file, Problems problems) {
     try {
-      byte[] octets = octets(file);
-      String text = new String(octets, StandardCharsets.UTF_8);
+      byte[] octets = TextFile.bytes(file, MOST_OCTETS);
+      String text = new String(octets, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
       if (octets.length > MOST_OCTETS) {
         problems.add("it has more than " + MOST_OCTETS + " octets");
       } else if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
         problems.add("one of its lines has more than " + LONGEST_LINE + " characters");
       } else if (text.contains("${")) {
         problems.add("it refers to other values with ${...}: write the values themselves");
+      } else if (TYPOGRAPHIC_QUOTE.matcher(text).find()) {
+        problems.add(
+            "a value is in typographic quotation marks: write it between straight ones, \"");
       } else {
         return ConfigFactory.parseString(
             text,
@@ -50,12 +57,5 @@ final class Hocon {
       problems.add("it cannot be read: " + e);
     }
     return ConfigFactory.empty();
-  }
-
-  /** The file, or one octet more than may be. */
-  private static byte[] octets(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return in.readNBytes(MOST_OCTETS + 1);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.TlsKeys;
@@ -7,12 +8,12 @@ import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -185,7 +186,8 @@ public final class NodeKeys implements AutoCloseable {
 
   private static @Nullable Ring record(Sources sources, Problems problems) {
     try {
-      Ring ring = Ring.pinned(Files.readString(sources.recordFile()).strip(), sources.recordPin());
+      Ring ring =
+          Ring.pinned(TextFile.line(sources.recordFile(), Jws.MAX_CHARS), sources.recordPin());
       if (!ring.name().equals(sources.ring())) {
         problems.add(
             "the record is of ring " + ring.name() + ", the configuration says " + sources.ring());

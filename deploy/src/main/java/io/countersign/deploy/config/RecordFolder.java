@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -135,7 +136,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
     if (Files.size(file) > Jws.MAX_CHARS) {
       throw new FileSystemException(file.toString(), null, "is too long for a record");
     }
-    return Optional.of(Files.readString(file).strip());
+    return Optional.of(TextFile.line(file, Jws.MAX_CHARS));
   }
 
   /**

@@ -1,10 +1,11 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
@@ -29,10 +30,11 @@ public final class CertificateFiles {
    * @throws IOException if there is none, or something else
    */
   public static List<Octets> read(Path file) throws IOException {
-    if (Files.size(file) > MAX_OCTETS) {
+    byte[] bytes = TextFile.bytes(file, MAX_OCTETS);
+    if (bytes.length > MAX_OCTETS) {
       throw new IOException(file + " is too long to be certificates");
     }
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = new ByteArrayInputStream(bytes)) {
       List<Octets> read = new ArrayList<>();
       for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
         read.add(Octets.of(one.getEncoded()));

@@ -2,10 +2,13 @@ package io.countersign.deploy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.CountersignCommand;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Evidence, bundles, logs, journals, plans and transcripts written by release 0.1.0 open with this
@@ -79,6 +83,44 @@ class ReleasedSamplesTest {
         .hasSize(3)
         .allSatisfy(
             kept -> assertThat(run("ceremony", "verify", kept.resolve("transcript"))).isZero());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void filesThatAnEditorSavedAgainStillOpen(String encoding) throws IOException {
+    Path evidence = resaved(file("serial.evidence"), encoding);
+    Path record = resaved(folder.resolve("home/rings/embedded/ring.jws"), encoding);
+    Path original = list(folder.resolve("home/ceremonies")).get(0).resolve("transcript");
+    Path plan = Files.writeString(file("plan"), Files.readAllLines(original).get(0) + "\n");
+    Path example = Path.of("docs/examples/ring.conf");
+
+    assertThat(
+            run(
+                "verify",
+                file("serial"),
+                file("serial.sig"),
+                "--evidence",
+                evidence,
+                "--ring",
+                record))
+        .isZero();
+    assertThat(
+            run(
+                "ceremony",
+                "verify",
+                resaved(original, encoding),
+                "--plan",
+                resaved(plan, encoding)))
+        .isZero();
+    assertThat(PlanFile.read(resaved(example, encoding), Clock.systemUTC()).ring())
+        .isEqualTo("harbour");
+  }
+
+  /** A copy with a byte-order mark and Windows line ends. */
+  private static Path resaved(Path original, String encoding) throws IOException {
+    String text = "\ufeff" + Files.readString(original).replace("\n", "\r\n");
+    Path copy = file("resaved-" + original.getFileName());
+    return Files.writeString(copy, text, Charset.forName(encoding));
   }
 
   private static Path file(String name) {

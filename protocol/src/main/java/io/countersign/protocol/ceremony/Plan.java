@@ -250,7 +250,8 @@ public record Plan(
   public static Plan read(byte[] octets) {
     Plan plan = Json.read("ceremony:plan", octets, Plan.class);
     if (!Arrays.equals(plan.octets(), octets)) {
-      throw new EvidenceException("ceremony:plan", "not in the form in which plans are written");
+      throw new EvidenceException(
+          "ceremony:plan", "it was reformatted: use the file as it was written");
     }
     return plan;
   }
