@@ -1,49 +1,120 @@
 package io.countersign.deploy.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.interfaces.RSAPublicKey;
-import java.security.spec.X509EncodedKeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.CertificationRequest;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x509.Certificate;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.crypto.params.RSAKeyParameters;
+import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 
-/** Public keys as PEM ({@code SubjectPublicKeyInfo}), the form that openssl reads. */
+/**
+ * Files of RSA public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form that openssl
+ * reads. Read from that, PKCS#1, a certificate or a certificate request, each as PEM, DER or bare
+ * base64, and from an OpenSSH line or a JWK.
+ */
 final class PublicKeyFile {
   private static final Pattern PEM =
-      Pattern.compile("-----BEGIN PUBLIC KEY-----([A-Za-z0-9+/=\\s]+)-----END PUBLIC KEY-----");
-  private static final int LONGEST = 64 * 1024;
+      Pattern.compile(
+          "-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?: REQUEST)?)-----([^-]+)");
+  private static final Pattern OPENSSH = Pattern.compile("\\bssh-rsa\\s+([A-Za-z0-9+/=]+)");
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\s]+");
+  private static final int MAX_BYTES = 64 * 1024;
 
   private PublicKeyFile() {}
 
   /**
+   * The first key of the file.
+   *
    * @throws CommandFailure if the file holds no RSA public key
    */
   static RSAPublicKey read(Path file) throws IOException {
-    String text;
-    try (var in = Files.newInputStream(file)) {
-      text = new String(in.readNBytes(LONGEST), StandardCharsets.ISO_8859_1);
+    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    String text = new String(bytes, StandardCharsets.ISO_8859_1);
+    try {
+      return (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers(text, bytes));
+    } catch (GeneralSecurityException | IOException | RuntimeException e) {
+      // The ASN.1 library reports another structure with many unchecked types.
+      String cause =
+          e instanceof NoSuchAlgorithmException
+              ? "holds a key that is not RSA"
+              : text.contains("PRIVATE KEY-----")
+                  ? "holds a private key"
+                  : "holds no RSA public key, or a damaged one";
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "%s %s: give the public key or a certificate, such as 'countersign key public' prints"
+              .formatted(file, cause));
     }
-    Matcher matcher = PEM.matcher(text);
-    if (matcher.find()) {
-      try {
-        byte[] spki = Base64.getMimeDecoder().decode(matcher.group(1));
-        if (KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(spki))
-            instanceof RSAPublicKey key) {
-          return key;
-        }
-      } catch (GeneralSecurityException | IllegalArgumentException e) {
-        throw new CommandFailure(
-            ExitCode.LOCAL, file + " holds no RSA public key: " + e.getMessage());
-      }
+  }
+
+  private static RSAPublicKeySpec numbers(String text, byte[] bytes)
+      throws IOException, NoSuchAlgorithmException {
+    Matcher pem = PEM.matcher(text);
+    if (pem.find()) {
+      return fromDer(Base64.getMimeDecoder().decode(pem.group(1)));
     }
-    throw new CommandFailure(
-        ExitCode.LOCAL, file + " holds no PEM block PUBLIC KEY: give the file FILE.public.pem");
+    Matcher openssh = OPENSSH.matcher(text);
+    if (openssh.find()) {
+      RSAKeyParameters key =
+          (RSAKeyParameters)
+              OpenSSHPublicKeyUtil.parsePublicKey(Base64.getDecoder().decode(openssh.group(1)));
+      return new RSAPublicKeySpec(key.getModulus(), key.getExponent());
+    }
+    if (text.stripLeading().startsWith("{")) {
+      JsonNode jwk = Json.reader(JsonNode.class).readTree(bytes);
+      return new RSAPublicKeySpec(unsigned(jwk.required("n")), unsigned(jwk.required("e")));
+    }
+    return fromDer(BASE64.matcher(text).matches() ? Base64.getMimeDecoder().decode(text) : bytes);
+  }
+
+  private static BigInteger unsigned(JsonNode base64url) {
+    return new BigInteger(1, Base64.getUrlDecoder().decode(base64url.asText()));
+  }
+
+  private static RSAPublicKeySpec fromDer(byte[] der) throws IOException, NoSuchAlgorithmException {
+    ASN1Sequence value = ASN1Sequence.getInstance(der);
+    if (value.getObjectAt(0) instanceof ASN1Integer) {
+      var key = org.bouncycastle.asn1.pkcs.RSAPublicKey.getInstance(value);
+      return new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent());
+    }
+    SubjectPublicKeyInfo info = keyInfo(value);
+    ASN1ObjectIdentifier algorithm = info.getAlgorithm().getAlgorithm();
+    if (!algorithm.equals(PKCSObjectIdentifiers.rsaEncryption)
+        && !algorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)) {
+      throw new NoSuchAlgorithmException(algorithm.getId());
+    }
+    return fromDer(info.getPublicKeyData().getOctets());
+  }
+
+  /** The signed part of a request has at most four elements, that of a certificate at least six. */
+  private static SubjectPublicKeyInfo keyInfo(ASN1Sequence value) {
+    if (value.size() == 2) {
+      return SubjectPublicKeyInfo.getInstance(value);
+    }
+    return ASN1Sequence.getInstance(value.getObjectAt(0)).size() <= 4
+        ? CertificationRequest.getInstance(value)
+            .getCertificationRequestInfo()
+            .getSubjectPublicKeyInfo()
+        : Certificate.getInstance(value).getSubjectPublicKeyInfo();
   }
 
   static String pem(Ring.KeySet key) {

@@ -1,20 +1,16 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +37,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class VerifyCommand implements Callable<Integer> {
-  private static final int LONGEST = 2048;
-
   @Mixin private RingOptions options = new RingOptions();
 
   @Parameters(
@@ -51,10 +45,16 @@ final class VerifyCommand implements Callable<Integer> {
       description = "The document; '-' is standard input.")
   private String file = "";
 
-  @Parameters(index = "1", paramLabel = "SIGNATURE", description = "Its signature file.")
+  @Parameters(
+      index = "1",
+      paramLabel = "SIGNATURE",
+      description = "Its signature: raw, base64 or hex.")
   private Path signatureFile = Path.of("");
 
-  @Option(names = "--public-key", paramLabel = "PEM", description = "The public key, PEM.")
+  @Option(
+      names = "--public-key",
+      paramLabel = "PEM",
+      description = "The public key or a certificate: PEM, DER, OpenSSH or JWK.")
   private Path publicKey = Path.of("");
 
   @Option(
@@ -75,58 +75,54 @@ final class VerifyCommand implements Callable<Integer> {
 
   private int withEvidence() throws IOException {
     Octets pin = RingPin.of(options);
-    Octets signature = signature();
     Subject document = EvidenceFiles.subject(EvidenceFiles.document(file));
     try {
+      Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
       EvidenceFile given = EvidenceFiles.read(evidence);
       Findings found =
           EvidenceFiles.checked(() -> EvidenceCheck.verify(given, pin, document, signature));
       return report(
           ExitCode.DONE, "good " + found.request().alg() + " signature", Optional.of(found));
     } catch (CommandFailure refused) {
-      return report(refused.exit(), String.valueOf(refused.getMessage()));
+      return reported(refused);
     }
   }
 
   private int withKey() throws IOException {
     RSAPublicKey key = PublicKeyFile.read(publicKey);
-    Octets signature = signature();
-    Document document = EvidenceFiles.document(file);
-    Optional<SignatureAlgorithm> good =
-        Arrays.stream(SignatureAlgorithm.values())
-            .filter(
-                algorithm ->
-                    SignatureVerifier.verify(
-                        key.getModulus(),
-                        key.getPublicExponent(),
-                        algorithm,
-                        document.digest(algorithm),
-                        signature))
-            .findFirst();
-    return good.map(algorithm -> report(ExitCode.DONE, "good " + algorithm.label() + " signature"))
-        .orElseGet(() -> bad(key, signature));
+    int size = (key.getModulus().bitLength() + 7) / 8;
+    try (InputStream document =
+        file.equals("-") ? System.in : Files.newInputStream(SignCommand.regular(file))) {
+      Octets bytes = SignatureInput.read(signatureFile, length -> length == size);
+      if (bytes.length() != size) {
+        return report(
+            ExitCode.WRONG_KEY,
+            "the signature has %d bytes, one of this key has %d: it was made with another key, or cut"
+                .formatted(bytes.length(), size));
+      }
+      PlainSignature signature = new PlainSignature(key, bytes.toByteArray());
+      Optional<String> algorithm = signature.verify(document);
+      return algorithm.isPresent()
+          ? report(ExitCode.DONE, "good " + algorithm.get() + " signature")
+          : report(ExitCode.BAD_SIGNATURE, "bad signature: " + whyBad(signature));
+    } catch (CommandFailure refused) {
+      return reported(refused);
+    }
   }
 
-  private int bad(RSAPublicKey key, Octets signature) {
-    int octets = (key.getModulus().bitLength() + 7) / 8;
-    if (signature.length() != octets) {
-      return report(
-          ExitCode.WRONG_KEY,
-          "the signature has "
-              + signature.length()
-              + " octets, one of this key has "
-              + octets
-              + ": it was made with another key");
-    }
-    return report(
-        ExitCode.BAD_SIGNATURE,
-        "bad signature: the document or the signature was changed, or another key made it");
+  private static String whyBad(PlainSignature signature) throws IOException {
+    return signature
+        .brokenHash()
+        .map(hash -> "this key made it with " + hash + ", which is not accepted: ask for SHA-256")
+        .orElse("the document or the signature was changed, or another key made it");
   }
 
-  private Octets signature() throws IOException {
-    try (InputStream in = Files.newInputStream(signatureFile)) {
-      return Octets.of(in.readNBytes(LONGEST));
+  /** A verdict is a result; a local error is not. */
+  private int reported(CommandFailure refused) {
+    if (refused.exit() == ExitCode.LOCAL) {
+      throw refused;
     }
+    return report(refused.exit(), String.valueOf(refused.getMessage()));
   }
 
   private int report(ExitCode exit, String sentence) {
