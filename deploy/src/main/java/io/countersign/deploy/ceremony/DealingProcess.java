@@ -10,12 +10,14 @@ import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Kind;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.internal.SecretProcess;
 import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -48,7 +50,7 @@ public final class DealingProcess implements Dealing {
   public SeatInput deal(String lead, SeatTask task) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
-                JavaCommand.self(
+                command(
                     HEAP,
                     List.of(
                         "ceremony",
@@ -77,6 +79,13 @@ public final class DealingProcess implements Dealing {
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  /** The command of a process that will hold a whole key. */
+  static List<String> command(int heapMegabytes, List<String> arguments) {
+    List<String> command = new ArrayList<>(JavaCommand.self(heapMegabytes, arguments));
+    command.addAll(1, SecretProcess.JAVA_OPTIONS);
+    return command;
   }
 
   static byte[] line(Result result) {

@@ -1,7 +1,6 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.keyfile.RsaKeyFile;
-import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -101,7 +100,7 @@ public final class ExistingKey {
       }
     }
     Process process =
-        new ProcessBuilder(JavaCommand.self(HEAP, words))
+        new ProcessBuilder(DealingProcess.command(HEAP, words))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {

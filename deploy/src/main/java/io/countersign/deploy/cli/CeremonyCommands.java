@@ -11,6 +11,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;
+import io.countersign.protocol.engine.internal.SecretProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -174,6 +175,7 @@ final class CeremonyCommands {
       throw new CommandFailure(ExitCode.LOCAL, "no task came: only a seat's process starts this");
     }
     InputEnd.endsProcess(input);
+    SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));
     CeremonyFolder folder = begun(options);
     Console.octets(
         DealingProcess.run(

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.engine.internal.SecretProcess;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -27,6 +28,7 @@ final class RingCommand {
               description = "Its passphrase.")
           String passphrase)
       throws IOException {
+    SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));
     Console.octets(ExistingKey.run(new PlanKey.Existing(key, passphrase)));
     return ExitCode.DONE.code();
   }
