@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.deploy.node.NodeMain;
+import io.countersign.protocol.engine.internal.NativeFolder;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -52,6 +53,7 @@ public final class NodeLine {
               .orElse(CompletableFuture.completedFuture(null))
               .thenRun(() -> Runtime.getRuntime().halt(PARENT_GONE));
     }
+    NativeFolder.choose(conf.toAbsolutePath().resolveSibling(""));
     return NodeMain.run(conf, Clock.systemUTC());
   }
 }

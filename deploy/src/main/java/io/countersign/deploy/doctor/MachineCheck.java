@@ -3,6 +3,7 @@ package io.countersign.deploy.doctor;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.protocol.engine.EngineReport;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.internal.NativeFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +25,11 @@ final class MachineCheck {
    * @param folder on the disk that the nodes write to
    */
   static Diagnosis of(Path folder) {
-    return Diagnosis.group("machine", List.of(engine(), disk(folder)));
+    return Diagnosis.group("machine", List.of(engine(folder), disk(folder)));
   }
 
-  private static Diagnosis engine() {
+  private static Diagnosis engine(Path folder) {
+    NativeFolder.choose(folder);
     EngineReport first = Engines.report().get(0);
     if (first.usable()) {
       return Diagnosis.good("arithmetic", first.name() + ", " + first.reason());
@@ -40,7 +42,7 @@ final class MachineCheck {
             + first.reason()
             + "): devices use "
             + Engines.best().name()
-            + ", which leaves copies of shares in memory; install OpenSSL 3 (Debian: libssl3)");
+            + ", which leaves copies of shares in memory");
   }
 
   private static Diagnosis disk(Path folder) {

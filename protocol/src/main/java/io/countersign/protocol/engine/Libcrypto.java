@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Libcrypto {
   private static final String PROPERTY = "countersign.libcrypto";
-  private static final List<String> LINUX = List.of("libcrypto.so.3", "libcrypto.so");
+  private static final List<String> LINUX =
+      List.of("libcrypto.so.3", "libcrypto.so.4", "libcrypto.so");
   private static final List<String> MACOS =
       List.of(
           "libcrypto.3.dylib",
@@ -83,7 +84,11 @@ final class Libcrypto {
       }
       return firstUsable(names());
     } catch (LinkageError noJna) {
-      return new Loaded(null, "JNA cannot load its library: " + noJna.getMessage());
+      return new Loaded(
+          null,
+          "JNA cannot load its own library, which needs a writable folder that is not mounted noexec"
+              + " (name one with -Djna.tmpdir=DIR): "
+              + firstLine(noJna));
     }
   }
 
