@@ -4,7 +4,6 @@ import io.countersign.deploy.config.NodeConfig.GuardPart;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.device.ThreatEvent;
 import io.countersign.device.ThreatRule;
-import io.countersign.protocol.evidence.Name;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -69,9 +68,7 @@ final class GuardReader {
     }
     problems.add(
         "device.guard.alarms.webhook must be http://HOST... or https://HOST... without a user's"
-            + " name, got '"
-            + Name.printable(text)
-            + "'");
+            + " name");
     return Optional.empty();
   }
 

@@ -4,19 +4,26 @@ import io.countersign.device.Alarm;
 import io.countersign.device.AlarmSink;
 import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,10 +42,16 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
   static final int PLACES = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(AlarmHook.class);
+  private static final String HMAC = "HmacSHA256";
   private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
   private final URI hook;
+
+  /** The hook as it is logged: path and query often hold a token. */
+  private final String origin;
+
+  private final byte[] secret;
   private final String ring;
   private final Clock clock;
   private final List<Duration> pauses;
@@ -68,12 +81,24 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
       String at,
       long leftOut) {}
 
+  /** A hook whose posts are not signed. */
+  public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses) {
+    this(hook, ring, clock, pauses, new byte[0]);
+  }
+
   /**
    * @param hook {@code http} or {@code https}; the latter with the roots that this Java trusts
    * @param pauses between tries; one try more than these
+   * @param secret the HMAC key that signs each post, as Standard Webhooks specifies
    */
-  public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses) {
+  public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses, byte[] secret) {
     this.hook = hook;
+    this.origin =
+        hook.getScheme()
+            + "://"
+            + hook.getHost()
+            + (hook.getPort() < 0 ? "" : ":" + hook.getPort());
+    this.secret = secret.clone();
     this.ring = ring;
     this.clock = clock;
     this.pauses = List.copyOf(pauses);
@@ -108,47 +133,68 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
             clock.instant().toString(),
             leftOut.getAndSet(0));
     try {
-      sender.execute(() -> post(Json.write(body), 0));
+      sender.execute(() -> post("msg_" + UUID.randomUUID(), Json.write(body), 0));
     } catch (RejectedExecutionException closed) {
       waiting.decrementAndGet();
     }
   }
 
-  private void post(byte[] body, int pausesTaken) {
-    String problem = tried(body);
+  private void post(String id, byte[] body, int pausesTaken) {
+    String problem = tried(id, body);
     if (problem.isEmpty()) {
       waiting.decrementAndGet();
       return;
     }
     if (pausesTaken == pauses.size() || sender.isShutdown()) {
       waiting.decrementAndGet();
-      LOG.error("an alarm did not reach {}: {}", hook, problem);
+      LOG.error("an alarm did not reach {}: {}", origin, problem);
       return;
     }
-    LOG.warn("an alarm did not reach {} and is tried again: {}", hook, problem);
+    LOG.warn("an alarm did not reach {} and is tried again: {}", origin, problem);
     Future<?> unused =
         sender.schedule(
-            () -> post(body, pausesTaken + 1),
+            () -> post(id, body, pausesTaken + 1),
             pauses.get(pausesTaken).toMillis(),
             TimeUnit.MILLISECONDS);
   }
 
   /** What went wrong; empty if it was taken. */
-  private String tried(byte[] body) {
-    HttpRequest request =
+  private String tried(String id, byte[] body) {
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(hook)
             .timeout(ANSWER)
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-            .build();
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+    if (secret.length > 0) {
+      String time = Long.toString(clock.instant().getEpochSecond());
+      request
+          .header("webhook-id", id)
+          .header("webhook-timestamp", time)
+          .header("webhook-signature", "v1," + mac(id + "." + time + ".", body));
+    }
     try {
-      int status = client().send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+      // The time-out ends with the answer's head, so its body is never waited for.
+      HttpResponse<InputStream> answer =
+          client().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      answer.body().close();
+      int status = answer.statusCode();
       return status / 100 == 2 ? "" : "it answered " + status;
     } catch (IOException e) {
       return e.toString();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "this node ends";
+    }
+  }
+
+  private String mac(String prefix, byte[] body) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(secret, HMAC));
+      mac.update(prefix.getBytes(StandardCharsets.US_ASCII));
+      return Base64.getEncoder().encodeToString(mac.doFinal(body));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has " + HMAC, e);
     }
   }
 

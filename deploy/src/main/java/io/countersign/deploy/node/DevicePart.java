@@ -4,6 +4,7 @@ import akka.actor.typed.Behavior;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.AlarmHook;
+import io.countersign.deploy.guard.internal.WebhookSecret;
 import io.countersign.device.AlarmSink;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.DeviceLog;
@@ -15,6 +16,7 @@ import io.countersign.device.LockOutPolicy;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.device.SigningDevice;
+import io.countersign.protocol.engine.EngineReport;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogStore;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** A signing device: its log verified and replayed, its shares opened into the engine. */
 final class DevicePart implements NodePart {
@@ -77,7 +80,12 @@ final class DevicePart implements NodePart {
       UnaryOperator<LogStore> storage)
       throws IOException {
     SecretArithmetic engine = engine(device.engine());
-    Engines.tried().forEach(report -> LOG.info("{}", report));
+    for (EngineReport report : Engines.tried()) {
+      LOG.atLevel(report.usable() ? Level.INFO : Level.WARN).log("{}", report);
+    }
+    if (!engine.eraseGuarantee()) {
+      LOG.warn("engine {} leaves copies of shares in memory: no erase guarantee", engine.name());
+    }
     ShareSource shares = new DeviceShares(device, keys.ring(), config.node(), engine);
     ShareVault vault = device.guard().isEmpty() ? shares.open() : ShareVault.closed(engine);
     vault.problems().forEach(problem -> LOG.error("{}", problem));
@@ -93,11 +101,7 @@ final class DevicePart implements NodePart {
             storage.apply(FileLogStore.open(config.log())), config.node(), keys.identity(), clock);
     log.torn().ifPresent(torn -> LOG.warn("an interrupted write was set aside: {}", torn));
     log.agree(keys.ring());
-    Optional<AlarmHook> hook =
-        device
-            .guard()
-            .flatMap(NodeConfig.GuardPart::webhook)
-            .map(uri -> new AlarmHook(uri, config.ring(), clock, AlarmHook.PAUSES));
+    Optional<AlarmHook> hook = alarmHook(device, config.ring(), clock);
     AlarmSink alarms = hook.<AlarmSink>map(h -> h).orElse(AlarmSink.NONE);
     Optional<GuardSetup> guard = Optional.empty();
     if (device.guard().isPresent()) {
@@ -116,6 +120,17 @@ final class DevicePart implements NodePart {
     }
     return new DevicePart(
         config.node(), keys, vault, shares, log, clock, device.lockOut(), guard, hook);
+  }
+
+  private static Optional<AlarmHook> alarmHook(
+      NodeConfig.DevicePart device, String ring, Clock clock) throws IOException {
+    if (device.guard().flatMap(NodeConfig.GuardPart::webhook).isEmpty()) {
+      return Optional.empty();
+    }
+    NodeConfig.GuardPart guard = device.guard().orElseThrow();
+    byte[] secret = WebhookSecret.of(guard.folder());
+    return Optional.of(
+        new AlarmHook(guard.webhook().orElseThrow(), ring, clock, AlarmHook.PAUSES, secret));
   }
 
   static SecretArithmetic engine(String name) {

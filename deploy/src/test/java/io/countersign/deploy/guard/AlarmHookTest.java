@@ -1,11 +1,16 @@
 package io.countersign.deploy.guard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.countersign.deploy.guard.internal.WebhookSecret;
 import io.countersign.device.Alarm;
 import io.countersign.device.Severity;
 import io.countersign.device.ThreatEvent;
@@ -13,19 +18,27 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** M29: alarms at a web hook of this test's own. */
 class AlarmHookTest {
@@ -162,5 +175,80 @@ class AlarmHookTest {
     hook.raise(alarm(1));
     hook.close();
     assertThat(taken).isEmpty();
+  }
+
+  private URI at(String path) {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
+  }
+
+  @Test
+  void anAnswerWhoseBodyNeverComesDelaysNoLaterAlarm() throws InterruptedException {
+    server.createContext(
+        "/stalls",
+        exchange -> {
+          taken.add(new ObjectMapper().readTree(exchange.getRequestBody().readAllBytes()));
+          exchange.sendResponseHeaders(200, 1000);
+          exchange.getResponseBody().flush();
+        });
+    try (AlarmHook hook = new AlarmHook(at("/stalls"), "local", Clock.systemUTC(), QUICK)) {
+      hook.raise(alarm(1));
+      hook.raise(alarm(2));
+
+      assertThat(next().get("count").asInt()).isEqualTo(1);
+      assertThat(next().get("count").asInt()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aPostIsSignedWithTheKeyInTheGuardsFolder(@TempDir Path folder) throws Exception {
+    CompletableFuture<List<String>> post = new CompletableFuture<>();
+    server.createContext(
+        "/signed",
+        exchange -> {
+          var headers = exchange.getRequestHeaders();
+          String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+          String signed =
+              headers.getFirst("webhook-id") + "." + headers.getFirst("webhook-timestamp");
+          post.complete(List.of(signed + "." + body, headers.getFirst("webhook-signature")));
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    byte[] secret = WebhookSecret.of(folder);
+    try (AlarmHook hook = new AlarmHook(at("/signed"), "local", Clock.systemUTC(), QUICK, secret)) {
+      hook.raise(alarm(1));
+      List<String> got = post.get(60, TimeUnit.SECONDS);
+
+      String stored = Files.readString(folder.resolve("webhook.secret")).strip();
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(
+          new SecretKeySpec(
+              Base64.getDecoder().decode(stored.substring("whsec_".length())), "HmacSHA256"));
+      assertThat(got.get(1))
+          .isEqualTo(
+              "v1," + Base64.getEncoder().encodeToString(mac.doFinal(got.get(0).getBytes(UTF_8))));
+      assertThat(WebhookSecret.of(folder)).isEqualTo(secret);
+    }
+  }
+
+  @Test
+  void theLogDoesNotShowTheHooksToken() throws InterruptedException {
+    BlockingQueue<String> logged = new LinkedBlockingQueue<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            logged.add(event.getFormattedMessage());
+          }
+        };
+    appender.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(AlarmHook.class);
+    logger.addAppender(appender);
+    try (AlarmHook hook = new AlarmHook(at("/T0KEN?T0KEN"), "local", Clock.systemUTC(), QUICK)) {
+      hook.raise(alarm(1));
+
+      assertThat(logged.poll(60, TimeUnit.SECONDS)).contains("127.0.0.1").doesNotContain("T0KEN");
+    } finally {
+      logger.detachAppender(appender);
+    }
   }
 }

@@ -1,0 +1,51 @@
+package io.countersign.deploy.guard.internal;
+
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.engine.SecretFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** The HMAC key of a device's webhook posts, in the form of Standard Webhooks. */
+public final class WebhookSecret {
+  private static final String FILE = "webhook.secret";
+  private static final String PREFIX = "whsec_";
+  private static final int BYTES = 32;
+  private static final int MIN_BYTES = 24;
+
+  private WebhookSecret() {}
+
+  /**
+   * The key in a guard's folder; it is made if there is none.
+   *
+   * @throws IOException if the file holds no such key
+   */
+  public static byte[] of(Path folder) throws IOException {
+    Path file = folder.resolve(FILE);
+    if (Files.notExists(file)) {
+      byte[] fresh = new byte[BYTES];
+      new SecureRandom().nextBytes(fresh);
+      PrivateFiles.folder(folder);
+      PrivateFiles.replace(file, PREFIX + Base64.getEncoder().encodeToString(fresh) + "\n");
+    }
+    String line = new String(SecretFile.firstLine(file), StandardCharsets.US_ASCII).strip();
+    byte[] key = decoded(line.startsWith(PREFIX) ? line.substring(PREFIX.length()) : line);
+    if (key.length < MIN_BYTES) {
+      throw new IOException(
+          "%s must hold %s and at least %d bytes in base64: correct it, or delete it to get a new one"
+              .formatted(file, PREFIX, MIN_BYTES));
+    }
+    return key;
+  }
+
+  private static byte[] decoded(String base64) {
+    try {
+      return Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException notBase64) {
+      return new byte[0];
+    }
+  }
+}
