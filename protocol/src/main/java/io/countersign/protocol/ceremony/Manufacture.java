@@ -17,8 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
@@ -108,7 +112,7 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
       Optional<String> wrong = wrong(plan, one, chain);
       if (wrong.isPresent()) {
         reasons.add("not by " + one.name() + ": " + wrong.get());
-      } else if (!kind.models(one).contains(model)) {
+      } else if (!isApproved(model, kind.models(one))) {
         reasons.add(
             "by %s, who made a '%s'; approved are %s"
                 .formatted(one.name(), Name.printable(model), kind.models(one)));
@@ -155,10 +159,21 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
     }
   }
 
+  /** A plan may also spell a model with the escapes of RFC 4514, as stored plans had to. */
+  private static boolean isApproved(String model, List<String> approved) {
+    return approved.contains(model)
+        || approved.contains(IETFUtils.valueToString(new DERUTF8String(model)));
+  }
+
   private static String subject(X509Certificate certificate, ASN1ObjectIdentifier attribute) {
-    RDN[] found =
-        X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs(attribute);
-    return found.length == 1 ? IETFUtils.valueToString(found[0].getFirst().getValue()) : "";
+    List<ASN1Encodable> found =
+        Stream.of(
+                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs())
+            .flatMap(rdn -> Stream.of(rdn.getTypesAndValues()))
+            .filter(pair -> pair.getType().equals(attribute))
+            .map(AttributeTypeAndValue::getValue)
+            .toList();
+    return found.size() == 1 && found.get(0) instanceof ASN1String text ? text.getString() : "";
   }
 
   /** {@code Acme HSM 2 (serial 17)}, for people. */

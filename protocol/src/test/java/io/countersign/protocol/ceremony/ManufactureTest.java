@@ -175,4 +175,15 @@ class ManufactureTest {
     assertThat(check(plan(), device)).isEmpty();
     refuses("none is wanted", plan(), device, made);
   }
+
+  @Test
+  void aModelsNameMayHaveAPlusOrAComma() {
+    String plus = certificate("CN=HSM\\+ 2\\, rev. B", device, ACME, acme, false, ISSUED + 9999);
+
+    for (String spelled : List.of("HSM+ 2, rev. B", "HSM\\+ 2\\, rev. B")) {
+      assertThat(check(plan(acme(root, spelled)), device, plus))
+          .get()
+          .hasToString("acme HSM+ 2, rev. B");
+    }
+  }
 }
