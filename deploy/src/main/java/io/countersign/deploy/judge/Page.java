@@ -87,7 +87,8 @@ final class Page {
     List<String> names = lanes.stream().sorted().toList();
     int top = names.size() * LANE + 30;
     add("<h2>Faults, and requests at the time they were asked</h2><p class=key>");
-    kinds.forEach(kind -> add("<span style='background:%s'></span>%s", colour(kind), kind));
+    kinds.forEach(
+        kind -> add("<span style='background:%s'></span>%s", colour(kind), escaped(kind)));
     add("</p><svg viewBox='0 0 %d %d' role=img>", LEFT + WIDTH + 20, top + PLOT + 30);
     for (int i = 0; i < names.size(); i++) {
       add("<rect class=lane x=%d y=%d width=%d height=%d />", LEFT, i * LANE, WIDTH, LANE - 3);
@@ -143,7 +144,7 @@ final class Page {
         x(asked.at),
         y(took, top),
         colour,
-        asked.id.substring(0, 12),
+        escaped(asked.id.substring(0, 12)),
         escaped(asked.mode),
         signed
             ? String.format(Locale.ROOT, "%.2f s", took)
@@ -169,7 +170,7 @@ final class Page {
           "<tr><td class=n>%.1f s<td class=n>%.1f s<td>%s<td>%s<td>%s",
           (fault.begin() - history.begin) / 1e3,
           (fault.end() - fault.begin()) / 1e3,
-          fault.kind(),
+          escaped(fault.kind()),
           escaped(String.join(", ", fault.victims())),
           escaped(fault.detail()));
     }

@@ -150,4 +150,19 @@ class JudgeTest {
 
     assertThat(found()).containsExactly(Kind.FORGOTTEN);
   }
+
+  @Test
+  void textOfTheHistoryStaysTextInTheReport() throws Exception {
+    String markup = "<script>";
+    drill.event(
+        2,
+        "fault",
+        Map.of("number", 7, "kind", markup, "victims", List.of(markup), "detail", markup));
+    drill.event(3, "over", Map.of("number", 7));
+    drill.judge();
+
+    assertThat(Files.readString(folder.resolve("report.html")))
+        .contains("&lt;script")
+        .doesNotContain(markup);
+  }
 }
