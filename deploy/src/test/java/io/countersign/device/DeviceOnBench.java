@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The product's {@link DeviceCore} with real shares and without an actor: what it computes is there
  * at once, what it logs is as durable as this object. Thread: one.
  */
+@SuppressWarnings("ReferenceEquality") // States are compared by identity.
 public final class DeviceOnBench {
   private final Ring ring;
   private final String name;

@@ -30,6 +30,7 @@ import java.util.Random;
  * What one device sends that misbehaves in one {@link Way}: it hears what the product's device
  * would answer and sends something else. It stays with its way for the whole request.
  */
+@SuppressWarnings("StatementSwitchToExpressionSwitch") // Cases leave the switch early.
 final class Liar {
   private static final int FLOOD = 40;
   private static final int LATEST_MILLIS = 30_000;

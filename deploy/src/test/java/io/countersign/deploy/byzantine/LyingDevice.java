@@ -39,6 +39,7 @@ import java.util.Set;
  * envelopes as the product's. Each request that it is asked to sign meets the next {@link Way};
  * which one stands in {@code run/lies.txt}, a line for each: request, way.
  */
+@SuppressWarnings("EnumOrdinal") // The order of the constants is part of the test.
 public final class LyingDevice {
   private final String name;
   private final NodeKeys keys;

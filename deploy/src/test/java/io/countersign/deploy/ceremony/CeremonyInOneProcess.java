@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A whole ceremony as {@link LocalCeremony} has it, but that no process is started for it. */
+@SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 final class CeremonyInOneProcess {
   private static final Octets SOFTWARE = Octets.ofHex("07".repeat(32));
   private static final List<Supplier<SafePrimes>> PRIMES =

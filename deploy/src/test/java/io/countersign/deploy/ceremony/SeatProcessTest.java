@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole ceremony over real connections and files; only the processes are threads here. */
+@SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class SeatProcessTest {
   private static final String RING =
       """

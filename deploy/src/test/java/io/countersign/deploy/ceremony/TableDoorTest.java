@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class TableDoorTest {
   private final Mailbox mail = new Mailbox();
   private final Mailbox outgoing = new Mailbox();

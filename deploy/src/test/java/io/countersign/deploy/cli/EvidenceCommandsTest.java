@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code verify --evidence} and {@code combine} with nothing but files: what they return. */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCommandsTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Against a server that says what it likes and leaves its connection open (I8). */
 @Timeout(60)
+@SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class BoundedBodyTest {
   private static Octets answered(int length, String body, Duration patience) throws Exception {
     return answered(

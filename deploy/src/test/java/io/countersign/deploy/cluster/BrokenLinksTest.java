@@ -16,7 +16,7 @@ class BrokenLinksTest {
   private static BrokenLinks<String> links(String... links) {
     List<Link<String>> all =
         Arrays.stream(links)
-            .map(link -> new Link<>(link.split(">")[0], link.split(">")[1]))
+            .map(link -> new Link<>(link.split(">", -1)[0], link.split(">", -1)[1]))
             .toList();
     return new BrokenLinks<>(all);
   }

@@ -46,8 +46,8 @@ public final class ByzantineRing {
         Set<String> culprits = new HashSet<>();
         view.culprits().forEach(culprit -> culprits.add(culprit.device()));
         lies.stream()
-            .filter(lie -> culprits.contains(lie.split(" ")[0]))
-            .forEach(lie -> named.add(lie.split(" ")[1]));
+            .filter(lie -> culprits.contains(lie.split(" ", -1)[0]))
+            .forEach(lie -> named.add(lie.split(" ", -1)[1]));
         System.out.printf(
             "   %-8s %-9s %d attempts, lies %s, named %s%n",
             mode, view.state(), view.attempts(), lies, view.culprits());

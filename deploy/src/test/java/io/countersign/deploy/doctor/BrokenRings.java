@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * it, and wants the doctor to name it. Arguments: the ring's folder, a folder to work in. Exit 1 if
  * anything was not found, or the sound ring was found to be broken.
  */
+@SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 public final class BrokenRings {
   private final Path sound;
   private final Path work;

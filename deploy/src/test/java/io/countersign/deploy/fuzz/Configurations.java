@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Files that people write: of a node, of a client, of a ring that is to be made. */
+@SuppressWarnings("RedundantControlFlow") // The skipped case is spelled out.
 final class Configurations implements Entry {
   private static final String NODE =
       """

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedDissent;
 import java.util.List;
 
 /** Refusals and withdrawals of people, and the calls under which they bring them. */
+@SuppressWarnings("ShortCircuitBoolean") // Both readers must run.
 final class Dissents implements Entry {
   @Override
   public Form form() {

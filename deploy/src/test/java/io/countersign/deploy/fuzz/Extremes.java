@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  *
  * @param most octets
  */
+@SuppressWarnings({"ArrayRecordComponent", "UnicodeEscape"}) // Test data, given as bytes.
 record Extremes(int most, byte[] sample) implements Iterable<byte[]> {
   private static final List<String> UNITS =
       List.of(

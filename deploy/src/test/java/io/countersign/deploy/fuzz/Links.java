@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.List;
 
 /** Frames between a device and its message server, and what the server is given to pass on. */
+@SuppressWarnings("ShortCircuitBoolean") // Both readers must run.
 final class Links implements Entry {
   private final List<byte[]> samples;
 

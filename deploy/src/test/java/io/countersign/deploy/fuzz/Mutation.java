@@ -19,6 +19,7 @@ import java.util.Random;
  * Octets that are nearly right: a sample with one to four things changed, in its tree where it has
  * one, else in its octets. The same seed gives the same.
  */
+@SuppressWarnings("StatementSwitchToExpressionSwitch") // Cases leave the switch early.
 final class Mutation {
   private static final int[] EDGES = {0, 1, 0x7f, 0x80, 0xff, 0x20, 0x22, 0x5b, 0x7b, 0xf6, 0xf7};
   private static final String[] WORDS = {

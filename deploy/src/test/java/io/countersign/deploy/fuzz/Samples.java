@@ -16,6 +16,7 @@ import java.util.Optional;
  * Samples, taken apart once: to do it for each input would take longer than what the input is for.
  * Parts are known by the very array that they were taken from.
  */
+@SuppressWarnings("IdentityHashMapUsage") // The maps are private to this class.
 final class Samples {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final ObjectMapper CBOR = new CBORMapper();

@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.util.Base64;
 
 /** What all entries share: a small ring, a document, a request for it. */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 final class Scene {
   static final TestRing MEMORY = TestRing.of(2, 3, 2, 2);
   static final Ring RING = MEMORY.ring();

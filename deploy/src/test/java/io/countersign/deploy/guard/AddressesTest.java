@@ -13,6 +13,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 /** Hosts are looked up by others, and what was found stays in use. */
+@SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class AddressesTest {
   private static final Endpoint AMBER = new Endpoint("amber.example", 20001);
   private static final Endpoint BASALT = new Endpoint("basalt.example", 20001);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** In what forms a program may keep a number or octets (issue 3, acceptance 5). */
+@SuppressWarnings("EnumOrdinal") // The order of the constants is part of the test.
 enum SecretForm {
   BIG_ENDIAN("raw big-endian", 8) {
     @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Searches streams for all pieces of all secrets in all forms at once, in bounded memory. */
+@SuppressWarnings("ArrayRecordComponent") // The records are never compared.
 final class SecretSearch {
   private static final int KEY = Long.BYTES;
   private static final int BLOCK = 1 << 20;

@@ -142,8 +142,13 @@ class RsaKeyFileTest {
         () ->
             read(
                 ascii(
-                    "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n"
-                        + "-----END RSA PRIVATE KEY-----\n")));
+"""
+-----BEGIN RSA PRIVATE KEY-----
+Proc-Type: 4,ENCRYPTED
+
+AAAA
+-----END RSA PRIVATE KEY-----
+""")));
   }
 
   /**

@@ -31,7 +31,7 @@ public final class TestBuild {
   }
 
   private static NodeParts parts(String build, Path folder) {
-    String[] words = build.split(" ");
+    String[] words = build.split(" ", -1);
     return switch (words[0]) {
       case "hostile" -> new Hostile(folder);
       case "replay" -> new Replaying(folder, Integer.parseInt(words[1]), Long.parseLong(words[2]));

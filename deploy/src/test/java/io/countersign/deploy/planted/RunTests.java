@@ -3,6 +3,7 @@ package io.countersign.deploy.planted;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
 
+import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.launcher.Launcher;
@@ -28,7 +29,7 @@ public final class RunTests {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     launcher.execute(request, listener);
     TestExecutionSummary summary = listener.getSummary();
-    summary.printFailuresTo(new java.io.PrintWriter(System.out, true));
+    summary.printFailuresTo(new java.io.PrintWriter(System.out, true, StandardCharsets.UTF_8));
     System.out.printf(
         "   %d tests ran, %d failed, %d skipped%n",
         summary.getTestsStartedCount(),

@@ -14,6 +14,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** What a device needs to hear stands in the ring's record (M27, M28, I3). */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class GuardPolicyTest {
   private static final TestRing RING = TestRing.withThreeCoordinators(2, 3);
   private static final RingForge FORGE = new RingForge(RING);

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What the ring's next record may change and what it may not (I3). Each refused record is signed by
  * the real swa key and revokes the visitor; it differs from a good one in the one thing.
  */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class RingSuccessionTest {
   private static final TestRing RING = Rings.SMALL;
   private static final RingForge FORGE = new RingForge(RING);

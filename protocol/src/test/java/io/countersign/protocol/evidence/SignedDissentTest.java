@@ -11,6 +11,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** A person's signed no under a ring: each check by its name. */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class SignedDissentTest {
   private static final TestRing RING = Rings.SMALL;
   private static final Instant NOW = Instant.now();

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The signature made from a bundle, by somebody who has nothing else (M3, M17). */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class CombineTest {
   private static final TestRing RING = TestRing.of(3, 4, 2, 2);
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);

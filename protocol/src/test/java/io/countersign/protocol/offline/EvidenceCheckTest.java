@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Whatever is altered, left out, doubled or taken from elsewhere is found by a check of its own.
  */
+@SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCheckTest {
   private static final TestRing RING = TestRing.of(2, 3, 3, 2);
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);

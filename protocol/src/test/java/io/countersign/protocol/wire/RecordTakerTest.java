@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** How a node takes the next record; what would run beside it runs when the test says so (I3). */
+@SuppressWarnings("FutureReturnValueIgnored") // Some steps are left unfinished on purpose.
 class RecordTakerTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 

@@ -34,6 +34,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A 2-of-3 ring with six agents on one node, and the keys of its parties, made once. */
+@SuppressWarnings("ArrayRecordComponent") // The records are never compared.
 final class Fixture {
   static final List<String> DEVICES = List.of("amber", "birch", "cobalt");
   static final String AGENTS = "agents";
