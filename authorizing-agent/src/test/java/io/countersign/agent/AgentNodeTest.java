@@ -106,7 +106,7 @@ class AgentNodeTest {
       assertThat(probe()).isNotNull();
     }
     restart();
-    assertThat(fixture.replayed().toString()).doesNotContain("front:full");
+    assertThat(fixture.replayed().toString()).contains("envelope:").doesNotContain("front:full");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.countersign.deploy.config.NodeConfig.Part;
 import io.countersign.deploy.config.NodeConfig.TlsFiles;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentState;
@@ -43,6 +44,7 @@ public final class NodeConfigReader {
     Problems problems = new Problems();
     if (problems.trusted("configuration", file)) {
       Config config = Hocon.parse(file, problems);
+      refuseLaterVersion(config, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");
         NodeConfig read = read(new Fields(config, "", base, problems), problems);
@@ -69,6 +71,7 @@ public final class NodeConfigReader {
     String heading = "Requests cannot be made with " + file;
     if (problems.trusted("configuration", file)) {
       Config config = Hocon.parse(file, problems);
+      refuseLaterVersion(config, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");
         ClientConfig read = client(new Fields(config, "", base, problems), base, problems);
@@ -116,7 +119,17 @@ public final class NodeConfigReader {
   private static void version(Fields fields, Problems problems) {
     int version = fields.number("version");
     if (version != VERSION) {
-      problems.add("version is " + version + ", this program knows " + VERSION);
+      problems.add(Versions.unreadable(version, VERSION));
+    }
+  }
+
+  /** A later version is reported alone, because its keys would all be called unknown. */
+  private static void refuseLaterVersion(Config config, Problems problems) {
+    if (problems.isEmpty()
+        && config.root().get("version") != null
+        && config.root().get("version").unwrapped() instanceof Integer version
+        && version > VERSION) {
+      problems.add(Versions.unreadable(version, VERSION));
     }
   }
 

@@ -8,6 +8,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Client sockets of a test, and whether the server has closed them. */
 public final class OpenSockets {
@@ -17,10 +18,18 @@ public final class OpenSockets {
 
   /** Waits until the server has closed all but so many, and returns those that are open. */
   public static List<Socket> awaitAtMost(int limit, List<? extends Socket> sockets) {
+    return awaitAtMost(limit, sockets, OpenSockets::isClosed);
+  }
+
+  /**
+   * @param closed asked of each open socket, again and again
+   */
+  public static List<Socket> awaitAtMost(
+      int limit, List<? extends Socket> sockets, Predicate<Socket> closed) {
     long end = System.nanoTime() + PATIENCE.toNanos();
     List<Socket> open = new ArrayList<>(sockets);
     while (open.size() > limit && System.nanoTime() - end < 0) {
-      open.removeIf(OpenSockets::isClosed);
+      open.removeIf(closed);
     }
     assertThat(open.size()).as("open connections").isLessThanOrEqualTo(limit);
     return open;

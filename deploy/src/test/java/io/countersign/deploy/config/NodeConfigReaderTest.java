@@ -225,7 +225,7 @@ class NodeConfigReaderTest {
   @Test
   void namesEverythingThatIsWrongAtOnce() throws IOException {
     String bad =
-        GOOD.replace("version = 1", "version = 2")
+        GOOD.replace("version = 1", "version = 0")
             .replace("node = amber", "node = \"Amber!\"")
             .replace("port = 25520", "port = 99999")
             .replace("log = log\n", "logg = log\n");
@@ -233,12 +233,20 @@ class NodeConfigReaderTest {
     ConfigException failure = refusal(bad);
 
     assertThat(failure.problems())
-        .anyMatch(p -> p.contains("version is 2"))
+        .anyMatch(p -> p.contains("version 0 does not exist"))
         .anyMatch(p -> p.contains("node must be"))
         .anyMatch(p -> p.contains("port must be in 1..65535"))
         .anyMatch(p -> p.contains("log is missing"))
         .anyMatch(p -> p.contains("logg is not a setting"));
     assertThat(failure.permissionsOnly()).isFalse();
+  }
+
+  @Test
+  void reportsALaterVersionWithoutItsUnknownKeys() throws IOException {
+    assertThat(refusal(GOOD.replace("version = 1", "version = 2, later = 1")).problems())
+        .singleElement()
+        .asString()
+        .contains("upgrade Countersign");
   }
 
   @Test

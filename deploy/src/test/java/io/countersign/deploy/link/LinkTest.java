@@ -169,9 +169,12 @@ class LinkTest {
     List<Socket> strangers = new ArrayList<>();
     try {
       for (int i = 0; i < ConnectionLimits.MAX_PENDING + 20; i++) {
-        strangers.add(new Socket(InetAddress.getByName(address.host()), address.port()));
+        Socket stranger = new Socket(InetAddress.getByName(address.host()), address.port());
+        strangers.add(stranger);
+        // The header of a TLS record of 16,000 bytes.
+        stranger.getOutputStream().write(new byte[] {0x16, 3, 3, 0x3e, (byte) 0x80});
       }
-      OpenSockets.awaitAtMost(ConnectionLimits.MAX_PENDING, strangers);
+      OpenSockets.awaitAtMost(ConnectionLimits.MAX_PENDING, strangers, LinkTest::isClosedAfterAByte);
       try (LinkClient client = client(TestRing.server(1))) {
         heard.await(true);
         assertThat(client.send(ONE).toCompletableFuture().get()).isTrue();
@@ -213,6 +216,16 @@ class LinkTest {
     byte[] badName = content.clone();
     badName[1] = '/';
     assertThatThrownBy(() -> LinkCodec.fromDevice(badName)).isInstanceOf(WireException.class);
+  }
+
+  /** The byte keeps the idle timeout from closing the connection. */
+  private static boolean isClosedAfterAByte(Socket stranger) {
+    try {
+      stranger.getOutputStream().write(0);
+      return OpenSockets.isClosed(stranger);
+    } catch (IOException e) {
+      return true;
+    }
   }
 
   private LinkClient client(String party) {
