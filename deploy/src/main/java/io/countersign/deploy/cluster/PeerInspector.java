@@ -1,6 +1,7 @@
 package io.countersign.deploy.cluster;
 
 import io.countersign.protocol.evidence.Ring;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
@@ -47,7 +48,14 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
 
   private Ring.Party party() {
     try {
-      return ring.partyOfTls(engine.getSession().getPeerCertificates()[0].getEncoded())
+      Certificate shown = engine.getSession().getPeerCertificates()[0];
+      return ring.partyOfTls(shown.getEncoded())
+          // A node that missed a renewal sees reissued certificates for the keys that it knows.
+          .or(
+              () ->
+                  ring.parties().stream()
+                      .filter(party -> party.tls().getPublicKey().equals(shown.getPublicKey()))
+                      .findFirst())
           .orElseThrow(() -> new ForbiddenFrameException("a certificate that is not pinned"));
     } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
       throw new ForbiddenFrameException("no certificate");

@@ -174,7 +174,8 @@ class LinkTest {
         // The header of a TLS record of 16,000 bytes.
         stranger.getOutputStream().write(new byte[] {0x16, 3, 3, 0x3e, (byte) 0x80});
       }
-      OpenSockets.awaitAtMost(ConnectionLimits.MAX_PENDING, strangers, LinkTest::isClosedAfterAByte);
+      OpenSockets.awaitAtMost(
+          ConnectionLimits.MAX_PENDING, strangers, LinkTest::isClosedAfterAByte);
       try (LinkClient client = client(TestRing.server(1))) {
         heard.await(true);
         assertThat(client.send(ONE).toCompletableFuture().get()).isTrue();

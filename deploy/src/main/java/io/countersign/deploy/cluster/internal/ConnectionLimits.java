@@ -4,7 +4,7 @@ import akka.actor.ActorSystem;
 import akka.actor.Cancellable;
 import io.countersign.deploy.tls.ForwardingEngine;
 import java.nio.ByteBuffer;
-import java.security.cert.Certificate;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -42,7 +42,10 @@ public final class ConnectionLimits {
   private final Duration handshakeTimeout;
   private final Set<TlsConnection> silent = new LinkedHashSet<>();
   private final Set<TlsConnection> handshaking = new LinkedHashSet<>();
-  private final Map<Certificate, Set<TlsConnection>> established = new HashMap<>();
+
+  /** By key, because a node can issue any number of certificates for its key. */
+  private final Map<PublicKey, Set<TlsConnection>> established = new HashMap<>();
+
   private final Map<TlsConnection, Cancellable> timeouts = new HashMap<>();
   private long nextWarning = System.nanoTime();
 
@@ -77,7 +80,7 @@ public final class ConnectionLimits {
     }
   }
 
-  private synchronized void authenticated(TlsConnection connection, Certificate peer) {
+  private synchronized void authenticated(TlsConnection connection, PublicKey peer) {
     if (removePending(connection)) {
       add(
           established.computeIfAbsent(peer, unused -> new LinkedHashSet<>()),
@@ -154,7 +157,7 @@ public final class ConnectionLimits {
     private SSLEngineResult reported(SSLEngineResult result) throws SSLException {
       if (!finished && result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.FINISHED) {
         finished = true;
-        authenticated(connection, getSession().getPeerCertificates()[0]);
+        authenticated(connection, getSession().getPeerCertificates()[0].getPublicKey());
       }
       return result;
     }
