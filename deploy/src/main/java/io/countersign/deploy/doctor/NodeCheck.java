@@ -196,7 +196,7 @@ final class NodeCheck {
 
   /** Whether the node could listen; it does not run now. */
   private static Diagnosis address(NodeConfig config) {
-    Endpoint listen = config.listen();
+    Endpoint listen = config.bind().listen();
     if (config.role() == Role.HEARTBEAT || config.role() == Role.SATELLITE) {
       return Diagnosis.good("address", listen + " is for datagrams");
     }
@@ -211,7 +211,8 @@ final class NodeCheck {
               + " cannot be used ("
               + e.getMessage()
               + "): find the program that has it with 'ss -ltnp' and end it, or bring the address"
-              + " up on this machine");
+              + " up on this machine, or add bind { host = \"0.0.0.0\" } to node.conf if others"
+              + " reach it through NAT");
     }
   }
 }
