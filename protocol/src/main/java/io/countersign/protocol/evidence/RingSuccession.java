@@ -146,11 +146,17 @@ final class RingSuccession {
     require(
         left >= need,
         "it leaves %d devices with their quorum for the key swa, which needs %d%s"
-            .formatted(left, need, hasExpiredCards(next) ? "; cards have expired: run 'countersign admin renew --all' first" : ""));
+            .formatted(
+                left,
+                need,
+                hasExpiredCards(next)
+                    ? "; cards have expired: run 'countersign admin renew --all' first"
+                    : ""));
   }
 
   private static boolean hasExpiredCards(RingView ring) {
-    return ring.agents.values().stream().anyMatch(agent -> !ring.revokes(agent) && agent.notAfter() <= ring.record.issued());
+    return ring.agents.values().stream()
+        .anyMatch(agent -> !ring.revokes(agent) && agent.notAfter() <= ring.record.issued());
   }
 
   private static boolean has(RingView ring, Role role) {
