@@ -111,6 +111,24 @@ class ClusterPortTest {
     assertThat(Cluster.get(coordinator).selfMember().status()).isEqualTo(MemberStatus.up());
   }
 
+  @Test
+  void aMemberIsKnownByItsKeyWhenOneSideMissedARenewal() throws Exception {
+    nodes.pinReissued(OTHER);
+    coordinator();
+    try (ServerSocket own =
+        new ServerSocket(nodes.address(OTHER).port(), 10, InetAddress.getLoopbackAddress())) {
+      own.setSoTimeout((int) PATIENCE.toMillis());
+      Socket member = member();
+      OutputStream out = member.getOutputStream();
+      out.write("AKKA\2".getBytes(StandardCharsets.US_ASCII));
+      out.write(withLength(new Frames(nodes.ring(), OTHER, COORDINATOR).handshake(OTHER)));
+
+      sockets.add(own.accept()); // The node calls back to answer the handshake.
+
+      assertThat(OpenSockets.isClosed(member)).isFalse();
+    }
+  }
+
   /** Artery fails a stream on which the called side speaks, and counts such failures. */
   @Test
   void aMemberThatBreaksTheNodesOwnConnectionsDoesNotEndIt() throws IOException {

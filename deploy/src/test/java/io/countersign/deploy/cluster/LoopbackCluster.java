@@ -14,6 +14,7 @@ import io.countersign.deploy.cluster.internal.ConnectionLimits;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
+import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -24,15 +25,20 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /** Nodes of a test ring in this process, with the product's transport, on free loopback ports. */
 final class LoopbackCluster implements AutoCloseable {
@@ -47,7 +53,7 @@ final class LoopbackCluster implements AutoCloseable {
       "akka.coordinated-shutdown.run-by-actor-system-terminate = off\n";
 
   private final Path folder;
-  private final Ring ring;
+  private Ring ring;
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private Duration handshakeTimeout = Duration.ofMinutes(10);
 
@@ -63,19 +69,34 @@ final class LoopbackCluster implements AutoCloseable {
     for (ServerSocket socket : reserved) {
       socket.close();
     }
-    RingForge forge = new RingForge(KEYS);
-    this.ring =
-        forge.open(
-            forge.withParties(
-                parties ->
-                    parties.stream()
-                        .map(p -> at(p, addresses.getOrDefault(p.name(), p.address())))
-                        .toList()));
+    this.ring = forged(p -> with(p, addresses.getOrDefault(p.name(), p.address()), p.tls()));
   }
 
-  private static RingRecord.PartyEntry at(RingRecord.PartyEntry p, String address) {
+  /** Nodes that start from now on know another certificate for the key of this party. */
+  void pinReissued(String name) throws CertificateEncodingException {
+    Instant now = Instant.now();
+    X509Certificate reissued =
+        TlsIdentity.fresh("issuer", now, Duration.ofDays(1))
+            .reissue(ring.party(name).orElseThrow().tls(), now.plus(Duration.ofDays(1)));
+    String tls = HexFormat.of().formatHex(reissued.getEncoded());
+    Ring before = ring;
+    ring =
+        forged(
+            p ->
+                with(
+                    p,
+                    before.party(p.name()).orElseThrow().address(),
+                    p.name().equals(name) ? tls : p.tls()));
+  }
+
+  private static Ring forged(UnaryOperator<RingRecord.PartyEntry> change) {
+    RingForge forge = new RingForge(KEYS);
+    return forge.open(forge.withParties(parties -> parties.stream().map(change).toList()));
+  }
+
+  private static RingRecord.PartyEntry with(RingRecord.PartyEntry p, String address, String tls) {
     return new RingRecord.PartyEntry(
-        p.name(), p.role(), address, p.identity(), p.agreement(), p.tls(), "", false);
+        p.name(), p.role(), address, p.identity(), p.agreement(), tls, "", false);
   }
 
   Ring ring() {
