@@ -48,9 +48,9 @@ final class DemoSteps {
     }
     Console.say(
         "   both modes gave the same " + parallel.length() + " octets: one key, one signature");
-    OutputFile.of(files.signature().toString(), OutputFile.Existing.REPLACE, List.of(files.file()))
-        .write(parallel);
-    OutputFile.of(files.publicKey().toString(), OutputFile.Existing.REPLACE, List.of(files.file()))
+    files.output(files.signature()).write(parallel);
+    files
+        .output(files.publicKey())
         .write(Octets.of(PublicKeyFile.pem(key).getBytes(StandardCharsets.US_ASCII)));
     loseDevices(parallel);
     verify();
