@@ -84,6 +84,7 @@ final class HaltedNode {
   }
 
   private Behavior<Message> onWire(FromWire wire, Halt halt) {
+    wire.release().run();
     try {
       EnvelopeOpener.Opened opened = opener.open(wire.sealed());
       if (opened.message() instanceof AgentProtocol message) {
