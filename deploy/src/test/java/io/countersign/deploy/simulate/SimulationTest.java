@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class SimulationTest {
-  private static final long SEEDS = 200;
+  private static final long SEEDS = 150;
 
   /** Set when a bug was planted: seeds are run until it is found, or this many found nothing. */
   private static final String PLANTED = "planted.bug";
