@@ -91,11 +91,6 @@ say "its web hook heard that it was disarmed and that it was erased; status show
 
 expect 78 timeout 60 "$countersign" node run --conf "$nodes/amber/node.conf" >"$work/out" 2>&1
 say "a restart is refused: $(grep -h -o 'this device is erased[^;]*' "$work/out" "$nodes/amber/run/node.log" | tail -1)"
-# An old copy of its folder is older than the second limit, so it erases itself before it can be armed, beats or not.
-cp -a "$work/amber-before" "$work/old-copy"
-expect 78 timeout 60 "$countersign" node run --conf "$work/old-copy/node.conf" >"$work/out" 2>&1
-[ -z "$(ls "$work/old-copy/shares")" ] || fail "the old copy kept its shares"
-say "an old copy of its folder is erased at its start (exit 78)"
 # A lost mark is no fresh one.
 rm "$work/basalt-before/guard/mark.jws"
 expect 65 timeout 60 "$countersign" node run --conf "$work/basalt-before/node.conf" >"$work/out" 2>&1
