@@ -238,6 +238,53 @@
       <build>
         <plugins>
           <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.7.1</version>
+            <executions>
+              <execution>
+                <id>notices</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/dist</outputDirectory>
+                  <fileTemplate>${project.basedir}/src/dist/doc/third-party.ftl</fileTemplate>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <excludedGroups>io.countersign</excludedGroups>
+                  <failOnMissing>true</failOnMissing>
+                  <force>true</force>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <id>documents</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <!-- A package has the manual in docs/, so the README's links lead there. -->
+                    <copy file="../README.md" todir="${project.build.directory}/dist" overwrite="true" encoding="UTF-8">
+                      <filterchain>
+                        <replacestring from="deploy/docs" to="docs"/>
+                      </filterchain>
+                    </copy>
+                    <gzip src="src/dist/doc/changelog" destfile="${project.build.directory}/dist/changelog.gz"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
             <version>3.7.1</version>
@@ -289,6 +336,14 @@
                       <type>file</type>
                       <src>${project.basedir}/src/dist/systemd/countersign@.service</src>
                       <dst>/lib/systemd/system/countersign@.service</dst>
+                    </data>
+                    <data>
+                      <type>files</type>
+                      <paths>
+                        <path>${project.basedir}/src/dist/doc/copyright</path>
+                        <path>${project.build.directory}/dist/changelog.gz</path>
+                      </paths>
+                      <dst>/usr/share/doc/countersign</dst>
                     </data>
                     <data>
                       <type>link</type>

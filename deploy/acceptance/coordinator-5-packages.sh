@@ -10,6 +10,7 @@ dpkg-deb -f "$root/deploy/target/countersign.deb" Package Version Depends | sed 
 installed=$(echo "$work"/opt/countersign-*/bin/countersign)
 [ "$("$installed" --version)" = "$("$work/deb/usr/bin/countersign" --version)" ] || fail "two versions"
 countersign=$installed
+. "$(dirname "$0")/package-contents.sh"
 
 unit="$work/deb/lib/systemd/system/countersign@.service"
 command=$(sed -n 's/^ExecStart=//p' "$unit" | sed -e "s#^/#$work/deb/#" -e "s#/var/lib/countersign/%i#$nodes/amber#")

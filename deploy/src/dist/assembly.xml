@@ -38,7 +38,10 @@
       <source>../LICENSE</source>
     </file>
     <file>
-      <source>../README.md</source>
+      <source>${project.build.directory}/dist/README.md</source>
+    </file>
+    <file>
+      <source>${project.build.directory}/dist/THIRD-PARTY.txt</source>
     </file>
   </files>
 </assembly>

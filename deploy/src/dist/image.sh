@@ -24,7 +24,7 @@ printf 'root:x:0:\ncountersign:x:10001:\n' >"$root/etc/group"
 
 # Sorted as bin/countersign has it, for the hash of the software.
 path=$(cd "$root" && ls -d opt/countersign/lib/*.jar | sed 's#^#/#' | paste -sd:)
-options='"-Xms16m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-Dcountersign.log=INFO", "-Dcountersign.log.form=json"'
+options='"-Xms16m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow", "-Dcountersign.log=INFO", "-Dcountersign.log.form=json"'
 tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf "$work/layer.tar" -C "$root" .
 cat >"$work/config.json" <<JSON
 {"architecture": "$(dpkg --print-architecture)", "os": "linux", "created": "1970-01-01T00:00:00Z",
