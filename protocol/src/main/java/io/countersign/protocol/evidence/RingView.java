@@ -41,6 +41,12 @@ final class RingView {
 
   final PendingChanges pending;
 
+  /**
+   * Checking a large new key takes longer than a coordinator waits for a vote, so a further attempt
+   * at the same record must not start that check again.
+   */
+  private final Memo<Octets, RingView> successors = new Memo<>(2, this::resolve);
+
   private RingView(
       RingRecord record,
       Octets hash,
@@ -101,8 +107,8 @@ final class RingView {
           "ring-record:pin",
           "the record has hash " + jws.payloadSha256().hex() + ", node.conf pins " + pin.hex());
     }
-    check(version(jws) == RingRecord.VERSION, "record number 0 is written in version 1");
-    RingRecord record = read(jws);
+    check(version(jws.payload()) == RingRecord.VERSION, "record number 0 is written in version 1");
+    RingRecord record = read(jws.payload());
     check(record.sequence() == 0, "a pinned record has number 0, got " + record.sequence());
     check(
         record.previous().equals(RingRecord.NO_PREVIOUS),
@@ -133,10 +139,14 @@ final class RingView {
 
   /** As {@link #next(String)}, without looking at the signature. */
   RingView nextUnsigned(Jws jws) {
-    if (version(jws) == RingRecord.VERSION) {
-      return next(read(jws), jws.payloadSha256());
+    return successors.of(jws.payload());
+  }
+
+  private RingView resolve(Octets payload) {
+    if (version(payload) == RingRecord.VERSION) {
+      return next(read(payload), payload.sha256());
     }
-    RingRecordV2 part = Json.read("ring-record", jws.payload().toByteArray(), RingRecordV2.class);
+    RingRecordV2 part = Json.read("ring-record", payload.toByteArray(), RingRecordV2.class);
     RingRecord unchanged =
         part.with(record.parties(), record.agents(), record.keys(), record.guards());
     RingSuccession.checkFollows(this, unchanged);
@@ -144,12 +154,12 @@ final class RingView {
     if (part.completesChanges()) {
       byte[] json = changes.text().getBytes(StandardCharsets.US_ASCII);
       RecordDelta delta = Json.read("ring-record", json, RecordDelta.class);
-      return next(delta.applyTo(record, part), jws.payloadSha256(), part.v());
+      return next(delta.applyTo(record, part), payload.sha256(), part.v());
     }
     check(
         part.issued() == record.issued(),
         "a record that does not complete its changes keeps the time of the one before it");
-    return new RingView(unchanged, jws.payloadSha256(), Optional.of(this), part.v(), changes);
+    return new RingView(unchanged, payload.sha256(), Optional.of(this), part.v(), changes);
   }
 
   /**
@@ -183,12 +193,12 @@ final class RingView {
     return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS);
   }
 
-  private static int version(Jws jws) {
-    return Json.version("ring-record", jws.payload().toByteArray(), RingRecordV2.VERSION);
+  private static int version(Octets payload) {
+    return Json.version("ring-record", payload.toByteArray(), RingRecordV2.VERSION);
   }
 
-  private static RingRecord read(Jws jws) {
-    return Json.read("ring-record", jws.payload().toByteArray(), RingRecord.class);
+  private static RingRecord read(Octets payload) {
+    return Json.read("ring-record", payload.toByteArray(), RingRecord.class);
   }
 
   private void requireSigned(Jws jws) {

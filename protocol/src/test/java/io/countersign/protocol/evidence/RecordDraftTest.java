@@ -112,6 +112,16 @@ class RecordDraftTest {
   }
 
   @Test
+  void aRecordIsCheckedOnceButItsSignatureEveryTime() {
+    Jws.Unsigned unsigned = RecordDraft.of(ring, newKey(), 2, ROOMY).unsigned();
+
+    assertThat(asked(unsigned.octets()).further().get(0))
+        .isSameAs(asked(unsigned.octets()).further().get(0));
+    assertThatThrownBy(() -> ring.next(unsigned.with(new byte[256]).text()))
+        .hasMessageStartingWith("ring-record:signature");
+  }
+
+  @Test
   void aPartCannotMoveTheRingsTime() {
     refused("keeps the time", part(ring.record().issued() + 1, 10, 0, "{"));
   }
