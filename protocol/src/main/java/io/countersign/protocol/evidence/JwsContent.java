@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
  */
 final class JwsContent {
   private static final Pattern NOT_BASE64 = Pattern.compile("[^A-Za-z0-9+/_-]+");
+  private static final Pattern NOT_TEXT = Pattern.compile("[\\x00\\ufeff\\ufffd]+");
   private static final Pattern BASE64URL = Pattern.compile("[A-Za-z0-9_-]*");
   private static final Pattern PAYLOAD = Pattern.compile("[A-Za-z0-9_-]*+(\\.[A-Za-z0-9_-]*+)?");
   private static final Pattern ESCAPE = Pattern.compile("\\\\u([0-9a-fA-F]{4})");
@@ -39,7 +41,7 @@ final class JwsContent {
       return Optional.empty();
     }
     String encoded = text.substring(0, dot);
-    String json = decode(encoded).replace("\ufeff", "").stripLeading();
+    String json = asJson(decode(encoded));
     String header = json.startsWith("{") ? unescape(json) : "";
     return ALGORITHM.matcher(header).find()
         ? Optional.of(new JwsContent(encoded, header, text.substring(dot + 1)))
@@ -53,12 +55,18 @@ final class JwsContent {
 
   /**
    * As {@link ContentKind#ofSigningInput}. With {@code b64} false the payload is any text (RFC
-   * 7797). Otherwise a second dot starts the signature, unless all parts together decode to text: a
-   * verifier that splits at the last dot would take that for the payload.
+   * 7797). Otherwise a second dot starts the signature, unless all parts together decode to text,
+   * or to a JSON object that the first part does not complete: a verifier that splits at the last
+   * dot would take that for the payload.
    */
   Optional<ContentKind> signingInput() {
+    int dot = rest.indexOf('.');
+    byte[] joined = decode(rest);
     boolean signed =
-        !isUnencoded() && rest.indexOf('.') >= 0 && decode(rest).indexOf('\ufffd') >= 0;
+        !isUnencoded()
+            && dot >= 0
+            && !isUtf8(joined)
+            && (!asJson(joined).startsWith("{") || isJson(decode(rest.substring(0, dot))));
     return signed ? Optional.empty() : Optional.of(claimedKind());
   }
 
@@ -83,10 +91,29 @@ final class JwsContent {
     }
   }
 
-  private static String decode(String base64) {
+  private static byte[] decode(String base64) {
     String digits = NOT_BASE64.matcher(base64).replaceAll("").replace('-', '+').replace('_', '/');
     int end = digits.length() % 4 == 1 ? digits.length() - 1 : digits.length();
-    return new String(Base64.getDecoder().decode(digits.substring(0, end)), StandardCharsets.UTF_8);
+    return Base64.getDecoder().decode(digits.substring(0, end));
+  }
+
+  /** The ASCII skeleton of JSON text in UTF-8, UTF-16 or UTF-32, with or without a mark. */
+  private static String asJson(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return NOT_TEXT.matcher(text).replaceAll("").stripLeading();
+  }
+
+  private static boolean isUtf8(byte[] bytes) {
+    return Arrays.equals(
+        new String(bytes, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), bytes);
+  }
+
+  private static boolean isJson(byte[] bytes) {
+    try {
+      return Json.read("jws", bytes, JsonNode.class).isObject();
+    } catch (EvidenceException e) {
+      return false;
+    }
   }
 
   private static String unescape(String json) {

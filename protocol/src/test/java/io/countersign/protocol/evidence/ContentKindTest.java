@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -233,5 +234,28 @@ class ContentKindTest {
       throw new IllegalArgumentException(name);
     }
     return sample;
+  }
+
+  @Test
+  void aJwsSigningInputStaysOneInAnyDisguise() {
+    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+    String alg = "{\"alg\":\"RS256\"}";
+    String header = base64.encodeToString(alg.getBytes(StandardCharsets.UTF_8));
+    String wide = base64.encodeToString(alg.getBytes(StandardCharsets.UTF_16LE));
+    String replacement =
+        base64.encodeToString("{\"a\":\"\ufffd\"}".getBytes(StandardCharsets.UTF_8));
+    String invalid =
+        base64.encodeToString("{\"a\":\"\u00ff\"}".getBytes(StandardCharsets.ISO_8859_1));
+
+    for (String input :
+        new String[] {
+          wide + "." + replacement,
+          header + "." + replacement.substring(0, 4) + "." + replacement.substring(4),
+          header + "." + invalid.substring(0, 4) + "." + invalid.substring(4)
+        }) {
+      assertThat(ContentKind.ofSigningInput(input.getBytes(StandardCharsets.US_ASCII)))
+          .as(input)
+          .contains(ContentKind.JWS);
+    }
   }
 }
