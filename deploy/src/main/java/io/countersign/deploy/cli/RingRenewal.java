@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.KeyProof;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,17 +95,27 @@ final class RingRenewal {
     Map<String, String> certificates = new TreeMap<>();
     for (Ring.Party party : ring.parties()) {
       if (!party.revoked() && party.tls().getNotAfter().toInstant().isBefore(until)) {
-        // A local party may hold its former key only; that is then the one to keep.
+        Optional<TlsIdentity> own =
+            local.tlsKey(party.name(), ring).filter(key -> isOf(party, key.certificate()));
+        X509Certificate kept = toKeep(party, own.map(TlsIdentity::certificate));
         X509Certificate renewed =
-            local
-                .tlsKey(party.name(), ring)
-                .filter(own -> isOf(party, own.certificate()))
-                .map(own -> own.reissue(own.certificate(), until))
-                .orElseGet(() -> oneTime.reissue(party.tls(), until));
+            own.filter(key -> key.certificate().equals(kept)).orElse(oneTime).reissue(kept, until);
         certificates.put(party.name(), hex(renewed));
       }
     }
     return certificates;
+  }
+
+  /**
+   * The certificate whose key gets the new one. The current certificate becomes the former one, so
+   * choosing it drops the former key: that needs a sign that the party holds the current key.
+   */
+  private static X509Certificate toKeep(Ring.Party party, Optional<X509Certificate> held) {
+    X509Certificate current = party.tls();
+    if (KeyProof.isIn(current, party) || held.equals(Optional.of(current))) {
+      return current;
+    }
+    return party.formerTls().orElse(current);
   }
 
   private static boolean isOf(Ring.Party party, X509Certificate certificate) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +44,7 @@ class RingRenewalTest {
     RingChange change = prepare(LATER).of(ring);
     RingRecord record = change.record(LATER);
 
-    ProposedRecord.check(record, ring, LATER);
+    ProposedRecord.check(record, ring, LATER, /* asIssued= */ false);
     assertThat(Renewal.requestName(ring, record)).isEqualTo("renewal-2-of-test");
     MADE.take(ring, change);
 
@@ -93,6 +94,22 @@ class RingRenewalTest {
                     TestRing.freshCertificate(before.name()),
                     false))
         .hasMessageContaining("could be locked out");
+  }
+
+  @Test
+  void aRenewalKeepsTheFormerKeyUnlessThePartyIsKnownToHoldTheCurrentOne() throws IOException {
+    X509Certificate held = ring.party(TestRing.COORDINATOR).orElseThrow().tls();
+    X509Certificate wrong = TestRing.freshCertificate(TestRing.COORDINATOR);
+    MADE.take(ring, RingChange.of(ring).renew(TestRing.COORDINATOR, wrong, true));
+
+    for (Instant now : new Instant[] {LATER, LATER.plus(Duration.ofDays(800))}) {
+      MADE.take(ring, prepare(now).of(ring));
+
+      Ring.Party after = ring.party(TestRing.COORDINATOR).orElseThrow();
+      assertThat(after.tls().getNotAfter()).isAfter(now);
+      assertThat(Stream.of(after.tls(), after.formerTls().orElseThrow()))
+          .anyMatch(pinned -> pinned.getPublicKey().equals(held.getPublicKey()));
+    }
   }
 
   private RingRenewal prepare(Instant now) throws IOException {
