@@ -443,18 +443,18 @@
             <inherited>false</inherited>
             <configuration>
               <oldVersions>
-                <oldVersion><file><path>${env.RELEASED}/protocol/target/protocol-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
-                <oldVersion><file><path>${env.RELEASED}/signing-device/target/signing-device-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
-                <oldVersion><file><path>${env.RELEASED}/authorizing-agent/target/authorizing-agent-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
-                <oldVersion><file><path>${env.RELEASED}/coordinator/target/coordinator-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
-                <oldVersion><file><path>${env.RELEASED}/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></file></oldVersion>
+                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/protocol/target/protocol-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/signing-device/target/signing-device-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/authorizing-agent/target/authorizing-agent-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/coordinator/target/coordinator-0.1.0-SNAPSHOT.jar</path></oldVersion>
+                <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASED}/deploy/target/deploy-0.1.0-SNAPSHOT.jar</path></oldVersion>
               </oldVersions>
               <newVersions>
-                <newVersion><file><path>${project.basedir}/protocol/target/protocol-${project.version}.jar</path></file></newVersion>
-                <newVersion><file><path>${project.basedir}/signing-device/target/signing-device-${project.version}.jar</path></file></newVersion>
-                <newVersion><file><path>${project.basedir}/authorizing-agent/target/authorizing-agent-${project.version}.jar</path></file></newVersion>
-                <newVersion><file><path>${project.basedir}/coordinator/target/coordinator-${project.version}.jar</path></file></newVersion>
-                <newVersion><file><path>${project.basedir}/deploy/target/deploy-${project.version}.jar</path></file></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/protocol/target/protocol-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/signing-device/target/signing-device-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/authorizing-agent/target/authorizing-agent-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/coordinator/target/coordinator-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/target/deploy-${project.version}.jar</path></newVersion>
               </newVersions>
               <parameter>
                 <skipPomModules>false</skipPomModules>
