@@ -91,7 +91,7 @@ final class RequestCheck {
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
     requireDocument(signed, key, ask.content());
-    ProposedRecord.check(request, ask.content(), ring, now);
+    ProposedRecord.check(request, ask.content(), ring, now, /* asIssued= */ true);
     long issued = now.getEpochSecond();
     long expires = Math.min(request.notAfter(), Renewal.cardEnd(listed(), request));
     check(expires > issued, "request:expired", "valid for less than a second more");

@@ -27,7 +27,7 @@ final class ExpiryCheck {
       ring.key(request.key()).ifPresent(key -> requireCards(key, ring, now));
       ring.party(request.requester()).ifPresent(requester -> requireCertificate(requester, now));
     }
-    ProposedRecord.check(request, content.orElse(null), ring, now);
+    ProposedRecord.check(request, content.orElse(null), ring, now, /* asIssued= */ true);
   }
 
   private static void requireCertificate(Ring.Party requester, Instant now) {

@@ -5,6 +5,7 @@ import io.countersign.device.DeviceRecord.Proved;
 import io.countersign.device.DeviceRecord.Voted;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -201,8 +202,10 @@ final class DeviceCore {
     List<String> approvals =
         quorum.require(checked.key(), checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
-    ProposedRecord.check(checked.request().request(), prepare.content(), ring, now);
-    step.state().ledger().requirePromised(ringRecord, checked.request().request(), now);
+    SigningRequest request = checked.request().request();
+    boolean repeated = step.state().ledger().promise().isFor(ringRecord, request.dochash());
+    ProposedRecord.check(request, prepare.content(), ring, now, repeated);
+    step.state().ledger().requirePromised(ringRecord, request, now);
     AttemptLedger roomy = room.require(step.state().ledger(), checked, ringRecord, now);
     Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));
     Voted vote =

@@ -52,12 +52,17 @@ record RecordPromise(
     }
   }
 
+  /** Tells whether the device's last vote for a record was for exactly this one. */
+  boolean isFor(long record, Octets dochash) {
+    return record == sequence && digest.equals(dochash);
+  }
+
   /** After a vote. */
   RecordPromise voted(long record, Octets dochash, Octets of, long notAfter) {
     if (record == 0 || record < sequence) {
       return this;
     }
-    boolean same = record == sequence && digest.equals(dochash);
+    boolean same = isFor(record, dochash);
     Set<Octets> all = new HashSet<>(same ? requests : Set.of());
     all.add(of);
     return new RecordPromise(

@@ -99,6 +99,34 @@ class ExpiredCardsTest {
   }
 
   @Test
+  void theRecordThatItIsBoundToStaysSignableAfterADateInItHasPassed() {
+    device.now = Bench.NOW;
+    Instant soon = Bench.NOW.plus(Duration.ofDays(1));
+    RingRecord honest = RingChange.of(ring).revoke(TestRing.VISITOR).record(Bench.NOW);
+    RingRecord record =
+        new RingRecord(
+            honest.v(),
+            honest.ring(),
+            honest.sequence(),
+            honest.previous(),
+            honest.issued(),
+            honest.parties(),
+            honest.agents().stream()
+                .map(a -> a.name().equals("agent-5-1") ? a.until(soon.getEpochSecond()) : a)
+                .toList(),
+            honest.keys(),
+            honest.guards());
+    byte[] document = document(record);
+    SignedRequest first = RecordRequests.named(Bench.TEST_RING, "record", document, device.now);
+    device.ask(prepare(first, document), Voted.class);
+    device.ask(new TestAttempt(first, plan(first)).signPartially(), PartiallySigned.class);
+
+    device.now = soon.plus(Duration.ofDays(30));
+
+    device.ask(prepare("record", record), Voted.class);
+  }
+
+  @Test
   void refusesARecordDatedInTheFuture() {
     device.now = Bench.NOW;
     RingRecord ahead =

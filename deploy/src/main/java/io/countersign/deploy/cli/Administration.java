@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,6 +238,13 @@ final class Administration {
           && hasAcceptableDates(before)) {
         return before;
       }
+      if (before.sequence() == wanted.sequence()) {
+        // Devices may be bound to it, and then sign no other record of that number.
+        Files.move(
+            file,
+            file.resolveSibling("begun-" + before.sequence() + "-" + before.issued() + ".json"),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
     }
     PrivateFiles.folder(session.keys().records().path());
     PrivateFiles.replace(file, new String(Json.write(wanted), StandardCharsets.UTF_8));
@@ -246,7 +254,7 @@ final class Administration {
   /** False for a record that devices now refuse, such as one made while the clock was ahead. */
   private boolean hasAcceptableDates(RingRecord begun) {
     try {
-      ProposedRecord.check(begun, session.ring(), clock.instant());
+      ProposedRecord.check(begun, session.ring(), clock.instant(), /* asIssued= */ true);
       return true;
     } catch (EvidenceException e) {
       return !e.check().equals(ProposedRecord.DATE);

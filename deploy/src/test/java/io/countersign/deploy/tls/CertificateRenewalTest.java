@@ -141,7 +141,10 @@ class CertificateRenewalTest {
   private void propose(String party, X509Certificate certificate, boolean keepFormer) {
     Instant now = NOW.plus(Duration.ofHours(12));
     ProposedRecord.check(
-        RingChange.of(ring).renew(party, certificate, keepFormer).record(now), ring, now);
+        RingChange.of(ring).renew(party, certificate, keepFormer).record(now),
+        ring,
+        now,
+        /* asIssued= */ false);
   }
 
   private String name(X509Certificate certificate, boolean keepFormer) {

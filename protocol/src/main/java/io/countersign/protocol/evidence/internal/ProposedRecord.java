@@ -33,21 +33,28 @@ public final class ProposedRecord {
   private final RingRecord next;
   private final long now;
 
-  private ProposedRecord(Ring ring, RingRecord next, Instant now) {
+  /** The moment at which the record's cards and certificates must not have ended. */
+  private final long validAt;
+
+  private ProposedRecord(Ring ring, RingRecord next, Instant now, boolean asIssued) {
     this.ring = ring;
     this.last = ring.record();
     this.next = next;
     this.now = now.getEpochSecond();
+    this.validAt = asIssued ? Math.min(this.now, next.issued()) : this.now;
   }
 
   /**
    * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for other
    * keys than the admin key pass.
    *
+   * @param asIssued whether ends are judged by the record's own date. A device that gave a partial
+   *     signature signs no other record of that number, so the record must stay signable however
+   *     old it gets. Only a device knows that it has voted for it, so all other parties say true
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
    */
   public static void check(
-      SigningRequest request, @Nullable Octets document, Ring ring, Instant now) {
+      SigningRequest request, @Nullable Octets document, Ring ring, Instant now, boolean asIssued) {
     if (!request.key().equals(RingRecord.SWA)) {
       return;
     }
@@ -55,7 +62,7 @@ public final class ProposedRecord {
       throw new EvidenceException(CHANGE, "the record did not come with its request");
     }
     RingRecord next = AdminDocument.proposed(document.toByteArray(), ring);
-    check(next, ring, now);
+    check(next, ring, now, asIssued);
     require(
         !Renewal.isDeclared(request) || Renewal.onlyRenews(ring, next),
         CHANGE,
@@ -68,8 +75,8 @@ public final class ProposedRecord {
    *
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
    */
-  public static void check(RingRecord next, Ring ring, Instant now) {
-    ProposedRecord proposed = new ProposedRecord(ring, next, now);
+  public static void check(RingRecord next, Ring ring, Instant now, boolean asIssued) {
+    ProposedRecord proposed = new ProposedRecord(ring, next, now, asIssued);
     if (next.sequence() != proposed.last.sequence() + 1) {
       throw new EvidenceException(
           "ring-record:sequence", "record " + next.sequence() + " is no longer the next one");
@@ -103,7 +110,7 @@ public final class ProposedRecord {
     for (int i = 0; i < last.agents().size(); i++) {
       RingRecord.AgentEntry card = next.agents().get(i);
       require(
-          card.notAfter() == last.agents().get(i).notAfter() || card.notAfter() > now,
+          card.notAfter() == last.agents().get(i).notAfter() || card.notAfter() > validAt,
           DATE,
           "it ends the card of %s in the past: give a later date, or revoke the card"
               .formatted(card.name()));
@@ -125,7 +132,7 @@ public final class ProposedRecord {
       Instant to = certificate.getNotAfter().toInstant();
       require(
           from.getEpochSecond() <= now + SignedRequest.CLOCK_SKEW_SECONDS
-              && to.getEpochSecond() > now,
+              && to.getEpochSecond() > validAt,
           DATE,
           "the new certificate of %s is valid from %s to %s, and it is %s: check the clocks and make"
                   .formatted(party.name(), from, to, Instant.ofEpochSecond(now))
@@ -201,7 +208,7 @@ public final class ProposedRecord {
     return next.agents().stream()
         .filter(agent -> agent.device().equals(device) && agent.keys().contains(RingRecord.SWA))
         .filter(agent -> !agent.revoked() && !gone.contains(agent.node()))
-        .filter(agent -> agent.notAfter() > now)
+        .filter(agent -> agent.notAfter() > validAt)
         .count();
   }
 
