@@ -12,7 +12,8 @@ faketime=(/usr/lib/*/faketime/libfaketimeMT.so.1)
 [ -e "${faketime[0]}" ] || fail "libfaketime is missing: apt-get install libfaketime"
 offset=$(printf '%+d' $(($(cat frozen-at) + 3 * 86400 - $(date +%s))))
 "$countersign" --version >/dev/null
-cs() { LD_PRELOAD=${faketime[0]} FAKETIME=$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 "$countersign" "$@"; }
+later() { LD_PRELOAD=${faketime[0]} FAKETIME=$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 "$@"; }
+cs() { later "$countersign" "$@"; }
 quietly() { "$@" >"$work/said" 2>&1 || fail "$*: $(cat "$work/said")"; }
 verifies() { quietly openssl dgst -sha256 -verify "$COUNTERSIGN_RING-${2:-main}.pem" -signature "$1.sig" "$1"; }
 
@@ -49,6 +50,9 @@ quietly cs down
 say "the ring with the embedded journal goes on where the release left it"
 
 export COUNTERSIGN_RING=database
+# A coordinator serves only if its clock agrees with the database's.
+pg_stop
+later pg_start
 PGPASSWORD=$(cat "$db_password") quietly psql -q -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$pg_port" -U countersign -f database.sql countersign
 coordinator="$COUNTERSIGN_HOME/rings/database/nodes/coordinator"
 sed -i "s|jdbc:postgresql://[^\"]*|$db_url|" "$coordinator/node.conf"
