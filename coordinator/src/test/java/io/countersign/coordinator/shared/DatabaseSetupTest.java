@@ -124,7 +124,7 @@ class DatabaseSetupTest {
     user.prepare("ring", GENESIS);
   }
 
-  /** The plug-in's own default of 1,000 is passed by far, even with its eight batches under way. */
+  /** More writes than the plug-in buffers by default. */
   @Test
   void writesWaitWhileTheDatabaseIsSlow() throws SQLException {
     int writers = 2_000;
