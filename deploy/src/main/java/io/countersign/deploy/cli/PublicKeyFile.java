@@ -34,9 +34,12 @@ import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 final class PublicKeyFile {
   private static final Pattern PEM =
       Pattern.compile(
-          "-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?: REQUEST)?)-----([^-]+)");
-  private static final Pattern OPENSSH = Pattern.compile("\\bssh-rsa\\s+([A-Za-z0-9+/=]+)");
-  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\s]+");
+          "(?m)^[ \\t]*-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?: REQUEST)?)-----([^-]+)");
+  private static final Pattern OPENSSH = Pattern.compile("\\s*ssh-rsa\\s+([A-Za-z0-9+/=]+)");
+
+  /** Control characters, of which DER's tags are some. Its first byte is the digit 0. */
+  private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
+
   private static final int MAX_BYTES = 64 * 1024;
 
   private PublicKeyFile() {}
@@ -68,22 +71,26 @@ final class PublicKeyFile {
 
   private static RSAPublicKeySpec numbers(String text, byte[] bytes)
       throws IOException, NoSuchAlgorithmException {
-    Matcher pem = PEM.matcher(text);
-    if (pem.find()) {
-      return fromDer(Base64.getMimeDecoder().decode(pem.group(1)));
-    }
-    Matcher openssh = OPENSSH.matcher(text);
-    if (openssh.find()) {
-      RSAKeyParameters key =
-          (RSAKeyParameters)
-              OpenSSHPublicKeyUtil.parsePublicKey(Base64.getDecoder().decode(openssh.group(1)));
-      return new RSAPublicKeySpec(key.getModulus(), key.getExponent());
+    // The format is settled first: a certificate or a JWK may contain text that spells another key.
+    if (text.startsWith("0") && BINARY.matcher(text).find()) {
+      return fromDer(bytes);
     }
     if (text.stripLeading().startsWith("{")) {
       JsonNode jwk = Json.reader(JsonNode.class).readTree(bytes);
       return new RSAPublicKeySpec(unsigned(jwk.required("n")), unsigned(jwk.required("e")));
     }
-    return fromDer(BASE64.matcher(text).matches() ? Base64.getMimeDecoder().decode(text) : bytes);
+    Matcher pem = PEM.matcher(text);
+    if (pem.find()) {
+      return fromDer(Base64.getMimeDecoder().decode(pem.group(1)));
+    }
+    Matcher openssh = OPENSSH.matcher(text);
+    if (openssh.lookingAt()) {
+      RSAKeyParameters key =
+          (RSAKeyParameters)
+              OpenSSHPublicKeyUtil.parsePublicKey(Base64.getDecoder().decode(openssh.group(1)));
+      return new RSAPublicKeySpec(key.getModulus(), key.getExponent());
+    }
+    return fromDer(Base64.getDecoder().decode(text.replaceAll("\\s", "")));
   }
 
   private static BigInteger unsigned(JsonNode base64url) {

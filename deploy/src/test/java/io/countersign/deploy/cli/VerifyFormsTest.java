@@ -87,6 +87,16 @@ class VerifyFormsTest {
   }
 
   @Test
+  void textBehindACertificateIsNeverTakenForItsKey() throws GeneralSecurityException {
+    String pem = PublicKeyFile.pem("PUBLIC KEY", spki);
+    byte[] both =
+        org.bouncycastle.util.Arrays.concatenate(certificate.getEncoded(), bytes("\n" + pem));
+
+    assertThatThrownBy(() -> PublicKeyFile.read(file("key", both)))
+        .hasMessageContaining("holds no RSA public key");
+  }
+
+  @Test
   void everyEncodingOfTheSignatureVerifies() throws IOException {
     String base64 = Base64.getMimeEncoder().encodeToString(signature);
     byte[] ended = Arrays.copyOf(signature, signature.length + 2);
