@@ -86,7 +86,7 @@ final class Libcrypto {
     } catch (LinkageError noJna) {
       return new Loaded(
           null,
-          "JNA cannot load its own library, which needs a writable folder that is not mounted noexec"
+          "JNA cannot load its library, which needs a writable folder that is not mounted noexec"
               + " (name one with -Djna.tmpdir=DIR): "
               + firstLine(noJna));
     }

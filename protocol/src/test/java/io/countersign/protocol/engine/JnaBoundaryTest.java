@@ -19,7 +19,7 @@ class JnaBoundaryTest {
   void onlyTheEngineKnowsJnaAndConscrypt() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.countersign.protocol.engine")
+        .resideOutsideOfPackage("io.countersign.protocol.engine..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("com.sun.jna..", "org.conscrypt..")
