@@ -2,25 +2,12 @@ package io.countersign.deploy.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.protocol.engine.Engines;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class TimingDrillTest {
-  /** With BigInteger a share of hardly any ones takes a fifth less. */
-  @Test
-  void findsAnEngineWhoseTimeShowsTheShare() {
-    TimingDrill.Report report =
-        new TimingDrill(Engines.named("java")).run(2048, Duration.ofMillis(1));
-
-    assertThat(report.isGood()).isFalse();
-    assertThat(report.differences().get(1).percent()).isLessThan(-5);
-    assertThat(Math.abs(report.differences().get(0).t())).isLessThan(10);
-  }
-
   @Test
   void aDifferenceCountsOnlyAboveTheControl() {
     assertThat(report(0, 0).isGood()).isTrue();

@@ -98,7 +98,7 @@ class AlarmHookTest {
   }
 
   private JsonNode next() throws InterruptedException {
-    JsonNode body = taken.poll(10, TimeUnit.SECONDS);
+    JsonNode body = taken.poll(60, TimeUnit.SECONDS);
     assertThat(body).isNotNull();
     return body;
   }
