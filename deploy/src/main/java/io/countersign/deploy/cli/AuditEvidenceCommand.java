@@ -66,7 +66,7 @@ final class AuditEvidenceCommand implements Callable<Integer> {
             .orElseThrow(this::notInArchive);
     OutputFile target =
         OutputFile.of(
-            output.isEmpty() ? id + ".evidence" : output,
+            output.isEmpty() ? OutputFile.derived(id + ".evidence") : output,
             OutputFile.Existing.forced(force),
             CommandInputs.of(options, archive, record.file(options)));
     target.writePrivately(Octets.of(evidence.octets()));

@@ -88,7 +88,7 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
     for (Map.Entry<String, Octets> one : byName.entrySet()) {
       String pem = PublicKeyFile.pem("CERTIFICATE", one.getValue().toByteArray());
       String name = folder.resolve(one.getKey() + ".pem").toString();
-      OutputFile.of(name, OutputFile.Existing.REPLACE, inputs)
+      OutputFile.of(OutputFile.derived(name), OutputFile.Existing.REPLACE, inputs)
           .writePrivately(Octets.of(pem.getBytes(StandardCharsets.US_ASCII)));
     }
   }

@@ -49,7 +49,9 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
 
   /** One of the two results; both are read again afterwards, so they must be files. */
   OutputFile output(Path result) {
-    OutputFile output = OutputFile.of(argument(result), OutputFile.Existing.REPLACE, List.of(file));
+    OutputFile output =
+        OutputFile.of(
+            OutputFile.derived(argument(result)), OutputFile.Existing.REPLACE, List.of(file));
     if (!output.isFile()) {
       throw new CommandFailure(ExitCode.LOCAL, result + " is not a regular file: move it away");
     }

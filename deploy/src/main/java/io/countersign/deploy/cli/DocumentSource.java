@@ -38,7 +38,7 @@ record DocumentSource(String argument) {
 
   /** Where its signature goes by default: beside it, or to standard output if it has no name. */
   String defaultOutput() throws IOException {
-    return hasName() ? argument + ".sig" : OutputFile.STANDARD_OUTPUT;
+    return hasName() ? OutputFile.derived(argument + ".sig") : OutputFile.STANDARD_OUTPUT;
   }
 
   /** False for standard input and for a shell's {@code <(command)}. */

@@ -106,7 +106,7 @@ final class DownloadCommand implements Callable<Integer> {
       name =
           source.isPresent()
               ? source.get().defaultOutput()
-              : Requests.printable(view.name()) + ".sig";
+              : OutputFile.derived(Requests.printable(view.name()) + ".sig");
     }
     // The file that the request names may be here, even if it is not read.
     Path input = source.map(DocumentSource::path).orElse(Path.of(Requests.printable(view.name())));

@@ -82,6 +82,21 @@ final class OutputFile {
     }
   }
 
+  /**
+   * A name that the command derived and the user never typed, such as {@code FILE.sig}. A link of
+   * that name may have come with an unpacked archive, and may lead to a key.
+   *
+   * @throws CommandFailure if it is a symbolic link
+   */
+  static String derived(String name) {
+    if (Files.isSymbolicLink(Path.of(name))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          name + " is a symbolic link: remove it, or name the output with --output");
+    }
+    return name;
+  }
+
   private static OutputFile resolve(String name, Existing existing) throws IOException {
     if (name.equals(STANDARD_OUTPUT)) {
       return new OutputFile(name, Streams.STANDARD_OUTPUT, Kind.STANDARD_OUTPUT, existing);

@@ -28,7 +28,7 @@ record SignatureOutput(OutputFile signature, Optional<OutputFile> evidence) {
           ExitCode.LOCAL, "--evidence is written beside the signature: name a file with --output");
     }
     String base = name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name;
-    OutputFile evidence = OutputFile.of(base + ".evidence", existing, inputs);
+    OutputFile evidence = OutputFile.of(OutputFile.derived(base + ".evidence"), existing, inputs);
     if (evidence.isSameAs(signature)) {
       throw new CommandFailure(
           ExitCode.LOCAL,

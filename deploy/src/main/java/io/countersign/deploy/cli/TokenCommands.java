@@ -78,7 +78,7 @@ final class TokenCommands {
     }
     OutputFile file =
         OutputFile.of(
-                output.isEmpty() ? name + ".token" : output,
+                output.isEmpty() ? OutputFile.derived(name + ".token") : output,
                 OutputFile.Existing.KEEP,
                 CommandInputs.of(options))
             .apartFromJson(options.json());

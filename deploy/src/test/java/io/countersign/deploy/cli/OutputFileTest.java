@@ -95,6 +95,16 @@ class OutputFileTest {
   }
 
   @Test
+  void followsNoLinkUnderANameThatTheUserDidNotType() throws IOException {
+    Path key = Files.writeString(folder.resolve("key"), "the only copy");
+    Files.createSymbolicLink(folder.resolve("release.evidence"), key);
+    String signature = folder.resolve("release.sig").toString();
+
+    assertThatThrownBy(() -> SignatureOutput.of(signature, true, true, List.of()))
+        .hasMessageContaining("release.evidence is a symbolic link");
+  }
+
+  @Test
   void namesTheCauseAndNoTemporaryFile() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "text");
     Path loop = Files.createSymbolicLink(folder.resolve("loop"), Path.of("loop"));
