@@ -177,7 +177,7 @@ class OutputFileTest {
     assertThatThrownBy(() -> SignatureOutput.of(folder + "/a.sig", true, true, List.of(document)))
         .hasMessageContaining("is the same file as the input");
 
-    Files.createSymbolicLink(folder.resolve("b.evidence"), Path.of("b.sig"));
+    Files.createSymbolicLink(folder.resolve("b.sig"), Path.of("b.evidence"));
     assertThatThrownBy(() -> SignatureOutput.of(folder + "/b.sig", true, true, List.of()))
         .hasMessageContaining("are the same file");
   }
