@@ -198,7 +198,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
     }
   }
 
-  /** What may leave; empty while there are few. Counts the rest by requester. */
+  /** The requests that may be archived; empty while there are few. Counts the rest by requester. */
   private Set<String> over() throws IOException {
     List<String> ended = allEnded();
     Set<String> over = new HashSet<>();

@@ -24,7 +24,9 @@ final class NodeVersions {
     reports.put(node, new Report(version, now));
   }
 
-  /** Whether a node may be sent a record: it would count one that it cannot read as an attack. */
+  /**
+   * Tells whether a node may be sent a record: it would count one that it cannot read as an attack.
+   */
   boolean reads(String node, int version) {
     Report report = reports.get(node);
     return version <= (report == null ? 1 : report.version());

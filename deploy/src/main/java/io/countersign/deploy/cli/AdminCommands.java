@@ -144,7 +144,10 @@ final class AdminCommands {
         "key " + name + " is deleted");
   }
 
-  /** What deleting a key does. Empty for a key that cannot be deleted: the change says why. */
+  /**
+   * The consequences of deleting a key. Empty for a key that cannot be deleted: the change says
+   * why.
+   */
   private static List<String> deletion(Ring ring, String name) {
     return name.equals(RingRecord.SWA) || ring.key(name).filter(key -> !key.deleted()).isEmpty()
         ? List.of()

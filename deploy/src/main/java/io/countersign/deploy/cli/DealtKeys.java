@@ -63,7 +63,7 @@ final class DealtKeys {
     return Optional.of(found).filter(names -> !names.isEmpty() && names.size() == noted.size());
   }
 
-  /** Whether the ring signs with this very key. */
+  /** Tells whether the ring signs with this very key. */
   static boolean isIn(Ring ring, KeyRecord key) {
     return ring.key(key.name())
         .filter(own -> !own.deleted() && own.record().families().equals(key.families()))

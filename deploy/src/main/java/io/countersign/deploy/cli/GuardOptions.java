@@ -81,7 +81,7 @@ final class GuardOptions {
   }
 
   /**
-   * What {@link #of} would do, for people. Empty if it changes nothing.
+   * A description of the change that {@link #of} would make. Empty if it changes nothing.
    *
    * @throws CommandFailure as {@link #of}
    */

@@ -75,7 +75,7 @@ final class RecordReaders {
         .toList();
   }
 
-  /** What is known now of each node of a record, in the record's order. */
+  /** The record version that each node is known to read, in the record's order. */
   Map<String, Reader> survey(RingRecord record) throws IOException, InterruptedException {
     Map<String, Integer> reported = announcements.fetch();
     Map<String, Integer> confirmed = confirmed();

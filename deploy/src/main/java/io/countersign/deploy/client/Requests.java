@@ -184,7 +184,8 @@ public final class Requests {
   }
 
   /**
-   * Whether a kept request still fits: the key's purposes or the way of asking may have changed.
+   * Tells whether a kept request still fits: the key's purposes or the way of asking may have
+   * changed.
    */
   private static boolean isFor(Wish wish, SigningRequest kept) {
     return kept.form().equals(form(wish))

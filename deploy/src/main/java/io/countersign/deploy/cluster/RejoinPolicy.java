@@ -62,12 +62,12 @@ final class RejoinPolicy {
         || unconfirmed >= BACKSTOP_ROUNDS;
   }
 
-  /** Whether a coordinator has been alive outside this node's cluster for a while. */
+  /** Tells whether a coordinator has been alive outside this node's cluster for a while. */
   boolean isCoordinatorWaiting() {
     return apart >= DENIED_ROUNDS;
   }
 
-  /** Whether the last round left the node's membership in doubt. */
+  /** Tells whether the last round left the node's membership in doubt. */
   boolean isInDoubt() {
     return unconfirmed > 0;
   }

@@ -108,7 +108,7 @@ public record KeyRecord(
     return Purposes.ofField(purpose);
   }
 
-  /** Whether the key signs any bytes of any size, whatever other purposes it has. */
+  /** Tells whether the key signs any bytes of any size, whatever other purposes it has. */
   public boolean signsAnything() {
     return digestOnly && purposes().contains(Purposes.DOCUMENT);
   }

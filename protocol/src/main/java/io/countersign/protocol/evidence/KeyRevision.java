@@ -108,7 +108,7 @@ public final class KeyRevision {
     return revision;
   }
 
-  /** Whether the key would sign anything else than it does now. */
+  /** Tells whether the key would sign anything else than it does now. */
   public boolean changesKey() {
     return !record.purpose().equals(key.record().purpose())
         || record.signsAnything() != key.record().signsAnything();

@@ -180,7 +180,7 @@ public final class RingChange {
     return this;
   }
 
-  /** Whether the next record would be the same as the current one. */
+  /** Tells whether the next record would be the same as the current one. */
   public boolean changesNothing() {
     RingRecord last = ring.record();
     return parties.equals(last.parties())

@@ -41,7 +41,7 @@ record RingRecordV2(
     require(changes.chars().allMatch(c -> c < 0x80), "its changes are not ASCII");
   }
 
-  /** Whether this is the last part, with which the changes take effect. */
+  /** Tells whether this is the last part, with which the changes take effect. */
   boolean completesChanges() {
     return offset + changes.length() == length;
   }

@@ -60,7 +60,7 @@ final class RingSuccession {
     }
   }
 
-  /** Whether only the key's record differs; {@link KeySets} checks that as a revision. */
+  /** Tells whether only the key's record differs; {@link KeySets} checks that as a revision. */
   private static boolean isRevised(RingRecord.KeyEntry was, RingRecord.KeyEntry is) {
     return !is.deleted()
         && is.families().equals(was.families())

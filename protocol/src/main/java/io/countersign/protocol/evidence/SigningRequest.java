@@ -98,7 +98,7 @@ public record SigningRequest(
   }
 
   /**
-   * Whether a document is the one that this request is for.
+   * Tells whether a document is the one that this request is for.
    *
    * @param otherDigest its hash under {@link #algorithm}
    */

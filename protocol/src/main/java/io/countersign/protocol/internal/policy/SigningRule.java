@@ -48,12 +48,12 @@ public final class SigningRule {
    */
   public record Violation(Reason reason, String detail) {}
 
-  /** Whether a request is for a ring record. No key but the admin key signs one. */
+  /** Tells whether a request is for a ring record. No key but the admin key signs one. */
   public static boolean isRingRecord(SigningRequest request) {
     return request.purpose().equals(Purposes.ADMIN) && request.key().equals(RingRecord.SWA);
   }
 
-  /** Whether a key may be asked for a purpose. Every key signs its own revisions as admin. */
+  /** Tells whether a key may be asked for a purpose. Every key signs its own revisions as admin. */
   public static boolean hasPurpose(KeyRecord key, String purpose) {
     return purpose.equals(Purposes.ADMIN) || key.purposes().contains(purpose);
   }
