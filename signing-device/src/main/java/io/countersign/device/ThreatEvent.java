@@ -68,7 +68,7 @@ public enum ThreatEvent {
     return check.endsWith(SIGNATURE) ? WRONG_SIGNATURE : REFUSED;
   }
 
-  /** What a beat that was refused is. A late or repeated one is the network's: no threat. */
+  /** The threat that a refused heartbeat stands for. A late or repeated one is none. */
   static Optional<ThreatEvent> ofBeat(String check) {
     return switch (check) {
       case "beat:software" -> Optional.of(WRONG_SOFTWARE);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a whole ring under one seed: clients ask while the {@link Nemesis} breaks things; then
- * everything is mended, and whatever was accepted has to be signed soon (I6). Some runs go on with
+ * every fault ends, and whatever was accepted has to be signed soon (I6). Some runs go on with
  * an outage of the whole site, after which the ring has to sign again (I9).
  */
 public final class Simulation {

@@ -160,7 +160,7 @@ public final class Heartbeat {
     return false;
   }
 
-  /** What the device leaves. */
+  /** The mark that the device saves for its next start. */
   public Mark mark(State state, Reading now) {
     Duration running = runningSilence(state, now);
     return new Mark(
