@@ -37,7 +37,7 @@ final class ApproveCommand implements Callable<Integer> {
       description = {
         "Your own copy, which is hashed instead of the coordinator's. Needed where the document"
             + " was",
-        "too long to be enclosed."
+        "too long to be enclosed, or only its digest was sent."
       })
   private String document = "";
 

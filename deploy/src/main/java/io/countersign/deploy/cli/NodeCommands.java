@@ -32,7 +32,7 @@ final class NodeCommands {
         "Run one node in the foreground.",
         "Exit codes: 0 stopped, 64 configuration, 65 damaged share, card or log, or a rolled-back",
         "folder, 69 address taken, 70 fault, 74 log not writable, 75 left the cluster (restart it),",
-        "77 permissions, 78 erased."
+        "76 deposed coordinator (restart it), 77 permissions, 78 erased, 79 revoked."
       },
       mixinStandardHelpOptions = true)
   int run(
