@@ -99,7 +99,9 @@ say "the absent device caught up and signed; evidence and log are sound"
 # 4. Terminals that still have record 0: one takes the files, at the other a person approves for a new key without any further step.
 COUNTERSIGN_HOME="$work/offline" expect 0 "$countersign" admin take "$ring"/client/records/00000[123].jws 2>"$work/said.log"
 said 'record 3 of ring local'
-id=$(expect 4 "$countersign" sign "$work/document" --key bulk -o "$work/pending.sig" --wait 1 2>"$work/said.log")
+# The key needs seven devices and two run, so the request stays open.
+! "$countersign" sign "$work/document" --key bulk -o "$work/pending.sig" --wait 1 >"$work/said.log" 2>&1 || fail "two devices signed"
+id=$(sed -n 's/^request \([0-9a-f]*\) is accepted$/\1/p' "$work/said.log")
 COUNTERSIGN_HOME="$work/approver" expect 0 "$countersign" approve "$id" --yes \
   --card "$nodes/quay/keys/d4-1.p12" --pin-file "$nodes/quay/keys/d4-1.pin" >"$work/said.log" 2>&1
 say "a terminal took the records from files, and an approver's fetched them by itself"
