@@ -29,6 +29,8 @@ final class Problem extends RuntimeException {
   /** The challenge for a caller whose token does not count. */
   static final String INVALID_TOKEN = BEARER + ", error=\"invalid_token\"";
 
+  private static final String NOT_YET = "not-yet";
+
   private final int status;
   private final String title;
   private final String code;
@@ -107,6 +109,11 @@ final class Problem extends RuntimeException {
 
   static Problem notFound(String detail) {
     return of(404, "Not found", "not-found", detail);
+  }
+
+  /** The ordinary answer to a client that looks for a newer record. It is not logged. */
+  static Problem notYet(String detail) {
+    return new Problem(404, "Not found", "not-found", NOT_YET, detail, null, List.of());
   }
 
   static Problem methodNotAllowed(String detail, List<String> allowed) {
@@ -207,7 +214,7 @@ final class Problem extends RuntimeException {
    * @param client name of the party by its certificate, or {@code unknown}
    */
   Optional<CoordinatorCommand.Refused> refusal(String client) {
-    boolean refused = status < 500 && status != 409 || code.equals(BUSY);
+    boolean refused = status < 500 && status != 409 && !check.equals(NOT_YET) || code.equals(BUSY);
     return refused
         ? Optional.of(
             new CoordinatorCommand.Refused(

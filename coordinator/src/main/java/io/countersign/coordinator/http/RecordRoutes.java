@@ -85,7 +85,7 @@ final class RecordRoutes {
                 Routes.ok(
                     new RecordBody(
                         text.orElseThrow(
-                            () -> Problem.notFound("there is no record " + sequence + " yet")))));
+                            () -> Problem.notYet("there is no record " + sequence + " yet")))));
   }
 
   private Optional<String> text(long sequence) {

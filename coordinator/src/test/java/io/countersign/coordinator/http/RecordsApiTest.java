@@ -184,4 +184,10 @@ class RecordsApiTest {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
     assertThat(json(response).get("code").asText()).isEqualTo(code);
   }
+
+  @Test
+  void lookingForANewerRecordIsNoRefusalInTheLog() {
+    assertThat(Problem.notYet("no record 1 yet").refusal("operator")).isEmpty();
+    assertThat(Problem.notFound("no such route").refusal("operator")).isPresent();
+  }
 }

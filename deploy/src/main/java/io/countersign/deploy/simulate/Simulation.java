@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a whole ring under one seed: clients ask while the {@link Nemesis} breaks things; then
- * every fault ends, and whatever was accepted has to be signed soon (I6). Some runs go on with
- * an outage of the whole site, after which the ring has to sign again (I9).
+ * every fault ends, and whatever was accepted has to be signed soon (I6). Some runs go on with an
+ * outage of the whole site, after which the ring has to sign again (I9).
  */
 public final class Simulation {
   private static final Duration LOOK = Duration.ofSeconds(1);
