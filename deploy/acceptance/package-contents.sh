@@ -6,7 +6,7 @@ lintian --fail-on error "$root/deploy/target/countersign.deb" >"$work/lintian" 2
 
 for jar in "$unpacked"/lib/*.jar; do
   case $jar in *-SNAPSHOT.jar) continue ;; esac
-  grep -qxF "$(basename "$jar")" "$unpacked/THIRD-PARTY.txt" || fail "no licence notice for $(basename "$jar")"
+  grep -qxF "$(basename "${jar/%-native.jar/.jar}")" "$unpacked/THIRD-PARTY.txt" || fail "no licence notice for $(basename "$jar")"
 done
 
 links=0
