@@ -1,5 +1,6 @@
 package io.countersign.protocol.log;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -50,8 +51,8 @@ public final class FileLogStore implements LogStore {
   /** Creates the folder, for its owner only, unless it is there; its parent must be. */
   public static void createFolder(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectory(folder, Files0600.FOLDER);
-      syncFolder(folder.toAbsolutePath().getParent());
+      Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
+      DurableFiles.syncParent(folder);
     }
   }
 
@@ -120,13 +121,13 @@ public final class FileLogStore implements LogStore {
         FileChannel.open(
             file(segment),
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-            Files0600.FILE);
+            DurableFiles.PRIVATE_FILE);
     tail = created;
     if (created.size() != 0) {
       throw LogDamaged.at(name(segment), 0, "a segment to be begun has octets already");
     }
     created.force(true);
-    syncFolder(folder);
+    DurableFiles.syncDirectory(folder);
     length = 0;
   }
 
@@ -144,7 +145,7 @@ public final class FileLogStore implements LogStore {
     }
     writeAt(channel, again.flip(), settled);
     channel.force(true);
-    syncFolder(folder);
+    DurableFiles.syncDirectory(folder);
     length = end;
   }
 
@@ -157,12 +158,12 @@ public final class FileLogStore implements LogStore {
             FileChannel.open(
                 copy,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                Files0600.FILE)) {
+                DurableFiles.PRIVATE_FILE)) {
       for (long at = cut; at < from.size(); ) {
         at += from.transferTo(at, from.size() - at, to);
       }
       to.force(true);
-      syncFolder(folder);
+      DurableFiles.syncDirectory(folder);
       from.truncate(cut);
       from.force(true);
     }
@@ -242,14 +243,6 @@ public final class FileLogStore implements LogStore {
     long position = at;
     while (octets.hasRemaining()) {
       position += channel.write(octets, position);
-    }
-  }
-
-  private static void syncFolder(@Nullable Path folder) throws IOException {
-    if (folder != null) {
-      try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
     }
   }
 }

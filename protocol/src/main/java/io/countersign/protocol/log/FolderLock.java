@@ -1,5 +1,6 @@
 package io.countersign.protocol.log;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ public final class FolderLock implements Closeable {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS),
-            Files0600.FILE);
+            DurableFiles.PRIVATE_FILE);
     boolean locked = false;
     try {
       if (tryLock(channel) == null) {
