@@ -108,7 +108,11 @@ final class Attempts {
 
   private static void begin(Turn turn) {
     List<Integer> signers = plan(turn.stored()).signers();
-    Duration deadline = turn.limits().voteDeadline(turn.matter().key().name());
+    Duration deadline =
+        turn.limits()
+            .scheduling()
+            .voteDeadlines()
+            .getOrDefault(turn.matter().key().name(), turn.limits().voteDeadline());
     ask(turn, new Phase.Voting(all(turn, signers, deadline), Map.of()));
   }
 

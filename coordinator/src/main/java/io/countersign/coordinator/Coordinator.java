@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -16,8 +17,6 @@ import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -31,10 +30,6 @@ import java.util.Set;
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
-  static final Duration BUSY_RETRY = Duration.ofSeconds(5);
-  static final String UNRECORDED =
-      "the coordinator's log cannot be written: the request is not accepted. Free space or repair"
-          + " the disk; it goes on by itself, and sending the same request again is safe";
 
   /** What the guardian reads. */
   sealed interface Message permits CoordinatorCommand, CoordinatorNews {}
@@ -51,10 +46,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final ActorRef<Scribe.Message> scribe;
   private final ActorRef<Registrar.Message> registrar;
   private final Arrivals arrivals;
-  private final RequestEntity.Parts parts;
+  private final RequestServices parts;
   private final TokenDesk tokens;
   private final boolean standbys;
-  private final RequestActors requests;
+  private final RequestActors<Message> requests;
   private final IdSearch search;
 
   private Coordinator(
@@ -72,11 +67,24 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     InstantSource steady =
         new SteadyTime(setup.clock().instant(), () -> NodeClock.nanosOf(setup.clock()));
     this.statusViews = new StatusViews(setup, steady);
-    ActorRef<Message> self = context.getSelf();
-    this.switchboard = context.spawn(Switchboard.create(setup, intake, self), "switchboard");
+    // Akka keeps one adapter per message class, so each child has a notice type of its own.
+    var fromChannel =
+        context.messageAdapter(Switchboard.Notice.class, CoordinatorNews.FromChannel::new);
+    var fromMonitor =
+        context.messageAdapter(Liveness.Changed.class, m -> new CoordinatorNews.HealthChanged());
+    var fromAudit =
+        context.messageAdapter(Scribe.LogFailed.class, m -> new CoordinatorNews.LogLost(m.cause()));
+    var fromDistributor =
+        context.messageAdapter(Registrar.Notice.class, CoordinatorNews.FromDistributor::new);
+    var fromRequests =
+        context.messageAdapter(RequestNotice.class, CoordinatorNews.FromRequest::new);
+    CoordinatorLog auditLog = setup.log();
+    var ownLog = new Liveness.OwnLog(auditLog::head, auditLog.speaker(), auditLog.heads());
+    this.switchboard = context.spawn(Switchboard.create(setup, intake, fromChannel), "switchboard");
     this.liveness =
         context.spawn(
-            Behaviors.supervise(Liveness.create(setup, steady, board, switchboard, self))
+            Behaviors.supervise(
+                    Liveness.create(setup, ownLog, steady, board, switchboard, fromMonitor))
                 .onFailure(SupervisorStrategy.restart()),
             "liveness");
     // A request waits for one record at a time, so that a slow disk never finds this queue full.
@@ -87,17 +95,19 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             + limits.recoveries()
             + Scribe.NOTES_WAITING
             + 1;
-    this.log = GroupCommitter.start(setup.log().log(), most);
+    this.log = GroupCommitter.start(auditLog.log(), most);
     Tally tally = new Tally();
-    this.scribe = context.spawn(Scribe.create(setup, log, tally, self), "scribe");
-    this.registrar = context.spawn(Registrar.create(setup, log, switchboard, self), "registrar");
+    this.scribe =
+        context.spawn(Scribe.create(setup, log, auditLog.heads(), tally, fromAudit), "scribe");
+    this.registrar =
+        context.spawn(Registrar.create(setup, log, switchboard, fromDistributor), "registrar");
     this.arrivals = new Arrivals(ring, registry, liveness, scribe, registrar, context.getLog());
     Combining combining =
         new Combining(
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
     Slots attempts = new Slots(limits.attemptsAtOnce());
     this.parts =
-        new RequestEntity.Parts(
+        new RequestServices(
             new RequestCore(setup.ring(), limits),
             setup.clock(),
             steady,
@@ -111,19 +121,21 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
                 limits.copiesOctets(), claim -> !attempts.isBehind(claim, limits.attemptsAtOnce())),
             switchboard,
             new EvidenceWriter(setup),
+            ReleasedSignature::stored,
             tally,
-            self);
-    this.requests = new RequestActors(context, timers, registry, parts, standbys);
+            fromRequests);
+    this.requests =
+        new RequestActors<>(
+            context, timers, CoordinatorNews.Supervision::new, registry, parts, standbys);
     this.search =
         new IdSearch(
             context
                 .getSystem()
                 .dispatchers()
                 .lookup(DispatcherSelector.fromConfig(IdSearch.DISPATCHER)));
-    setup
-        .log()
+    auditLog
         .unwritable()
-        .ifPresent(cause -> self.tell(new CoordinatorNews.LogLost(cause, List.of())));
+        .ifPresent(cause -> context.getSelf().tell(new CoordinatorNews.LogLost(cause)));
     if (!standbys) {
       serve(setup.directory());
     }
@@ -147,8 +159,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   @Override
   public Receive<Message> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(CoordinatorCommand.FromNetwork.class, this::onFromNetwork)
+    return queries()
         .onMessage(CoordinatorCommand.Serve.class, this::onServe)
         .onMessage(CoordinatorCommand.Remember.class, this::onRemember)
         .onMessage(CoordinatorCommand.Submit.class, requests::onSubmit)
@@ -158,28 +169,40 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.Decide.class, requests::onDecide)
         .onMessage(CoordinatorCommand.Cancel.class, requests::onCancel)
         .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)
-        .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
-        .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
-        .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
-        .onMessage(CoordinatorCommand.ListForAgent.class, this::onListForAgent)
         .onMessage(CoordinatorCommand.GetStatus.class, this::onStatus)
         .onMessage(CoordinatorCommand.Refused.class, this::onRefused)
-        .onMessage(CoordinatorNews.Unreadable.class, this::onUnreadable)
-        .onMessage(CoordinatorNews.LogLost.class, this::onLogLost)
-        .onMessage(CoordinatorNews.Arrived.class, this::onArrived)
-        .onMessage(CoordinatorNews.HealthChanged.class, requests::onHealthChanged)
-        .onMessage(CoordinatorNews.WakeMore.class, requests::onWakeMore)
-        .onMessage(CoordinatorNews.Seen.class, requests::onSeen)
-        .onMessage(CoordinatorNews.Nothing.class, requests::onNothing)
-        .onMessage(CoordinatorNews.NotStored.class, requests::onNotStored)
-        .onMessage(CoordinatorNews.Stopped.class, requests::onStopped)
-        .onMessage(CoordinatorNews.Respawn.class, requests::onRespawn)
-        .onSignal(PostStop.class, signal -> onStop())
+        .onMessage(CoordinatorNews.FromChannel.class, m -> onChannelNotice(m.notice()))
+        .onMessage(CoordinatorNews.FromRequest.class, m -> onRequestNotice(m.notice()))
+        .onMessage(CoordinatorNews.FromDistributor.class, m -> onDistributorNotice(m.notice()))
+        .onMessage(CoordinatorNews.Supervision.class, m -> requests.onSignal(m.signal()))
+        .onMessage(CoordinatorNews.HealthChanged.class, m -> requests.wakeAll())
+        .onMessage(CoordinatorNews.LogLost.class, m -> halt(m.cause(), List.of()))
+        .onAnyMessage(
+            m -> {
+              throw new IllegalStateException("no handler for " + m.getClass());
+            })
         .build();
   }
 
-  Behavior<Message> onFromNetwork(CoordinatorCommand.FromNetwork message) {
+  /** Returns the handlers that write nothing, and so also serve the halted state. */
+  private ReceiveBuilder<Message> queries() {
+    return newReceiveBuilder()
+        .onMessage(CoordinatorCommand.FromNetwork.class, this::onFromNetwork)
+        .onMessage(
+            CoordinatorNews.FromChannel.class,
+            m -> m.notice() instanceof Switchboard.Arrived,
+            m -> onChannelNotice(m.notice()))
+        .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
+        .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
+        .onMessage(
+            CoordinatorCommand.AskTokens.class, m -> !m.question().changes(), this::onAskTokens)
+        .onMessage(CoordinatorCommand.ListRequests.class, this::onList)
+        .onMessage(CoordinatorCommand.ListForAgent.class, this::onListForAgent)
+        .onSignal(PostStop.class, signal -> onStop());
+  }
+
+  private Behavior<Message> onFromNetwork(CoordinatorCommand.FromNetwork message) {
     Intake.Taken taken = intake.take(message.envelope());
     if (taken == Intake.Taken.YES) {
       switchboard.tell(new Switchboard.Open(message.envelope()));
@@ -188,44 +211,50 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
           .getLog()
           .warn("envelopes arrive faster than they can be opened; some are dropped");
     }
-    return this;
+    return Behaviors.same();
   }
 
   private Behavior<Message> onServe(CoordinatorCommand.Serve message) {
     serve(message.directory());
-    return this;
+    return Behaviors.same();
   }
 
   private Behavior<Message> onRemember(CoordinatorCommand.Remember message) {
     requests.recover(message.directory());
-    return this;
+    return Behaviors.same();
   }
 
   private void serve(RequestDirectory directory) {
     board.serve();
     liveness.tell(new Liveness.Serve());
     TokenBook.Parts book =
-        new TokenBook.Parts(parts.clock(), log, tokens::saw, getContext().getSelf());
+        new TokenBook.Parts(
+            parts.clock(),
+            log,
+            tokens::saw,
+            getContext()
+                .messageAdapter(
+                    TokenBook.LogFailed.class, m -> new CoordinatorNews.LogLost(m.cause())));
     tokens.open(getContext().spawn(TokenBook.create(book), "tokens"));
     requests.recover(directory);
   }
 
   private Behavior<Message> onTakeRecord(CoordinatorCommand.TakeRecord message) {
     registrar.tell(new Registrar.Bring(message.record(), message.replyTo()));
-    return this;
+    return Behaviors.same();
   }
 
   private Behavior<Message> onFindIds(CoordinatorCommand.FindIds message) {
     search.start(message, registry.directory());
-    return this;
+    return Behaviors.same();
   }
 
-  Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
+  private Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
     switchboard.tell(new Switchboard.ShowVersions(message.replyTo()));
-    return this;
+    return Behaviors.same();
   }
 
-  Behavior<Message> onGetTally(CoordinatorCommand.GetTally message) {
+  private Behavior<Message> onGetTally(CoordinatorCommand.GetTally message) {
     message
         .replyTo()
         .tell(
@@ -237,47 +266,42 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
                     ring,
                     board,
                     parts.steady().instant()));
-    return this;
+    return Behaviors.same();
   }
 
-  Behavior<Message> onAskTokens(CoordinatorCommand.AskTokens message) {
+  private Behavior<Message> onAskTokens(CoordinatorCommand.AskTokens message) {
     tokens.answer(message);
-    return this;
+    return Behaviors.same();
   }
 
-  Behavior<Message> onListForAgent(CoordinatorCommand.ListForAgent message) {
+  private Behavior<Message> onListForAgent(CoordinatorCommand.ListForAgent message) {
     List<RequestView> his = registry.inbox(message.agent(), ring, Registry.LISTED_MAX);
     message.replyTo().tell(new CoordinatorCommand.RequestList(his));
-    return this;
+    return Behaviors.same();
   }
 
-  Behavior<Message> onList(CoordinatorCommand.ListRequests message) {
+  private Behavior<Message> onList(CoordinatorCommand.ListRequests message) {
     message
         .replyTo()
         .tell(
             new CoordinatorCommand.RequestList(
                 registry.views(message.requester(), Registry.LISTED_MAX)));
-    return this;
+    return Behaviors.same();
   }
 
   private Behavior<Message> onStatus(CoordinatorCommand.GetStatus message) {
     message.replyTo().tell(status(message.requester()));
-    return this;
-  }
-
-  /** The time of this machine. */
-  Instant now() {
-    return parts.clock().instant();
+    return Behaviors.same();
   }
 
   /** How the ring is, with the requests of one requester. */
-  StatusView status(String requester) {
+  private StatusView status(String requester) {
     return statusViews.of(
         board.latest(), registry.open(), registry.views(requester, StatusViews.REQUESTS_MAX));
   }
 
   /** Ends what acts; it knows the ring's health still. */
-  void stopActing() {
+  private void stopActing() {
     Set<String> kept = Set.of(switchboard.path().name(), liveness.path().name());
     for (ActorRef<Void> child : getContext().getChildren()) {
       if (!kept.contains(child.path().name())) {
@@ -286,34 +310,63 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     }
   }
 
-  Behavior<Message> onArrived(CoordinatorNews.Arrived message) {
-    arrivals.pass(message.from(), message.message());
-    return this;
+  private Behavior<Message> onChannelNotice(Switchboard.Notice notice) {
+    if (notice instanceof Switchboard.Arrived m) {
+      arrivals.pass(m.from(), m.message());
+    } else if (notice instanceof Switchboard.Unreadable m) {
+      scribe.tell(new Scribe.Unreadable(m.check(), m.detail()));
+    } else {
+      throw new IllegalStateException("no handler for " + notice.getClass());
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onRequestNotice(RequestNotice notice) {
+    if (notice instanceof RequestNotice.Updated m) {
+      return requests.onUpdated(m);
+    } else if (notice instanceof RequestNotice.NotInJournal m) {
+      return requests.onNotInJournal(m);
+    } else if (notice instanceof RequestNotice.NotStored m) {
+      return requests.onNotStored(m);
+    } else if (notice instanceof RequestNotice.ConfigSigned m) {
+      registrar.tell(new Registrar.Bring(m.record(), getContext().getSystem().ignoreRef()));
+      return Behaviors.same();
+    } else if (notice instanceof RequestNotice.LogFailed m) {
+      return halt(m.cause(), m.clients());
+    }
+    throw new IllegalStateException("no handler for " + notice.getClass());
+  }
+
+  private Behavior<Message> onDistributorNotice(Registrar.Notice notice) {
+    if (notice instanceof Registrar.Applied) {
+      return requests.wakeAll();
+    } else if (notice instanceof Registrar.LogFailed m) {
+      return halt(m.cause(), List.of());
+    }
+    throw new IllegalStateException("no handler for " + notice.getClass());
   }
 
   private Behavior<Message> onRefused(CoordinatorCommand.Refused message) {
     scribe.tell(
         new Scribe.Refused(
             message.check(), message.requester(), message.request(), message.detail()));
-    return this;
+    return Behaviors.same();
   }
 
-  private Behavior<Message> onUnreadable(CoordinatorNews.Unreadable message) {
-    scribe.tell(new Scribe.Unreadable(message.check(), message.detail()));
-    return this;
-  }
-
-  private Behavior<Message> onLogLost(CoordinatorNews.LogLost lost) {
-    var answer = new CoordinatorCommand.Unwritable(UNRECORDED, BUSY_RETRY);
-    lost.clients().forEach(client -> client.tell(answer));
+  /** Stops acting after a failure of the audit log, and answers the clients that waited for it. */
+  private Behavior<Message> halt(
+      Throwable cause, List<ActorRef<CoordinatorCommand.Reply>> clients) {
+    clients.forEach(client -> client.tell(Replies.LOG_UNWRITABLE));
     if (standbys) {
-      throw new CoordinatorHalted(lost.cause());
+      throw new CoordinatorHalted(cause);
     }
-    return new HaltedCoordinator(this, getContext(), timers, log, lost.cause());
+    var remains =
+        new HaltedCoordinator.Remains(queries(), this::status, this::stopActing, parts.clock());
+    return new HaltedCoordinator(remains, getContext(), timers, log, cause);
   }
 
-  Behavior<Message> onStop() throws IOException {
+  private Behavior<Message> onStop() throws IOException {
     log.close();
-    return this;
+    return Behaviors.same();
   }
 }

@@ -130,11 +130,6 @@ public record CoordinatorLimits(
         order);
   }
 
-  /** By when a signer with a key must have voted. */
-  Duration voteDeadline(String key) {
-    return scheduling.voteDeadlines().getOrDefault(key, voteDeadline);
-  }
-
   /** Octets of copies of documents that are on their way to agents at the same time. */
   long copiesOctets() {
     return Math.max(1, openContentOctets / COPIES_PART);

@@ -7,10 +7,10 @@ import java.util.List;
 /** Carries out what a step of a request wants done. Thread: its actor's. */
 final class EffectRunner {
   private final Octets id;
-  private final RequestEntity.Parts parts;
-  private final ActorContext<RequestEntity.Message> context;
+  private final RequestServices parts;
+  private final ActorContext<RequestCommand> context;
 
-  EffectRunner(Octets id, RequestEntity.Parts parts, ActorContext<RequestEntity.Message> context) {
+  EffectRunner(Octets id, RequestServices parts, ActorContext<RequestCommand> context) {
     this.id = id;
     this.parts = parts;
     this.context = context;
@@ -25,9 +25,7 @@ final class EffectRunner {
       } else if (effect instanceof RequestEffect.Compute e) {
         compute(e);
       } else if (effect instanceof RequestEffect.BringRecord e) {
-        parts
-            .guardian()
-            .tell(new CoordinatorCommand.TakeRecord(e.record(), context.getSystem().ignoreRef()));
+        parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
       } else if (effect instanceof RequestEffect.Note e) {
         context.getLog().warn("request {}: {}", id, e.text());
       }
@@ -53,7 +51,7 @@ final class EffectRunner {
     context.pipeToSelf(
         parts.combining().start(effect.job()),
         (outcome, failure) ->
-            new RequestEntity.Computed(
+            new RequestCommand.Computed(
                 effect.attempt(),
                 outcome != null
                     ? outcome

@@ -2,17 +2,18 @@ package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.Coordinator.Message;
-import io.countersign.coordinator.CoordinatorNews.Standstill;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.Halt;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A coordinator whose log could not be written (I7): it accepts nothing and carries out nothing. It
@@ -23,7 +24,20 @@ import java.util.List;
 final class HaltedCoordinator extends AbstractBehavior<Message> {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  private final Coordinator coordinator;
+  /**
+   * The parts of the coordinator that keep working while it is halted.
+   *
+   * @param queries handlers that write nothing and keep the current behavior
+   * @param status returns the ring's status for a requester
+   * @param stopActing stops every child that could act
+   */
+  record Remains(
+      ReceiveBuilder<Message> queries,
+      Function<String, StatusView> status,
+      Runnable stopActing,
+      Clock clock) {}
+
+  private final Remains remains;
   private final GroupCommitter log;
   private Halt halt;
 
@@ -32,98 +46,93 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
    * @throws CoordinatorHalted if waiting does not mend it
    */
   HaltedCoordinator(
-      Coordinator coordinator,
+      Remains remains,
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       GroupCommitter log,
       Throwable failure) {
     super(context);
-    this.coordinator = coordinator;
+    this.remains = remains;
     this.log = log;
     this.halt = halt(failure);
     context.getLog().error("the coordinator does nothing: {}", halt.reason());
-    timers.startTimerWithFixedDelay(Standstill.TRY, RETRY);
+    timers.startTimerWithFixedDelay(CoordinatorNews.Retry.DUE, RETRY);
   }
 
   private Halt halt(Throwable failure) {
-    return Halt.of(failure, coordinator.now()).orElseThrow(() -> new CoordinatorHalted(failure));
+    return Halt.of(failure, remains.clock().instant())
+        .orElseThrow(() -> new CoordinatorHalted(failure));
   }
 
   @Override
   public Receive<Message> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(CoordinatorCommand.FromNetwork.class, m -> stay(coordinator.onFromNetwork(m)))
-        .onMessage(CoordinatorNews.Arrived.class, m -> stay(coordinator.onArrived(m)))
-        .onMessage(CoordinatorCommand.ListRequests.class, m -> stay(coordinator.onList(m)))
+    return remains
+        .queries()
         .onMessage(CoordinatorCommand.GetStatus.class, this::onStatus)
-        .onMessage(CoordinatorCommand.Submit.class, m -> refuse(List.of(m.replyTo())))
-        .onMessage(CoordinatorCommand.Show.class, m -> refuse(List.of(m.replyTo())))
-        .onMessage(CoordinatorCommand.ShowToAgent.class, m -> refuse(List.of(m.replyTo())))
-        .onMessage(CoordinatorCommand.Decide.class, m -> refuse(List.of(m.replyTo())))
-        .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(List.of(m.replyTo())))
-        .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(List.of(m.replyTo())))
+        .onMessage(CoordinatorCommand.Submit.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.Show.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.ShowToAgent.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.Decide.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.AskTokens.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.TakeRecord.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorNews.LogLost.class, m -> onLogLost(m.cause()))
+        .onMessage(CoordinatorNews.FromRequest.class, m -> onRequestNotice(m.notice()))
         .onMessage(
-            CoordinatorCommand.GetFormatVersions.class,
-            m -> stay(coordinator.onGetFormatVersions(m)))
-        .onMessage(CoordinatorCommand.GetTally.class, m -> stay(coordinator.onGetTally(m)))
-        .onMessage(CoordinatorCommand.ListForAgent.class, m -> stay(coordinator.onListForAgent(m)))
-        .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
-        .onMessage(CoordinatorCommand.TakeRecord.class, this::onTakeRecord)
-        .onMessage(CoordinatorNews.LogLost.class, this::onLogLost)
-        .onMessageEquals(Standstill.TRY, this::onTry)
-        .onMessageEquals(Standstill.OVER, this::onOver)
-        .onSignal(PostStop.class, signal -> coordinator.onStop())
-        .onAnyMessage(m -> this)
+            CoordinatorNews.FromDistributor.class,
+            m ->
+                m.notice() instanceof Registrar.LogFailed failed ? onLogLost(failed.cause()) : this)
+        .onMessageEquals(CoordinatorNews.Retry.DUE, this::onTry)
+        .onMessageEquals(CoordinatorNews.Retry.SUCCEEDED, this::onOver)
+        // Nobody waits for a reply to these, and acting on them would need the audit log.
+        .onMessage(CoordinatorCommand.Serve.class, m -> this)
+        .onMessage(CoordinatorCommand.Remember.class, m -> this)
+        .onMessage(CoordinatorCommand.Refused.class, m -> this)
+        .onMessage(CoordinatorNews.FromChannel.class, m -> this)
+        .onMessage(CoordinatorNews.Supervision.class, m -> this)
+        .onMessage(CoordinatorNews.HealthChanged.class, m -> this)
+        .onAnyMessage(
+            m -> {
+              throw new IllegalStateException("no handler for " + m.getClass());
+            })
         .build();
   }
 
-  private Behavior<Message> stay(Behavior<Message> unused) {
-    return this;
-  }
-
   private Behavior<Message> onStatus(CoordinatorCommand.GetStatus message) {
-    message.replyTo().tell(coordinator.status(message.requester()).halted(halt.reason()));
+    message.replyTo().tell(remains.status().apply(message.requester()).halted(halt.reason()));
     return this;
   }
 
-  private Behavior<Message> refuse(List<ActorRef<CoordinatorCommand.Reply>> clients) {
-    clients.forEach(client -> client.tell(unwritable()));
+  private Behavior<Message> refuse(ActorRef<? super CoordinatorCommand.Unwritable> client) {
+    client.tell(Replies.LOG_UNWRITABLE);
     return this;
   }
 
-  private static CoordinatorCommand.Unwritable unwritable() {
-    return new CoordinatorCommand.Unwritable(Coordinator.UNRECORDED, Coordinator.BUSY_RETRY);
-  }
-
-  private Behavior<Message> onAskTokens(CoordinatorCommand.AskTokens message) {
-    if (message.question().changes()) {
-      message.replyTo().tell(unwritable());
-      return this;
+  private Behavior<Message> onRequestNotice(RequestNotice notice) {
+    if (notice instanceof RequestNotice.LogFailed failed) {
+      halt = halt.now(halt(failed.cause()));
+      failed.clients().forEach(this::refuse);
     }
-    return stay(coordinator.onAskTokens(message));
-  }
-
-  private Behavior<Message> onTakeRecord(CoordinatorCommand.TakeRecord message) {
-    message.replyTo().tell(unwritable());
     return this;
   }
 
-  /** Of what was under way, or of the last try. */
-  private Behavior<Message> onLogLost(CoordinatorNews.LogLost lost) {
-    halt = halt.now(halt(lost.cause()));
-    return refuse(lost.clients());
+  /** Handles the failure of a write that was already under way, or of the latest retry. */
+  private Behavior<Message> onLogLost(Throwable cause) {
+    halt = halt.now(halt(cause));
+    return this;
   }
 
   /** Whoever waited for a record has heard by now that there is none. */
   private Behavior<Message> onTry() {
-    coordinator.stopActing();
+    remains.stopActing().run();
     getContext()
         .pipeToSelf(
             log.submit(List.of(halt.entry())),
             (records, failure) ->
                 failure == null
-                    ? Standstill.OVER
-                    : new CoordinatorNews.LogLost(failure, List.of()));
+                    ? CoordinatorNews.Retry.SUCCEEDED
+                    : new CoordinatorNews.LogLost(failure));
     return this;
   }
 

@@ -9,11 +9,13 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.HeadStatement;
+import io.countersign.protocol.wire.HeadWitness;
 import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Clock;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +42,18 @@ import java.util.stream.Collectors;
  */
 final class Liveness extends AbstractBehavior<Liveness.Message> {
   sealed interface Message {}
+
+  /** Tells the parent that the set of usable devices, keys or approvers changed. */
+  record Changed() {}
+
+  /**
+   * The parts of the coordinator's audit log that are needed to exchange log heads.
+   *
+   * @param head returns the current head without waiting for the disk
+   * @param speaker signs that head
+   * @param witnessed the heads of other nodes that the log held when it was opened
+   */
+  record OwnLog(Supplier<LogHead> head, HeadSpeaker speaker, HeadWitness witnessed) {}
 
   private record Probe() implements Message {}
 
@@ -80,11 +95,10 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
   private final InstantSource steady;
   private final HealthBoard board;
   private final ActorRef<Switchboard.Message> switchboard;
-  private final ActorRef<Coordinator.Message> guardian;
+  private final ActorRef<Changed> parent;
   private final LastAnswers answers;
   private final LogHeads heads;
-  private final CoordinatorLog log;
-  private final HeadSpeaker speaker;
+  private final OwnLog log;
 
   /** The latest answer to a probe of each returning node, until it has checked its log. */
   private final Map<String, Answered> returning = new HashMap<>();
@@ -100,37 +114,38 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       CoordinatorSetup setup,
+      OwnLog log,
       InstantSource steady,
       HealthBoard board,
       ActorRef<Switchboard.Message> switchboard,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<Changed> parent) {
     super(context);
     this.timers = timers;
     this.self = setup.name();
     this.ring = setup.ring();
-    this.heads = new LogHeads(ring, setup.log().heads().latest());
-    this.log = setup.log();
-    this.speaker = log.speaker();
+    this.heads = new LogHeads(ring, log.witnessed().latest());
+    this.log = log;
     this.clock = setup.clock();
     this.steady = steady;
     this.answers = new LastAnswers(ring, setup.limits(), steady);
     this.board = board;
     this.switchboard = switchboard;
-    this.guardian = guardian;
+    this.parent = parent;
     timers.startTimerWithFixedDelay(new Probe(), Duration.ZERO, setup.limits().probeInterval());
   }
 
   static Behavior<Message> create(
       CoordinatorSetup setup,
+      OwnLog log,
       InstantSource steady,
       HealthBoard board,
       ActorRef<Switchboard.Message> switchboard,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<Changed> parent) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new Liveness(context, timers, setup, steady, board, switchboard, guardian)));
+                    new Liveness(context, timers, setup, log, steady, board, switchboard, parent)));
   }
 
   @Override
@@ -181,7 +196,7 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
 
   private void tellHeads() {
     Duration monotonic = NodeClock.monotonic(clock);
-    heads.told(self, speaker.state(log.head(), monotonic));
+    heads.told(self, log.speaker().state(log.head().get(), monotonic));
     for (Ring.Party device : ring.inForce(Role.DEVICE)) {
       var told = new DeviceProtocol.Heads(heads.forNode(device.name(), probe));
       switchboard.tell(new Switchboard.Send(device.name(), told));
@@ -271,7 +286,7 @@ final class Liveness extends AbstractBehavior<Liveness.Message> {
     if (withProbe ? !usableNow.equals(usable) : !parties(usableNow).equals(parties(usable))) {
       logChanges(usableNow);
       usable = usableNow;
-      guardian.tell(new CoordinatorNews.HealthChanged());
+      parent.tell(new Changed());
     }
   }
 

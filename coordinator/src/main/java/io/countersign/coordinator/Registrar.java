@@ -68,6 +68,15 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
    */
   record Behind(String party, Role role, long sequence) implements Message {}
 
+  /** An outcome that the parent must act on. */
+  sealed interface Notice {}
+
+  /** A new configuration record is now active. */
+  record Applied() implements Notice {}
+
+  /** The audit log could not be written. */
+  record LogFailed(Throwable cause) implements Notice {}
+
   private record Kept(
       Ring.@Nullable Next next,
       @Nullable Throwable failure,
@@ -91,7 +100,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
   private final RecordTaker taker;
   private final Executor disk;
   private final ActorRef<Switchboard.Message> switchboard;
-  private final ActorRef<Coordinator.Message> guardian;
+  private final ActorRef<Notice> parent;
   private final Map<String, Long> toldAt = new HashMap<>();
 
   private Registrar(
@@ -100,14 +109,14 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
       CoordinatorSetup setup,
       GroupCommitter log,
       ActorRef<Switchboard.Message> switchboard,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<Notice> parent) {
     super(context);
     this.timers = timers;
     this.setup = setup;
     this.ring = setup.ring();
     this.log = log;
     this.switchboard = switchboard;
-    this.guardian = guardian;
+    this.parent = parent;
     this.disk = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.taker = new RecordTaker(ring, setup.records(), disk);
   }
@@ -116,11 +125,11 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
       CoordinatorSetup setup,
       GroupCommitter log,
       ActorRef<Switchboard.Message> switchboard,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<Notice> parent) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Registrar(context, timers, setup, log, switchboard, guardian)));
+                timers -> new Registrar(context, timers, setup, log, switchboard, parent)));
   }
 
   @Override
@@ -179,7 +188,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
             log.submit(List.of(RecordTaker.entry(next.sequence(), next.hash()))),
             (written, failure) -> {
               if (failure != null) {
-                guardian.tell(new CoordinatorNews.LogLost(failure, List.of()));
+                parent.tell(new LogFailed(failure));
               }
               return new Logged(next, failure == null, replyTo);
             });
@@ -206,7 +215,7 @@ final class Registrar extends AbstractBehavior<Registrar.Message> {
 
   private Behavior<Message> onTold(Told told) {
     taker.obey(told.next());
-    guardian.tell(new CoordinatorNews.HealthChanged());
+    parent.tell(new Applied());
     told.replyTo().tell(taken());
     return this;
   }

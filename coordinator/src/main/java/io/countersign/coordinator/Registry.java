@@ -40,7 +40,7 @@ final class Registry {
   private final OpenRequests open;
   private final Map<Octets, RequestView> openViews = new HashMap<>();
   private final Map<Octets, RequestView> endedViews = new LinkedHashMap<>();
-  private final Map<Octets, ActorRef<RequestEntity.Message>> running = new HashMap<>();
+  private final Map<Octets, ActorRef<RequestCommand>> running = new HashMap<>();
   private final Set<Octets> endedRunning = new LinkedHashSet<>();
   private final Deque<Octets> toRecover = new ArrayDeque<>();
   private final Deque<Octets> toRemember = new ArrayDeque<>();
@@ -117,7 +117,7 @@ final class Registry {
    *
    * @return its actor, if nobody hands it in now
    */
-  Optional<ActorRef<RequestEntity.Message>> nothing(Octets id) {
+  Optional<ActorRef<RequestCommand>> nothing(Octets id) {
     recovering.remove(id);
     unread.remove(id);
     if (admitted.contains(id) || isInJournal(id)) {
@@ -168,7 +168,7 @@ final class Registry {
     return open.size();
   }
 
-  Optional<ActorRef<RequestEntity.Message>> running(Octets id) {
+  Optional<ActorRef<RequestCommand>> running(Octets id) {
     return Optional.ofNullable(running.get(id));
   }
 
@@ -177,14 +177,14 @@ final class Registry {
   }
 
   /** Those whose attempts run: they wait for devices. */
-  List<ActorRef<RequestEntity.Message>> attempting() {
+  List<ActorRef<RequestCommand>> attempting() {
     return openViews.entrySet().stream()
         .filter(entry -> !entry.getValue().signers().isEmpty())
         .flatMap(entry -> running(entry.getKey()).stream())
         .toList();
   }
 
-  void started(Octets id, ActorRef<RequestEntity.Message> actor) {
+  void started(Octets id, ActorRef<RequestCommand> actor) {
     running.put(id, actor);
   }
 
@@ -193,7 +193,7 @@ final class Registry {
    *
    * @return actors of ended requests that are no longer kept in memory
    */
-  List<ActorRef<RequestEntity.Message>> seen(Octets id, RequestView view, long octets) {
+  List<ActorRef<RequestCommand>> seen(Octets id, RequestView view, long octets) {
     known.add(id);
     unread.remove(id);
     boolean recovered = recovering.remove(id);
@@ -213,15 +213,15 @@ final class Registry {
     return retired(recovered ? Optional.of(id) : Optional.empty());
   }
 
-  private List<ActorRef<RequestEntity.Message>> retired(Optional<Octets> atOnce) {
+  private List<ActorRef<RequestCommand>> retired(Optional<Octets> atOnce) {
     List<Octets> gone = new ArrayList<>();
     atOnce.ifPresent(gone::add);
     int over = endedRunning.size() - gone.size() - limits.endedKept();
     endedRunning.stream().limit(Math.max(0, over)).forEach(gone::add);
-    List<ActorRef<RequestEntity.Message>> actors = new ArrayList<>();
+    List<ActorRef<RequestCommand>> actors = new ArrayList<>();
     for (Octets id : gone) {
       endedRunning.remove(id);
-      ActorRef<RequestEntity.Message> actor = running.remove(id);
+      ActorRef<RequestCommand> actor = running.remove(id);
       if (actor != null) {
         actors.add(actor);
       }
@@ -240,7 +240,7 @@ final class Registry {
   }
 
   /** Forgets a request that could not be stored: its client is told to send it again. */
-  void notStored(Octets id, ActorRef<RequestEntity.Message> actor) {
+  void notStored(Octets id, ActorRef<RequestCommand> actor) {
     running.remove(id, actor);
     if (admitted.remove(id)) {
       setClosed(id);
@@ -253,7 +253,7 @@ final class Registry {
    *
    * @return whether it must run again: it was not told to stop, and the journal has it
    */
-  boolean stopped(Octets id, ActorRef<RequestEntity.Message> actor) {
+  boolean stopped(Octets id, ActorRef<RequestCommand> actor) {
     boolean current = actor.equals(running.get(id));
     if (current) {
       running.remove(id);

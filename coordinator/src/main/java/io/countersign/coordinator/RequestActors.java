@@ -6,10 +6,10 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.countersign.coordinator.Coordinator.Message;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -17,7 +17,19 @@ import java.util.function.Predicate;
  * them unfinished (I6), given what clients ask of them, woken when who is there changed, and retire
  * once they have ended. Thread: the guardian's, for whom it handles all messages about requests.
  */
-final class RequestActors {
+final class RequestActors<M> {
+  /** A timer or termination message that the hosting actor hands back to {@link #onSignal}. */
+  sealed interface Signal {}
+
+  /** Time to wake the next batch of open requests. */
+  private record WakeMore() implements Signal {}
+
+  /** A request's actor stopped, whether or not it was told to. */
+  private record Stopped(Octets id, ActorRef<RequestCommand> actor) implements Signal {}
+
+  /** Time to restart a request whose actor stopped unexpectedly. */
+  private record Respawn(Octets id) implements Signal {}
+
   private static final String DISPATCHER = "countersign.coordinator.requests-dispatcher";
   private static final Duration RESPAWN = Duration.ofSeconds(1);
   private static final String UNWRITABLE =
@@ -25,10 +37,11 @@ final class RequestActors {
           + " (the coordinator's log names the cause); it goes on by itself, and sending the same"
           + " request again is safe";
 
-  private final ActorContext<Message> context;
-  private final TimerScheduler<Message> timers;
+  private final ActorContext<M> context;
+  private final TimerScheduler<M> timers;
+  private final Function<Signal, M> wrap;
   private final Registry registry;
-  private final RequestEntity.Parts parts;
+  private final RequestServices parts;
   private final boolean asksJournal;
   private final Waking waking;
   private long spawned;
@@ -38,19 +51,21 @@ final class RequestActors {
    * @param asksJournal whether the journal is asked for requests that are not known here
    */
   RequestActors(
-      ActorContext<Message> context,
-      TimerScheduler<Message> timers,
+      ActorContext<M> context,
+      TimerScheduler<M> timers,
+      Function<Signal, M> wrap,
       Registry registry,
-      RequestEntity.Parts parts,
+      RequestServices parts,
       boolean asksJournal) {
     this.context = context;
     this.timers = timers;
+    this.wrap = wrap;
     this.registry = registry;
     this.parts = parts;
     this.asksJournal = asksJournal;
     this.waking =
         new Waking(
-            registry, () -> timers.startSingleTimer(new CoordinatorNews.WakeMore(), Waking.PAUSE));
+            registry, () -> timers.startSingleTimer(wrap.apply(new WakeMore()), Waking.PAUSE));
   }
 
   /** Resumes what the journal holds, a few at a time. */
@@ -59,7 +74,7 @@ final class RequestActors {
     recoverNext();
   }
 
-  Behavior<Message> onSubmit(CoordinatorCommand.Submit message) {
+  Behavior<M> onSubmit(CoordinatorCommand.Submit message) {
     Octets id = message.request().id();
     Optional<Octets> content = Optional.ofNullable(message.content());
     if (!registry.isKnown(id)) {
@@ -67,7 +82,7 @@ final class RequestActors {
       long octets = content.map(Octets::length).orElse(0);
       Optional<String> full = registry.whyFull(message.request().request(), octets);
       if (full.isPresent()) {
-        message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Coordinator.BUSY_RETRY));
+        message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
         return Behaviors.same();
       }
       registry.admit(id, requester, message.request().request().key(), octets);
@@ -77,28 +92,28 @@ final class RequestActors {
     return Behaviors.same();
   }
 
-  Behavior<Message> onShow(CoordinatorCommand.Show message) {
+  Behavior<M> onShow(CoordinatorCommand.Show message) {
     Predicate<Matter> own = about -> about.request().requester().equals(message.requester());
     var show = new RequestCommand.Show(own, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }
 
-  Behavior<Message> onShowToAgent(CoordinatorCommand.ShowToAgent message) {
+  Behavior<M> onShowToAgent(CoordinatorCommand.ShowToAgent message) {
     Predicate<Matter> his = about -> about.concerns(message.agent(), parts.core().ring());
     var show = new RequestCommand.Show(his, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }
 
-  Behavior<Message> onDecide(CoordinatorCommand.Decide message) {
+  Behavior<M> onDecide(CoordinatorCommand.Decide message) {
     return toRequest(message.id(), new RequestCommand.Decide(message), message.replyTo());
   }
 
-  Behavior<Message> onCancel(CoordinatorCommand.Cancel message) {
+  Behavior<M> onCancel(CoordinatorCommand.Cancel message) {
     return toRequest(message.id(), new RequestCommand.Cancel(message), message.replyTo());
   }
 
-  private Behavior<Message> toRequest(
-      Octets id, RequestEntity.Message message, ActorRef<CoordinatorCommand.Reply> client) {
+  private Behavior<M> toRequest(
+      Octets id, RequestCommand message, ActorRef<CoordinatorCommand.Reply> client) {
     if (asksJournal || registry.isKnown(id)) {
       child(id).tell(message);
     } else {
@@ -107,51 +122,54 @@ final class RequestActors {
     return Behaviors.same();
   }
 
-  Behavior<Message> onHealthChanged(CoordinatorNews.HealthChanged message) {
+  /** Wakes all open requests, because the ring's health or configuration changed. */
+  Behavior<M> wakeAll() {
     waking.begin();
     return Behaviors.same();
   }
 
-  Behavior<Message> onWakeMore(CoordinatorNews.WakeMore message) {
-    waking.goOn();
+  Behavior<M> onSignal(Signal signal) {
+    if (signal instanceof WakeMore) {
+      waking.goOn();
+    } else if (signal instanceof Stopped stopped) {
+      onStopped(stopped);
+    } else if (signal instanceof Respawn respawn) {
+      child(respawn.id());
+    } else {
+      throw new IllegalStateException("no handler for " + signal.getClass());
+    }
     return Behaviors.same();
   }
 
-  Behavior<Message> onSeen(CoordinatorNews.Seen message) {
+  Behavior<M> onUpdated(RequestNotice.Updated message) {
     registry
-        .seen(message.id(), message.view(), message.contentOctets())
+        .seen(message.id(), message.view(), message.contentBytes())
         .forEach(child -> child.tell(new RequestCommand.Retire()));
     recoverNext();
     return Behaviors.same();
   }
 
-  Behavior<Message> onNothing(CoordinatorNews.Nothing message) {
+  Behavior<M> onNotInJournal(RequestNotice.NotInJournal message) {
     registry.nothing(message.id()).ifPresent(child -> child.tell(new RequestCommand.Retire()));
     recoverNext();
     return Behaviors.same();
   }
 
-  Behavior<Message> onNotStored(CoordinatorNews.NotStored message) {
+  Behavior<M> onNotStored(RequestNotice.NotStored message) {
     registry.notStored(message.id(), message.actor());
     message.actor().tell(new RequestCommand.Retire());
     CoordinatorCommand.Unwritable answer =
-        new CoordinatorCommand.Unwritable(UNWRITABLE, Coordinator.BUSY_RETRY);
+        new CoordinatorCommand.Unwritable(UNWRITABLE, Replies.RETRY_AFTER);
     message.clients().forEach(client -> client.tell(answer));
     return Behaviors.same();
   }
 
-  Behavior<Message> onStopped(CoordinatorNews.Stopped message) {
+  private void onStopped(Stopped message) {
     if (registry.stopped(message.id(), message.actor())) {
       context.getLog().error("request {} stopped; it is resumed", message.id());
-      timers.startSingleTimer(message.id(), new CoordinatorNews.Respawn(message.id()), RESPAWN);
+      timers.startSingleTimer(message.id(), wrap.apply(new Respawn(message.id())), RESPAWN);
     }
     recoverNext();
-    return Behaviors.same();
-  }
-
-  Behavior<Message> onRespawn(CoordinatorNews.Respawn message) {
-    child(message.id());
-    return Behaviors.same();
   }
 
   private void recoverNext() {
@@ -159,17 +177,17 @@ final class RequestActors {
   }
 
   /** The request's actor, woken if it sleeps. */
-  private ActorRef<RequestEntity.Message> child(Octets id) {
+  private ActorRef<RequestCommand> child(Octets id) {
     return registry
         .running(id)
         .orElseGet(
             () -> {
-              ActorRef<RequestEntity.Message> child =
+              ActorRef<RequestCommand> child =
                   context.spawn(
                       RequestEntity.create(id, parts),
                       id.hex() + "-" + ++spawned,
                       DispatcherSelector.fromConfig(DISPATCHER));
-              context.watchWith(child, new CoordinatorNews.Stopped(id, child));
+              context.watchWith(child, wrap.apply(new Stopped(id, child)));
               registry.started(id, child);
               return child;
             });

@@ -1,12 +1,14 @@
 package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
+import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** What others may say to a {@link RequestEntity}. */
-sealed interface RequestCommand extends RequestEntity.Message {
+sealed interface RequestCommand {
   record Submit(RequestInput.Submitted submitted, ActorRef<CoordinatorCommand.Reply> replyTo)
       implements RequestCommand {}
 
@@ -26,4 +28,16 @@ sealed interface RequestCommand extends RequestEntity.Message {
 
   /** Everything sent before this is done; then it stops. */
   record Retire() implements RequestCommand {}
+
+  /** Sent to itself after an open request was recovered from the journal. */
+  record Begin() implements RequestCommand {}
+
+  /** The result of a combining job. */
+  record Computed(int attempt, CombineOutcome outcome) implements RequestCommand {}
+
+  /** The audit entries of the step with this number are synced. */
+  record Recorded(long number, List<LogRecord> records) implements RequestCommand {}
+
+  /** The audit entries of a step could not be written. */
+  record LogLost(Throwable cause) implements RequestCommand {}
 }

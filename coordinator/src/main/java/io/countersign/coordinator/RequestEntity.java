@@ -14,14 +14,10 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
-import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,46 +29,18 @@ import org.jspecify.annotations.Nullable;
  * records a step's acts in the coordinator's log (I7), then stores its events (I6), then carries
  * out its effects, and answers who waits.
  */
-final class RequestEntity
-    extends EventSourcedBehavior<RequestEntity.Message, RequestEvent, Stored> {
+final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, Stored> {
   private static final Duration RESTART_MIN = Duration.ofMillis(200);
   private static final Duration RESTART_MAX = Duration.ofSeconds(10);
   private static final double RESTART_SPREAD = 0.2;
   private static final int RESTARTS_MAX = 8;
 
-  /** What the actor reads. */
-  sealed interface Message permits RequestCommand, Begin, Computed, Recorded, LogLost {}
-
-  private record Begin() implements Message {}
-
-  record Computed(int attempt, CombineOutcome outcome) implements Message {}
-
   /** A step whose acts are not in the log yet. */
   private record Unrecorded(long number, RequestCore.Step step, Consumer<Stored> then) {}
 
-  private record Recorded(long number, List<LogRecord> records) implements Message {}
-
-  private record LogLost(Throwable cause) implements Message {}
-
-  /** What every request's actor is given. */
-  record Parts(
-      RequestCore core,
-      Clock clock,
-      InstantSource steady,
-      InstantSource sure,
-      HealthBoard board,
-      Combining combining,
-      GroupCommitter log,
-      Slots slots,
-      Slots copies,
-      ActorRef<Switchboard.Message> switchboard,
-      EvidenceWriter evidence,
-      Tally tally,
-      ActorRef<Coordinator.Message> guardian) {}
-
   private final Octets id;
-  private final Parts parts;
-  private final ActorContext<Message> context;
+  private final RequestServices parts;
+  private final ActorContext<RequestCommand> context;
   private final RequestSteps steps;
   private final RequestShown shown;
   private final Waiters waiters;
@@ -85,7 +53,10 @@ final class RequestEntity
   private @Nullable Instant acceptedAt;
 
   private RequestEntity(
-      Octets id, Parts parts, ActorContext<Message> context, TimerScheduler<Message> timers) {
+      Octets id,
+      RequestServices parts,
+      ActorContext<RequestCommand> context,
+      TimerScheduler<RequestCommand> timers) {
     super(
         PersistenceId.ofUniqueId(RequestDirectory.PREFIX + id.hex()),
         SupervisorStrategy.restartWithBackoff(RESTART_MIN, RESTART_MAX, RESTART_SPREAD)
@@ -99,9 +70,9 @@ final class RequestEntity
     this.waiters = new Waiters(parts.core().limits().waitersPerRequest(), parts.steady());
   }
 
-  static Behavior<Message> create(Octets id, Parts parts) {
+  static Behavior<RequestCommand> create(Octets id, RequestServices parts) {
     return Behaviors.withMdc(
-        Message.class,
+        RequestCommand.class,
         Map.of("request", id.hex()),
         Behaviors.setup(
             context ->
@@ -127,17 +98,17 @@ final class RequestEntity
   }
 
   @Override
-  public CommandHandler<Message, RequestEvent, Stored> commandHandler() {
+  public CommandHandler<RequestCommand, RequestEvent, Stored> commandHandler() {
     var handlers = newCommandHandlerBuilder();
     handlers
         .forState(stored -> unrecorded != null)
-        .onCommand(Recorded.class, this::onRecorded)
-        .onCommand(LogLost.class, this::onLogLost)
+        .onCommand(RequestCommand.Recorded.class, this::onRecorded)
+        .onCommand(RequestCommand.LogLost.class, this::onLogLost)
         .onAnyCommand(message -> Effect().stash());
     handlers
         .forAnyState()
-        .onCommand(Recorded.class, this::onRecorded)
-        .onCommand(LogLost.class, this::onLogLost)
+        .onCommand(RequestCommand.Recorded.class, this::onRecorded)
+        .onCommand(RequestCommand.LogLost.class, this::onLogLost)
         .onCommand(RequestCommand.Submit.class, this::onSubmit)
         .onCommand(RequestCommand.Show.class, this::onShow)
         .onCommand(RequestCommand.Decide.class, this::onDecide)
@@ -146,8 +117,9 @@ final class RequestEntity
             RequestCommand.Arrived.class,
             (s, m) -> take(s, RequestInput.from(m.from(), m.message())))
         .onCommand(
-            Computed.class, (s, m) -> take(s, new RequestInput.Computed(m.attempt(), m.outcome())))
-        .onCommand(Begin.class, (s, m) -> take(s, new RequestInput.Resumed()))
+            RequestCommand.Computed.class,
+            (s, m) -> take(s, new RequestInput.Computed(m.attempt(), m.outcome())))
+        .onCommand(RequestCommand.Begin.class, (s, m) -> take(s, new RequestInput.Resumed()))
         .onCommand(RequestCommand.Wake.class, (s, m) -> take(s, new RequestInput.Tick()))
         .onCommand(RequestCommand.Retire.class, this::onRetire);
     return handlers.build();
@@ -158,7 +130,7 @@ final class RequestEntity
     unrecorded = null;
     shown.forget();
     if (stored.isOpen()) {
-      context.getSelf().tell(new Begin());
+      context.getSelf().tell(new RequestCommand.Begin());
     } else {
       shown.tell(stored, steps.progress(), steps.situation(stored));
       bringRecord(stored);
@@ -179,7 +151,7 @@ final class RequestEntity
     List<ActorRef<CoordinatorCommand.Reply>> clients = List.copyOf(submitting);
     submitting.clear();
     if (stored.isEmpty() && !clients.isEmpty()) {
-      parts.guardian().tell(new CoordinatorNews.NotStored(id, context.getSelf(), clients));
+      parts.parent().tell(new RequestNotice.NotStored(id, context.getSelf(), clients));
     } else {
       clients.forEach(client -> client.tell(found(stored)));
     }
@@ -266,11 +238,13 @@ final class RequestEntity
     context.pipeToSelf(
         parts.log().submit(entries, context.getExecutionContext()),
         (records, failure) ->
-            failure == null ? new Recorded(number, records) : new LogLost(failure));
+            failure == null
+                ? new RequestCommand.Recorded(number, records)
+                : new RequestCommand.LogLost(failure));
     return Effect().none();
   }
 
-  private Effect<RequestEvent, Stored> onRecorded(Recorded message) {
+  private Effect<RequestEvent, Stored> onRecorded(RequestCommand.Recorded message) {
     Unrecorded waited = unrecorded;
     if (waited == null || waited.number() != message.number()) {
       return Effect().none(); // Of a life before the journal failed.
@@ -282,8 +256,8 @@ final class RequestEntity
   }
 
   /** Nothing of the step is done; the coordinator stops, and this actor with it (I7). */
-  private Effect<RequestEvent, Stored> onLogLost(LogLost lost) {
-    parts.guardian().tell(new CoordinatorNews.LogLost(lost.cause(), List.copyOf(submitting)));
+  private Effect<RequestEvent, Stored> onLogLost(RequestCommand.LogLost lost) {
+    parts.parent().tell(new RequestNotice.LogFailed(lost.cause(), List.copyOf(submitting)));
     return Effect().none();
   }
 

@@ -9,14 +9,14 @@ import java.util.Optional;
  */
 final class RequestShown {
   private final Octets id;
-  private final RequestEntity.Parts parts;
-  private final ActorContext<RequestEntity.Message> context;
+  private final RequestServices parts;
+  private final ActorContext<RequestCommand> context;
   private final RequestViews views;
   private Optional<RequestView> shown = Optional.empty();
   private Stored shownOf = Stored.EMPTY;
   private Optional<ReleasedSignature> released = Optional.empty();
 
-  RequestShown(Octets id, RequestEntity.Parts parts, ActorContext<RequestEntity.Message> context) {
+  RequestShown(Octets id, RequestServices parts, ActorContext<RequestCommand> context) {
     this.id = id;
     this.parts = parts;
     this.context = context;
@@ -35,7 +35,7 @@ final class RequestShown {
    */
   void tell(Stored stored, Progress progress, Situation situation) {
     if (stored.isEmpty()) {
-      parts.guardian().tell(new CoordinatorNews.Nothing(id));
+      parts.parent().tell(new RequestNotice.NotInJournal(id));
       return;
     }
     boolean answersAreDue = stored.running() || !progress.copies().isEmpty();
@@ -52,7 +52,7 @@ final class RequestShown {
       }
       shown = Optional.of(view);
       long octets = stored.isOpen() ? stored.about().content().map(Octets::length).orElse(0) : 0;
-      parts.guardian().tell(new CoordinatorNews.Seen(id, view, octets));
+      parts.parent().tell(new RequestNotice.Updated(id, view, octets));
     }
   }
 
@@ -72,11 +72,13 @@ final class RequestShown {
       Matter about = stored.about();
       released =
           Optional.of(
-              ReleasedSignature.stored(
-                  about.key(),
-                  about.request(),
-                  stored.signature().get(),
-                  () -> parts.evidence().of(stored)));
+              parts
+                  .verifier()
+                  .verify(
+                      about.key(),
+                      about.request(),
+                      stored.signature().get(),
+                      () -> parts.evidence().of(stored)));
     }
     Matter about = stored.about();
     RequestView view =

@@ -19,9 +19,9 @@ final class RequestSteps {
   private static final Duration WAKE_MAX = Duration.ofMinutes(10);
   private static final int LIGHT_OCTETS = 64 * 1024;
 
-  private final RequestEntity.Parts parts;
-  private final ActorRef<RequestEntity.Message> request;
-  private final TimerScheduler<RequestEntity.Message> timers;
+  private final RequestServices parts;
+  private final ActorRef<RequestCommand> request;
+  private final TimerScheduler<RequestCommand> timers;
   private Progress progress = Progress.NONE;
   private Optional<Instant> due = Optional.empty();
 
@@ -29,9 +29,9 @@ final class RequestSteps {
   private Optional<Instant> armed = Optional.empty();
 
   RequestSteps(
-      RequestEntity.Parts parts,
-      ActorRef<RequestEntity.Message> request,
-      TimerScheduler<RequestEntity.Message> timers) {
+      RequestServices parts,
+      ActorRef<RequestCommand> request,
+      TimerScheduler<RequestCommand> timers) {
     this.parts = parts;
     this.request = request;
     this.timers = timers;
@@ -80,7 +80,7 @@ final class RequestSteps {
   }
 
   private Slots.Claim claim(SigningRequest asked) {
-    int priority = parts.core().limits().scheduling().priority(asked.key());
+    int priority = parts.core().limits().scheduling().priorities().getOrDefault(asked.key(), 0);
     return new Slots.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
   }
 

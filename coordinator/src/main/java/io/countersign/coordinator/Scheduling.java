@@ -41,8 +41,4 @@ public record Scheduling(
           }
         });
   }
-
-  int priority(String key) {
-    return priorities.getOrDefault(key, 0);
-  }
 }

@@ -58,6 +58,9 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
   /** A node said where its log stands. */
   record HeadTold(String from, HeadStatement head) implements Message {}
 
+  /** Tells the parent that the audit log could not be written. */
+  record LogFailed(Throwable cause) {}
+
   private record Recorded() implements Message {}
 
   private record Lost(Throwable cause) implements Message {}
@@ -69,7 +72,7 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
   private final CoordinatorSetup setup;
   private final Clock clock;
   private final GroupCommitter log;
-  private final ActorRef<Coordinator.Message> guardian;
+  private final ActorRef<LogFailed> parent;
   private final Tally tally;
   private final Coalescer notes;
   private HeadWitness heads;
@@ -81,28 +84,30 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
       TimerScheduler<Message> timers,
       CoordinatorSetup setup,
       GroupCommitter log,
+      HeadWitness heads,
       Tally tally,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<LogFailed> parent) {
     super(context);
     this.tally = tally;
     this.setup = setup;
     this.clock = setup.clock();
     this.log = log;
-    this.guardian = guardian;
+    this.parent = parent;
     this.notes = new Coalescer(clock);
-    this.heads = setup.log().heads();
+    this.heads = heads;
     timers.startTimerWithFixedDelay(Flush.COUNTS, Coalescer.WINDOW);
   }
 
   static Behavior<Message> create(
       CoordinatorSetup setup,
       GroupCommitter log,
+      HeadWitness heads,
       Tally tally,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<LogFailed> parent) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Scribe(context, timers, setup, log, tally, guardian)));
+                timers -> new Scribe(context, timers, setup, log, heads, tally, parent)));
   }
 
   @Override
@@ -198,7 +203,7 @@ final class Scribe extends AbstractBehavior<Scribe.Message> {
   }
 
   private Behavior<Message> onLost(Lost lost) {
-    guardian.tell(new CoordinatorNews.LogLost(lost.cause(), List.of()));
+    parent.tell(new LogFailed(lost.cause()));
     return this;
   }
 }

@@ -23,11 +23,11 @@ import java.util.function.Predicate;
 final class Slots {
   private final long most;
   private final Predicate<Claim> open;
-  private final Map<ActorRef<RequestEntity.Message>, Claim> holders = new HashMap<>();
-  private final Map<ActorRef<RequestEntity.Message>, Claim> waiting = new HashMap<>();
+  private final Map<ActorRef<RequestCommand>, Claim> holders = new HashMap<>();
+  private final Map<ActorRef<RequestCommand>, Claim> waiting = new HashMap<>();
 
   /** Who waits, by priority, highest first, and requester. */
-  private final TreeMap<Integer, Map<String, Set<ActorRef<RequestEntity.Message>>>> queues =
+  private final TreeMap<Integer, Map<String, Set<ActorRef<RequestCommand>>>> queues =
       new TreeMap<>(Comparator.reverseOrder());
 
   private final Map<String, Long> takenBy = new HashMap<>();
@@ -59,7 +59,7 @@ final class Slots {
     this.open = open;
   }
 
-  synchronized boolean holds(ActorRef<RequestEntity.Message> request) {
+  synchronized boolean holds(ActorRef<RequestCommand> request) {
     return holders.containsKey(request);
   }
 
@@ -91,7 +91,7 @@ final class Slots {
   }
 
   /** Asks for a slot; the request is woken when it has one. */
-  synchronized void want(ActorRef<RequestEntity.Message> request, Claim claim) {
+  synchronized void want(ActorRef<RequestCommand> request, Claim claim) {
     if (!holders.containsKey(request) && waiting.putIfAbsent(request, claim) == null) {
       queues
           .computeIfAbsent(claim.priority(), priority -> new LinkedHashMap<>())
@@ -103,7 +103,7 @@ final class Slots {
   }
 
   /** Takes a slot at once if there is one and nobody waits; the request is not woken. */
-  synchronized void takeIfFree(ActorRef<RequestEntity.Message> request, Claim claim) {
+  synchronized void takeIfFree(ActorRef<RequestCommand> request, Claim claim) {
     if (waiting.isEmpty()
         && !holders.containsKey(request)
         && taken + claim.weight() <= most
@@ -113,7 +113,7 @@ final class Slots {
   }
 
   /** Gives a slot back, or no longer waits for one. */
-  synchronized void leave(ActorRef<RequestEntity.Message> request) {
+  synchronized void leave(ActorRef<RequestCommand> request) {
     Claim waited = waiting.get(request);
     if (waited != null) {
       unqueue(request, waited);
@@ -130,7 +130,7 @@ final class Slots {
     }
   }
 
-  private void unqueue(ActorRef<RequestEntity.Message> request, Claim claim) {
+  private void unqueue(ActorRef<RequestCommand> request, Claim claim) {
     waiting.remove(request);
     queued = waiting.size();
     queues.computeIfPresent(
@@ -146,14 +146,14 @@ final class Slots {
         });
   }
 
-  private void give(ActorRef<RequestEntity.Message> request, Claim claim) {
+  private void give(ActorRef<RequestCommand> request, Claim claim) {
     holders.put(request, claim);
     taken += claim.weight();
     takenBy.merge(claim.requester(), claim.weight(), Long::sum);
   }
 
   private void grant() {
-    Optional<ActorRef<RequestEntity.Message>> next = next();
+    Optional<ActorRef<RequestCommand>> next = next();
     while (next.isPresent()) {
       Claim claim = Objects.requireNonNull(waiting.get(next.get()));
       if (!holders.isEmpty() && taken + claim.weight() > most) {
@@ -166,9 +166,9 @@ final class Slots {
     }
   }
 
-  private Optional<ActorRef<RequestEntity.Message>> next() {
+  private Optional<ActorRef<RequestCommand>> next() {
     for (var equals : queues.entrySet()) {
-      Optional<ActorRef<RequestEntity.Message>> first =
+      Optional<ActorRef<RequestCommand>> first =
           equals.getValue().entrySet().stream()
               .filter(his -> open.test(new Claim(his.getKey(), equals.getKey(), 0)))
               .min(Comparator.comparingLong(his -> takenBy.getOrDefault(his.getKey(), 0L)))

@@ -49,6 +49,15 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
   /** Asks for the format versions that nodes have announced. */
   record ShowVersions(ActorRef<Map<String, Integer>> replyTo) implements Message {}
 
+  /** Result of opening an envelope, sent to the parent. */
+  sealed interface Notice {}
+
+  /** A decrypted and authenticated message. */
+  record Arrived(String from, WireMessage message) implements Notice {}
+
+  /** An envelope that failed the named check. */
+  record Unreadable(String check, String detail) implements Notice {}
+
   private final NodeVersions versions = new NodeVersions();
   private final Clock clock;
   private final Ring ring;
@@ -56,13 +65,13 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
   private final EnvelopeSealer sealer;
   private final Outbox outbox;
   private final Intake intake;
-  private final ActorRef<Coordinator.Message> guardian;
+  private final ActorRef<Notice> parent;
 
   private Switchboard(
       ActorContext<Message> context,
       CoordinatorSetup setup,
       Intake intake,
-      ActorRef<Coordinator.Message> guardian) {
+      ActorRef<Notice> parent) {
     super(context);
     this.ring = setup.ring();
     this.clock = setup.clock();
@@ -83,12 +92,11 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
             setup.random());
     this.outbox = setup.outbox();
     this.intake = intake;
-    this.guardian = guardian;
+    this.parent = parent;
   }
 
-  static Behavior<Message> create(
-      CoordinatorSetup setup, Intake intake, ActorRef<Coordinator.Message> guardian) {
-    return Behaviors.setup(context -> new Switchboard(context, setup, intake, guardian));
+  static Behavior<Message> create(CoordinatorSetup setup, Intake intake, ActorRef<Notice> parent) {
+    return Behaviors.setup(context -> new Switchboard(context, setup, intake, parent));
   }
 
   @Override
@@ -110,9 +118,9 @@ final class Switchboard extends AbstractBehavior<Switchboard.Message> {
         int version = Opening.claimedIn(message.envelope()).formatVersion();
         versions.announced(opened.from(), version, NodeClock.monotonic(clock));
       }
-      guardian.tell(new CoordinatorNews.Arrived(opened.from(), opened.message()));
+      parent.tell(new Arrived(opened.from(), opened.message()));
     } catch (WireException e) {
-      guardian.tell(new CoordinatorNews.Unreadable(e.check(), String.valueOf(e.getMessage())));
+      parent.tell(new Unreadable(e.check(), String.valueOf(e.getMessage())));
     }
     return this;
   }

@@ -45,16 +45,16 @@ final class TokenBook extends EventSourcedBehavior<TokenBook.Message, TokenEvent
   /** A question that asks for a change. */
   record Change(CoordinatorCommand.AskTokens asked) implements Message {}
 
+  /** Tells the parent that the audit log could not be written. */
+  record LogFailed(Throwable cause) {}
+
   private record Recorded(Change change) implements Message {}
 
   private record LogLost(Change change, Throwable cause) implements Message {}
 
   /** What it is given; {@code seen} is told the tokens whenever they are others. */
   record Parts(
-      Clock clock,
-      GroupCommitter log,
-      Consumer<Tokens> seen,
-      ActorRef<Coordinator.Message> guardian) {}
+      Clock clock, GroupCommitter log, Consumer<Tokens> seen, ActorRef<LogFailed> parent) {}
 
   private final Parts parts;
   private final ActorContext<Message> context;
@@ -154,9 +154,9 @@ final class TokenBook extends EventSourcedBehavior<TokenBook.Message, TokenEvent
 
   /** Nothing is changed; the coordinator stops (I7). */
   private Effect<TokenEvent, Tokens> onLogLost(LogLost lost) {
-    var answer = new CoordinatorCommand.Unwritable(UNRECORDED, Coordinator.BUSY_RETRY);
+    var answer = new CoordinatorCommand.Unwritable(UNRECORDED, Replies.RETRY_AFTER);
     lost.change().asked().replyTo().tell(answer);
-    parts.guardian().tell(new CoordinatorNews.LogLost(lost.cause(), List.of()));
+    parts.parent().tell(new LogFailed(lost.cause()));
     return Effect().none();
   }
 

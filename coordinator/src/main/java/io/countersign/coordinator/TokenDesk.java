@@ -40,8 +40,7 @@ final class TokenDesk {
   private CoordinatorCommand.TokenReply known(TokenQuestion question) {
     Tokens now = tokens;
     if (now == null) {
-      return new CoordinatorCommand.Busy(
-          "the access tokens are being read", Coordinator.BUSY_RETRY);
+      return new CoordinatorCommand.Busy("the access tokens are being read", Replies.RETRY_AFTER);
     }
     if (question instanceof TokenQuestion.All all) {
       return new CoordinatorCommand.TokenList(now.of(all.requester(), clock.instant()));

@@ -37,7 +37,7 @@ class LivenessTest {
   private final HealthBoard board = new HealthBoard();
   private Optional<CoordinatorSetup> setup = Optional.empty();
   private final TestProbe<Switchboard.Message> switchboard = KIT.createTestProbe();
-  private final TestProbe<Coordinator.Message> guardian = KIT.createTestProbe();
+  private final TestProbe<Liveness.Changed> guardian = KIT.createTestProbe();
 
   LivenessTest(@TempDir Path folder) {
     this.folder = folder;
@@ -58,8 +58,8 @@ class LivenessTest {
     }
     arrive(liveness, "device-2");
 
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     guardian.expectNoMessage(Duration.ofMillis(100));
     assertThat(board.latest().couldUse("device-1", "main/add")).isTrue();
     assertThat(board.latest().couldUse("device-1", "main/mult")).isFalse();
@@ -76,11 +76,11 @@ class LivenessTest {
     arrive(liveness, "device-2");
 
     awaitSent("device-1", new DeviceProtocol.Heads(List.of(head("device-1", 7))));
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     assertThat(board.latest().devices()).containsOnlyKeys("device-2");
 
     liveness.tell(new Liveness.HeadTold("device-1", head("device-1", 9)));
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     assertThat(board.latest().couldUse("device-1", "main/add")).isTrue();
   }
 
@@ -117,12 +117,12 @@ class LivenessTest {
     Ring ring = Rings.SMALL.freshRing();
     ActorRef<Liveness.Message> liveness = start(Duration.ofMinutes(1), ring);
     arrive(liveness, "device-1");
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     assertThat(board.latest().couldUse("device-1", "main/add")).isTrue();
 
     Rings.SMALL.take(ring, RingChange.of(ring).revoke(TestRing.VISITOR));
     arrive(liveness, "device-2");
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     assertThat(board.latest().device("device-2").orElseThrow().reachable()).isTrue();
     assertThat(board.latest().couldUse("device-2", "main/add")).isFalse();
   }
@@ -132,11 +132,11 @@ class LivenessTest {
     Ring ring = Rings.SMALL.freshRing();
     ActorRef<Liveness.Message> liveness = start(Duration.ofMinutes(1), ring);
     arrive(liveness, "device-1");
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
 
     Rings.SMALL.take(ring, RingChange.of(ring).revoke("device-1"));
     arrive(liveness, "device-2");
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     assertThat(board.latest().device("device-1").orElseThrow().reachable()).isFalse();
     assertThat(board.latest().couldUse("device-1", "main/add")).isFalse();
   }
@@ -146,17 +146,17 @@ class LivenessTest {
   void whoIsHaltedIsUsedForNothingAndShownWithHisReason() {
     ActorRef<Liveness.Message> liveness = start();
     arrive(liveness, "device-1");
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
 
     String full = "its log cannot be written (No space left on device)";
     liveness.tell(new Liveness.ServerHalted("device-1", full));
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
     liveness.tell(
         new Liveness.Answered("device-2", new DeviceProtocol.Halted(1, "device-2", full)));
     liveness.tell(
         new Liveness.Answered("agents-1", new AgentProtocol.AgentHalted(1, "agents-1", full)));
     arrive(liveness, "device-3");
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Liveness.Changed.class);
 
     Health health = board.latest();
     assertThat(health.couldUse("device-1", "main/add")).isFalse();
@@ -184,12 +184,12 @@ class LivenessTest {
       Duration interval = Duration.ofSeconds(10);
       ActorRef<Liveness.Message> liveness = start(kit, now::get, interval, Rings.SMALL.ring());
       arrive(liveness, "device-1");
-      guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+      guardian.expectMessageClass(Liveness.Changed.class);
 
       now.updateAndGet(then -> then.plus(Duration.ofMinutes(10)));
       time.timePasses(interval);
       arrive(liveness, "device-2");
-      guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+      guardian.expectMessageClass(Liveness.Changed.class);
       Health.Device forgiven = board.latest().device("device-1").orElseThrow();
       assertThat(forgiven.reachable()).isTrue();
       assertThat(forgiven.lastAnswer()).as("it did not answer since").isEqualTo(Instant.EPOCH);
@@ -199,7 +199,7 @@ class LivenessTest {
         time.timePasses(interval);
         awaitProbe(i + 3); // Or it would be late, by what passes meanwhile.
       }
-      guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+      guardian.expectMessageClass(Liveness.Changed.class);
       assertThat(board.latest().device("device-1").orElseThrow().reachable()).isFalse();
     } finally {
       kit.shutdownTestKit();
@@ -285,7 +285,14 @@ class LivenessTest {
             false);
     setup = Optional.of(made);
     ActorRef<Liveness.Message> liveness =
-        kit.spawn(Liveness.create(made, steady, board, switchboard.getRef(), guardian.getRef()));
+        kit.spawn(
+            Liveness.create(
+                made,
+                TestLog.ownLog(made.log()),
+                steady,
+                board,
+                switchboard.getRef(),
+                guardian.getRef()));
     switchboard.expectMessageClass(Switchboard.Send.class);
     return liveness;
   }

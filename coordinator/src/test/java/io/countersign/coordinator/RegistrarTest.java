@@ -35,7 +35,7 @@ class RegistrarTest {
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final TestProbe<Switchboard.Message> switchboard = kit.createTestProbe();
-  private final TestProbe<Coordinator.Message> guardian = kit.createTestProbe();
+  private final TestProbe<Registrar.Notice> guardian = kit.createTestProbe();
   private final TestProbe<CoordinatorCommand.RecordReply> client = kit.createTestProbe();
   private final Ring ring = RING.freshRing();
   private final MemoryRecords records = new MemoryRecords();
@@ -99,7 +99,7 @@ class RegistrarTest {
         .containsEntry("agents-3", new AgentProtocol.AgentNextRecord(first));
     assertThat(client.receiveMessage())
         .isEqualTo(new CoordinatorCommand.RecordTaken(1, ring.hash()));
-    guardian.expectMessageClass(CoordinatorNews.HealthChanged.class);
+    guardian.expectMessageClass(Registrar.Applied.class);
     assertThat(ring.isInForce(first)).isTrue();
     assertThat(records.text(1)).contains(first);
     committer.close();
@@ -162,7 +162,7 @@ class RegistrarTest {
     bring(first);
 
     client.expectMessageClass(CoordinatorCommand.Unwritable.class);
-    guardian.expectMessageClass(CoordinatorNews.LogLost.class);
+    guardian.expectMessageClass(Registrar.LogFailed.class);
     switchboard.expectNoMessage(NOTHING);
     assertThat(ring.sequence()).isZero();
     log.breakDown(false);

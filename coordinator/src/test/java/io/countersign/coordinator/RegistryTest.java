@@ -20,7 +20,7 @@ class RegistryTest {
   private static final Octets ID = id(1);
 
   private final Registry registry = new Registry(CoordinatorLimits.defaults(), () -> true, false);
-  private final TestProbe<RequestEntity.Message> actor = KIT.createTestProbe();
+  private final TestProbe<RequestCommand> actor = KIT.createTestProbe();
 
   @AfterAll
   static void end() {

@@ -13,9 +13,9 @@ class SlotsTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
   private final Slots slots = new Slots(1);
-  private final TestProbe<RequestEntity.Message> first = KIT.createTestProbe();
-  private final TestProbe<RequestEntity.Message> second = KIT.createTestProbe();
-  private final TestProbe<RequestEntity.Message> third = KIT.createTestProbe();
+  private final TestProbe<RequestCommand> first = KIT.createTestProbe();
+  private final TestProbe<RequestCommand> second = KIT.createTestProbe();
+  private final TestProbe<RequestCommand> third = KIT.createTestProbe();
 
   @AfterAll
   static void end() {
@@ -116,7 +116,7 @@ class SlotsTest {
     Slots two = new Slots(2);
     two.want(first.getRef(), claim(1));
     two.want(second.getRef(), claim(1));
-    TestProbe<RequestEntity.Message> flood = KIT.createTestProbe();
+    TestProbe<RequestCommand> flood = KIT.createTestProbe();
     two.want(flood.getRef(), claim(1));
     two.want(third.getRef(), new Slots.Claim("release", 0, 1));
 
@@ -149,8 +149,8 @@ class SlotsTest {
     attempts.want(first.getRef(), claim(1));
     attempts.want(second.getRef(), claim(1));
     Slots asking = new Slots(100, claim -> !attempts.isBehind(claim, 1));
-    TestProbe<RequestEntity.Message> urgent = KIT.createTestProbe();
-    TestProbe<RequestEntity.Message> others = KIT.createTestProbe();
+    TestProbe<RequestCommand> urgent = KIT.createTestProbe();
+    TestProbe<RequestCommand> others = KIT.createTestProbe();
 
     asking.want(third.getRef(), claim(1));
     asking.want(urgent.getRef(), new Slots.Claim("ci", 9, 1));

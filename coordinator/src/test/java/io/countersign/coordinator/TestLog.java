@@ -125,4 +125,9 @@ public final class TestLog {
       throw new IOException("No space left on device");
     }
   }
+
+  /** Returns the parts of a coordinator's log that its health monitor is given. */
+  static Liveness.OwnLog ownLog(CoordinatorLog log) {
+    return new Liveness.OwnLog(log::head, log.speaker(), log.heads());
+  }
 }
