@@ -37,7 +37,7 @@ public final class Admission {
     SignedRequest request = SignedRequest.verified(text, ring);
     request.requireRequesterIn(ring);
     request.requireValidAt(now);
-    Matter.admitted(request, content, ring);
+    ResolvedRequest.admitted(request, content, ring);
     if (SigningRule.isRingRecord(request.request()) && content.isPresent()) {
       AdminDocument.read(request.request(), content.get().toByteArray(), ring); // I3
     }

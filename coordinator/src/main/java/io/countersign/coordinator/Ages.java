@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Ages {
   private Ages() {}
 
-  /** Of every device and agents' node that is not revoked, by the {@link SteadyTime}. */
+  /** Of every device and agents' node that is not revoked, by the {@link MonotonicClock}. */
   static List<CountsView.NodeAges> of(Ring ring, HealthBoard board, Instant now) {
     return Stream.of(Role.DEVICE, Role.AGENTS)
         .flatMap(role -> ring.inForce(role).stream())
@@ -28,7 +28,7 @@ final class Ages {
         device
             .map(Health.Device::lastAnswer)
             .or(() -> board.latest().node(party.name()).map(Health.Node::lastAnswer));
-    Optional<Instant> head = Optional.ofNullable(board.headsTold().get(party.name()));
+    Optional<Instant> head = Optional.ofNullable(board.headsReported().get(party.name()));
     long beats =
         device
             .filter(d -> d.state().silentMillis() >= 0)

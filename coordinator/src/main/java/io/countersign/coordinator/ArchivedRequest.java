@@ -36,7 +36,7 @@ public final class ArchivedRequest {
   public static Optional<EvidenceFile> evidence(
       Path journal, Octets id, Ring ring, RecordTaker.Keeper records) throws IOException {
     EventSerializer serializer = new EventSerializer();
-    Stored[] stored = {Stored.EMPTY};
+    RequestState[] stored = {RequestState.EMPTY};
     JournalArchive.read(
         journal,
         RequestDirectory.PREFIX + id.hex(),

@@ -27,60 +27,60 @@ final class Attempts {
    * Plans an attempt if t devices can be had, storing the approvals it rests on with it (one sync);
    * ends the request if they never can.
    */
-  static void plan(Turn turn) {
-    Planner planner = Situation.of(turn).planner();
+  static void plan(TransitionBuilder step) {
+    Planner planner = QuorumView.of(step).planner();
     if (!planner.isPossible()) {
-      turn.emit(new RequestEvent.Failed(whyImpossible(turn, planner), turn.seconds()));
+      step.emit(new RequestEvent.Failed(whyImpossible(step, planner), step.seconds()));
       return;
     }
-    if (turn.now().isBefore(turn.progress().planNotBefore())) {
+    if (step.now().isBefore(step.progress().planNotBefore())) {
       return;
     }
-    Matter matter = turn.matter();
+    ResolvedRequest resolved = step.resolved();
     Optional<Planner.Choice> choice =
-        planner.choose(matter.record().phf(), matter.spread(), turn.limits().scheduling().near());
+        planner.choose(resolved.record().phf(), resolved.spread(), step.limits().scheduling().near());
     if (choice.isEmpty()) {
       return;
     }
-    if (!turn.moment().slot()) {
-      turn.wantSlot();
+    if (!step.context().slot()) {
+      step.wantSlot();
       return;
     }
-    int attempt = turn.stored().attempts() + 1 + turn.progress().skip();
-    Quorums.store(turn);
+    int attempt = step.stored().attempts() + 1 + step.progress().skip();
+    Quorums.store(step);
     Planner.Choice chosen = choice.get();
-    SessionHeader header = matter.header(attempt, chosen.row(), chosen.signers());
-    turn.emit(
+    SessionHeader header = resolved.header(attempt, chosen.row(), chosen.signers());
+    step.emit(
         new RequestEvent.AttemptPlanned(
             attempt,
-            matter.mode().label(),
+            resolved.mode().label(),
             header.keyId().octets(),
             header.epoch(),
             chosen.row(),
             chosen.signers(),
-            AttemptPlan.order(chosen.signers(), matter.id(), attempt),
+            AttemptPlan.order(chosen.signers(), resolved.id(), attempt),
             header.hash().octets(),
-            turn.seconds()));
-    turn.progress(turn.progress().planned());
-    begin(turn);
+            step.seconds()));
+    step.progress(step.progress().planned());
+    begin(step);
   }
 
-  private static String whyImpossible(Turn turn, Planner planner) {
+  private static String whyImpossible(TransitionBuilder step, Planner planner) {
     List<String> reasons = new ArrayList<>();
-    turn.stored().excluded().values().stream()
+    step.stored().excluded().values().stream()
         .sorted(Comparator.comparingInt(RequestEvent.Exclusion::device))
         .forEach(
             e ->
                 reasons.add(
-                    turn.matter().nameOf(e.device())
+                    step.resolved().nameOf(e.device())
                         + (e.culprit() ? " gave a wrong value (" : " refuses (")
                         + e.check()
                         + ")"));
-    turn.stored().declined().entrySet().stream()
+    step.stored().declined().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .forEach(e -> reasons.add(e.getKey() + " declined (" + e.getValue() + ")"));
     return "fewer than "
-        + turn.matter().threshold()
+        + step.resolved().threshold()
         + " devices can ever sign it: "
         + String.join(", ", reasons)
         + "; "
@@ -88,65 +88,65 @@ final class Attempts {
   }
 
   /** Begins the attempt that the journal holds again; the devices answer as before. */
-  static void resume(Turn turn) {
-    RequestEvent.AttemptPlanned plan = turn.stored().last().orElseThrow();
-    if (!header(turn).hash().octets().equals(plan.header())) {
-      fail(turn, KEY_CHANGED, List.of(), List.of());
+  static void resume(TransitionBuilder step) {
+    RequestEvent.AttemptPlanned plan = step.stored().last().orElseThrow();
+    if (!header(step).hash().octets().equals(plan.header())) {
+      fail(step, KEY_CHANGED, List.of(), List.of());
       return;
     }
-    begin(turn);
+    begin(step);
   }
 
   /** Ends an attempt whose header binds an earlier record of the key: no device signs under it. */
-  static void failIfKeyRevised(Turn turn) {
-    if (turn.stored().running()
-        && turn.matter().key().record().version() > 1
-        && !header(turn).hash().octets().equals(plan(turn.stored()).header())) {
-      fail(turn, KEY_CHANGED, List.of(), List.of());
+  static void failIfKeyRevised(TransitionBuilder step) {
+    if (step.stored().running()
+        && step.resolved().key().record().version() > 1
+        && !header(step).hash().octets().equals(plan(step.stored()).header())) {
+      fail(step, KEY_CHANGED, List.of(), List.of());
     }
   }
 
-  private static void begin(Turn turn) {
-    List<Integer> signers = plan(turn.stored()).signers();
+  private static void begin(TransitionBuilder step) {
+    List<Integer> signers = plan(step.stored()).signers();
     Duration deadline =
-        turn.limits()
+        step.limits()
             .scheduling()
             .voteDeadlines()
-            .getOrDefault(turn.matter().key().name(), turn.limits().voteDeadline());
-    ask(turn, new Phase.Voting(all(turn, signers, deadline), Map.of()));
+            .getOrDefault(step.resolved().key().name(), step.limits().voteDeadline());
+    ask(step, new Phase.Voting(all(step, signers, deadline), Map.of()));
   }
 
-  static RequestEvent.AttemptPlanned plan(Stored stored) {
+  static RequestEvent.AttemptPlanned plan(RequestState stored) {
     return stored.last().orElseThrow();
   }
 
   /** The running attempt's header. */
-  static SessionHeader header(Turn turn) {
-    RequestEvent.AttemptPlanned plan = plan(turn.stored());
-    return turn.matter().header(plan.attempt(), plan.row(), plan.signers());
+  static SessionHeader header(TransitionBuilder step) {
+    RequestEvent.AttemptPlanned plan = plan(step.stored());
+    return step.resolved().header(plan.attempt(), plan.row(), plan.signers());
   }
 
-  static Map<Integer, Pending> all(Turn turn, List<Integer> signers, Duration deadline) {
+  static Map<Integer, Pending> all(TransitionBuilder step, List<Integer> signers, Duration deadline) {
     Map<Integer, Pending> waiting = new HashMap<>();
-    signers.forEach(i -> waiting.put(i, Pending.from(turn.now(), deadline)));
+    signers.forEach(i -> waiting.put(i, Pending.from(step.now(), deadline)));
     return waiting;
   }
 
   /** Enters a phase and asks everybody it waits for. */
-  static void ask(Turn turn, Phase phase) {
-    turn.phase(phase);
-    phase.waiting().keySet().stream().sorted().forEach(i -> send(turn, i));
+  static void ask(TransitionBuilder step, Phase phase) {
+    step.phase(phase);
+    phase.waiting().keySet().stream().sorted().forEach(i -> send(step, i));
   }
 
-  private static void send(Turn turn, int device) {
-    turn.effect(new RequestEffect.ToDevice(turn.matter().nameOf(device), question(turn, device)));
+  private static void send(TransitionBuilder step, int device) {
+    step.effect(new RequestEffect.ToDevice(step.resolved().nameOf(device), question(step, device)));
   }
 
   /** What a device is asked in the present phase; the same whenever it is asked again. */
-  private static DeviceProtocol question(Turn turn, int device) {
-    RequestEvent.AttemptPlanned plan = plan(turn.stored());
-    Octets id = turn.matter().id();
-    Phase phase = turn.progress().phase();
+  private static DeviceProtocol question(TransitionBuilder step, int device) {
+    RequestEvent.AttemptPlanned plan = plan(step.stored());
+    Octets id = step.resolved().id();
+    Phase phase = step.progress().phase();
     if (phase instanceof Phase.Releasing p) {
       return new DeviceProtocol.SignPartially(id, plan.attempt(), plan.header(), p.votes());
     }
@@ -159,20 +159,20 @@ final class Attempts {
           : new DeviceProtocol.ProveHop(
               id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }
-    return prepare(turn, plan, device);
+    return prepare(step, plan, device);
   }
 
-  private static DeviceProtocol prepare(Turn turn, RequestEvent.AttemptPlanned plan, int device) {
-    Matter matter = turn.matter();
+  private static DeviceProtocol prepare(TransitionBuilder step, RequestEvent.AttemptPlanned plan, int device) {
+    ResolvedRequest resolved = step.resolved();
     List<String> approvals =
-        Situation.of(turn).approvals(matter.nameOf(device)).values().stream()
+        QuorumView.of(step).approvals(resolved.nameOf(device)).values().stream()
             .limit(KeyRecord.MAX_QUORUM)
             .map(approval -> approval.jws().text())
             .toList();
     return new DeviceProtocol.Prepare(
-        matter.id(),
-        matter.signed().jws().text(),
-        matter.content().orElse(null),
+        resolved.id(),
+        resolved.signed().jws().text(),
+        resolved.content().orElse(null),
         new DeviceProtocol.Plan(
             plan.attempt(), plan.mode(), plan.keyId(), plan.epoch(), plan.row(), plan.signers()),
         plan.header(),
@@ -183,39 +183,39 @@ final class Attempts {
    * Looks at the clock and at who is gone: asks once more half-way, gives the attempt up when a
    * signer's deadline passed or it stopped answering probes. No answer is no blame (A3).
    */
-  static void watch(Turn turn) {
-    Phase phase = turn.progress().phase();
+  static void watch(TransitionBuilder step) {
+    Phase phase = step.progress().phase();
     List<Integer> silent = new ArrayList<>();
     Map<Integer, Pending> waiting = new HashMap<>(phase.waiting());
     for (Map.Entry<Integer, Pending> entry : phase.waiting().entrySet()) {
       Pending pending = entry.getValue();
       int device = entry.getKey();
-      if (pending.isDue(turn.now()) || turn.health().lost(turn.matter().nameOf(device))) {
+      if (pending.isDue(step.now()) || step.health().lost(step.resolved().nameOf(device))) {
         silent.add(device);
-      } else if (pending.isToResend(turn.now())) {
+      } else if (pending.isToResend(step.now())) {
         waiting.put(device, pending.resent());
-        send(turn, device);
+        send(step, device);
       }
     }
-    turn.phase(phase.waitingFor(waiting));
+    step.phase(phase.waitingFor(waiting));
     if (silent.isEmpty()) {
       return;
     }
     if (phase instanceof Phase.Proving) {
       silent.forEach(waiting::remove);
-      turn.phase(phase.waitingFor(waiting));
-      Proofs.blameWhenAllAnswered(turn);
+      step.phase(phase.waitingFor(waiting));
+      Proofs.blameWhenAllAnswered(step);
       return;
     }
-    List<String> names = silent.stream().sorted().map(turn.matter()::nameOf).toList();
+    List<String> names = silent.stream().sorted().map(step.resolved()::nameOf).toList();
     List<String> busy =
         silent.stream()
             .filter(i -> phase.waiting().containsKey(i) && phase.waiting().get(i).busy())
             .sorted()
-            .map(turn.matter()::nameOf)
+            .map(step.resolved()::nameOf)
             .toList();
     fail(
-        turn,
+        step,
         "no answer in time from "
             + String.join(", ", names)
             + (busy.isEmpty() ? "" : " (busy: " + String.join(", ", busy) + ")"),
@@ -231,14 +231,14 @@ final class Attempts {
    * @param unresponsive names of devices that are not used for a while
    */
   static void fail(
-      Turn turn, String reason, List<RequestEvent.Exclusion> excluded, List<String> unresponsive) {
-    int attempt = plan(turn.stored()).attempt();
-    turn.note("attempt " + attempt + " came to nothing: " + reason);
-    turn.emit(new RequestEvent.AttemptFailed(attempt, reason, excluded, turn.seconds()));
-    unresponsive.forEach(turn::strike);
-    int failures = turn.progress().failures() + 1;
-    Duration pause = pauseAfter(failures, turn.limits());
-    turn.progress(turn.progress().failed(turn.now().plus(pause)));
+      TransitionBuilder step, String reason, List<RequestEvent.Exclusion> excluded, List<String> unresponsive) {
+    int attempt = plan(step.stored()).attempt();
+    step.note("attempt " + attempt + " came to nothing: " + reason);
+    step.emit(new RequestEvent.AttemptFailed(attempt, reason, excluded, step.seconds()));
+    unresponsive.forEach(step::strike);
+    int failures = step.progress().failures() + 1;
+    Duration pause = pauseAfter(failures, step.limits());
+    step.progress(step.progress().failed(step.now().plus(pause)));
   }
 
   /** Longer and longer, and never for ever: an accepted request ends with its validity (I6). */
@@ -248,17 +248,17 @@ final class Attempts {
     }
     int more = failures - limits.attemptsBeforeLongPauses();
     if (more < 0) {
-      return Turn.backoff(limits.retryMin(), limits.retryMax(), failures - FAILURES_WITHOUT_PAUSE);
+      return TransitionBuilder.backoff(limits.retryMin(), limits.retryMax(), failures - FAILURES_WITHOUT_PAUSE);
     }
     Duration pause = limits.retryMax().multipliedBy(more + 1L);
     return pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
   }
 
   /** A device gave a value that the coordinator itself found wrong. */
-  static void failBecauseOf(Turn turn, int culprit, String check) {
+  static void failBecauseOf(TransitionBuilder step, int culprit, String check) {
     fail(
-        turn,
-        turn.matter().nameOf(culprit) + " gave a wrong value (" + check + ")",
+        step,
+        step.resolved().nameOf(culprit) + " gave a wrong value (" + check + ")",
         List.of(new RequestEvent.Exclusion(culprit, check, true)),
         List.of());
   }
@@ -269,9 +269,9 @@ final class Attempts {
   }
 
   /** Whether the device's identity key signed these octets. */
-  static boolean signedBy(Turn turn, int device, Octets octets, Octets signature) {
-    return turn.ring()
-        .party(turn.matter().nameOf(device))
+  static boolean signedBy(TransitionBuilder step, int device, Octets octets, Octets signature) {
+    return step.ring()
+        .party(step.resolved().nameOf(device))
         .filter(p -> p.verify(octets.toByteArray(), signature.toByteArray()))
         .isPresent();
   }

@@ -30,7 +30,7 @@ record Candidate(
     int need,
     List<String> open,
     List<String> away) {
-  private static final int STRIKES_OF_THE_HOPELESS = 3;
+  private static final int STRIKES_UNTIL_UNVIABLE = 3;
 
   Candidate {
     open = List.copyOf(open);
@@ -41,7 +41,7 @@ record Candidate(
     return have >= need;
   }
 
-  int peopleMissing() {
+  int approvalsMissing() {
     return Math.max(0, need - have);
   }
 
@@ -51,8 +51,8 @@ record Candidate(
   }
 
   /** Could be a signer as things stand. */
-  boolean hopeful() {
-    boolean trusted = !resting || strikes < STRIKES_OF_THE_HOPELESS;
+  boolean viable() {
+    boolean trusted = !resting || strikes < STRIKES_UNTIL_UNVIABLE;
     return up && !excluded && trusted && have + open.size() >= need;
   }
 

@@ -23,8 +23,8 @@ import java.util.Set;
 
 /**
  * The guardian of a coordinator: one actor per request ({@link RequestActors}), all unfinished ones
- * resumed when it begins to serve (I6), a {@link Switchboard} for what crosses the network, a
- * {@link Liveness} for who is there, a {@link Scribe} for what was refused. If its log cannot be
+ * resumed when it begins to serve (I6), a {@link SecureChannel} for what crosses the network, a
+ * {@link HealthMonitor} for who is there, a {@link AuditWriter} for what was refused. If its log cannot be
  * written, nothing that waited for a record is done, nor anything else until it can: see {@link
  * HaltedCoordinator} (I7).
  */
@@ -32,22 +32,22 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
 
   /** What the guardian reads. */
-  sealed interface Message permits CoordinatorCommand, CoordinatorNews {}
+  sealed interface Message permits CoordinatorCommand, InternalMessage {}
 
   private final TimerScheduler<Message> timers;
   private final HealthBoard board = new HealthBoard();
   private final Ring ring;
-  private final Registry registry;
+  private final RequestIndex index;
   private final StatusViews statusViews;
-  private final Intake intake = new Intake();
-  private final ActorRef<Switchboard.Message> switchboard;
-  private final ActorRef<Liveness.Message> liveness;
+  private final InboundBudget intake = new InboundBudget();
+  private final ActorRef<SecureChannel.Message> channel;
+  private final ActorRef<HealthMonitor.Message> monitor;
   private final GroupCommitter log;
-  private final ActorRef<Scribe.Message> scribe;
-  private final ActorRef<Registrar.Message> registrar;
-  private final Arrivals arrivals;
+  private final ActorRef<AuditWriter.Message> auditWriter;
+  private final ActorRef<ConfigDistributor.Message> distributor;
+  private final InboundRouter arrivals;
   private final RequestServices parts;
-  private final TokenDesk tokens;
+  private final TokenCache tokens;
   private final boolean standbys;
   private final RequestActors<Message> requests;
   private final IdSearch search;
@@ -58,33 +58,33 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.timers = timers;
     this.ring = setup.ring();
     this.standbys = setup.standbys();
-    this.tokens = new TokenDesk(setup.clock());
-    this.registry =
-        new Registry(
+    this.tokens = new TokenCache(setup.clock());
+    this.index =
+        new RequestIndex(
             setup.limits(),
             () -> setup.ring().inForce(Role.REQUESTER).size() > 1,
             setup.standbys());
-    InstantSource steady =
-        new SteadyTime(setup.clock().instant(), () -> NodeClock.nanosOf(setup.clock()));
-    this.statusViews = new StatusViews(setup, steady);
+    InstantSource monotonicClock =
+        new MonotonicClock(setup.clock().instant(), () -> NodeClock.nanosOf(setup.clock()));
+    this.statusViews = new StatusViews(setup, monotonicClock);
     // Akka keeps one adapter per message class, so each child has a notice type of its own.
     var fromChannel =
-        context.messageAdapter(Switchboard.Notice.class, CoordinatorNews.FromChannel::new);
+        context.messageAdapter(SecureChannel.Notice.class, InternalMessage.FromChannel::new);
     var fromMonitor =
-        context.messageAdapter(Liveness.Changed.class, m -> new CoordinatorNews.HealthChanged());
+        context.messageAdapter(HealthMonitor.Changed.class, m -> new InternalMessage.HealthChanged());
     var fromAudit =
-        context.messageAdapter(Scribe.LogFailed.class, m -> new CoordinatorNews.LogLost(m.cause()));
+        context.messageAdapter(AuditWriter.LogFailed.class, m -> new InternalMessage.LogLost(m.cause()));
     var fromDistributor =
-        context.messageAdapter(Registrar.Notice.class, CoordinatorNews.FromDistributor::new);
+        context.messageAdapter(ConfigDistributor.Notice.class, InternalMessage.FromDistributor::new);
     var fromRequests =
-        context.messageAdapter(RequestNotice.class, CoordinatorNews.FromRequest::new);
+        context.messageAdapter(RequestNotice.class, InternalMessage.FromRequest::new);
     CoordinatorLog auditLog = setup.log();
-    var ownLog = new Liveness.OwnLog(auditLog::head, auditLog.speaker(), auditLog.heads());
-    this.switchboard = context.spawn(Switchboard.create(setup, intake, fromChannel), "switchboard");
-    this.liveness =
+    var ownLog = new HealthMonitor.OwnLog(auditLog::head, auditLog.speaker(), auditLog.heads());
+    this.channel = context.spawn(SecureChannel.create(setup, intake, fromChannel), "switchboard");
+    this.monitor =
         context.spawn(
             Behaviors.supervise(
-                    Liveness.create(setup, ownLog, steady, board, switchboard, fromMonitor))
+                    HealthMonitor.create(setup, ownLog, monotonicClock, board, channel, fromMonitor))
                 .onFailure(SupervisorStrategy.restart()),
             "liveness");
     // A request waits for one record at a time, so that a slow disk never finds this queue full.
@@ -93,40 +93,40 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         limits.openRequests()
             + OpenRequests.ADMIN_PLACES_IN_ALL
             + limits.recoveries()
-            + Scribe.NOTES_WAITING
+            + AuditWriter.NOTES_WAITING
             + 1;
     this.log = GroupCommitter.start(auditLog.log(), most);
-    Tally tally = new Tally();
-    this.scribe =
-        context.spawn(Scribe.create(setup, log, auditLog.heads(), tally, fromAudit), "scribe");
-    this.registrar =
-        context.spawn(Registrar.create(setup, log, switchboard, fromDistributor), "registrar");
-    this.arrivals = new Arrivals(ring, registry, liveness, scribe, registrar, context.getLog());
-    Combining combining =
-        new Combining(
+    Counters counters = new Counters();
+    this.auditWriter =
+        context.spawn(AuditWriter.create(setup, log, auditLog.heads(), counters, fromAudit), "scribe");
+    this.distributor =
+        context.spawn(ConfigDistributor.create(setup, log, channel, fromDistributor), "registrar");
+    this.arrivals = new InboundRouter(ring, index, monitor, auditWriter, distributor, context.getLog());
+    CombineRunner combining =
+        new CombineRunner(
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
-    Slots attempts = new Slots(limits.attemptsAtOnce());
+    FairLimiter attempts = new FairLimiter(limits.attemptsAtOnce());
     this.parts =
         new RequestServices(
             new RequestCore(setup.ring(), limits),
             setup.clock(),
-            steady,
-            new PatientClock(setup.clock(), steady),
+            monotonicClock,
+            new JumpGuardedClock(setup.clock(), monotonicClock),
             board,
             combining,
             log,
             attempts,
             // What is approved is signed before people are asked for more of the same.
-            new Slots(
-                limits.copiesOctets(), claim -> !attempts.isBehind(claim, limits.attemptsAtOnce())),
-            switchboard,
+            new FairLimiter(
+                limits.copiesBytes(), claim -> !attempts.isBehind(claim, limits.attemptsAtOnce())),
+            channel,
             new EvidenceWriter(setup),
             ReleasedSignature::stored,
-            tally,
+            counters,
             fromRequests);
     this.requests =
         new RequestActors<>(
-            context, timers, CoordinatorNews.Supervision::new, registry, parts, standbys);
+            context, timers, InternalMessage.Supervision::new, index, parts, standbys);
     this.search =
         new IdSearch(
             context
@@ -135,7 +135,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
                 .lookup(DispatcherSelector.fromConfig(IdSearch.DISPATCHER)));
     auditLog
         .unwritable()
-        .ifPresent(cause -> context.getSelf().tell(new CoordinatorNews.LogLost(cause)));
+        .ifPresent(cause -> context.getSelf().tell(new InternalMessage.LogLost(cause)));
     if (!standbys) {
       serve(setup.directory());
     }
@@ -172,12 +172,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
         .onMessage(CoordinatorCommand.GetStatus.class, this::onStatus)
         .onMessage(CoordinatorCommand.Refused.class, this::onRefused)
-        .onMessage(CoordinatorNews.FromChannel.class, m -> onChannelNotice(m.notice()))
-        .onMessage(CoordinatorNews.FromRequest.class, m -> onRequestNotice(m.notice()))
-        .onMessage(CoordinatorNews.FromDistributor.class, m -> onDistributorNotice(m.notice()))
-        .onMessage(CoordinatorNews.Supervision.class, m -> requests.onSignal(m.signal()))
-        .onMessage(CoordinatorNews.HealthChanged.class, m -> requests.wakeAll())
-        .onMessage(CoordinatorNews.LogLost.class, m -> halt(m.cause(), List.of()))
+        .onMessage(InternalMessage.FromChannel.class, m -> onChannelNotice(m.notice()))
+        .onMessage(InternalMessage.FromRequest.class, m -> onRequestNotice(m.notice()))
+        .onMessage(InternalMessage.FromDistributor.class, m -> onDistributorNotice(m.notice()))
+        .onMessage(InternalMessage.Supervision.class, m -> requests.onSignal(m.signal()))
+        .onMessage(InternalMessage.HealthChanged.class, m -> requests.wakeAll())
+        .onMessage(InternalMessage.LogLost.class, m -> halt(m.cause(), List.of()))
         .onAnyMessage(
             m -> {
               throw new IllegalStateException("no handler for " + m.getClass());
@@ -190,8 +190,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     return newReceiveBuilder()
         .onMessage(CoordinatorCommand.FromNetwork.class, this::onFromNetwork)
         .onMessage(
-            CoordinatorNews.FromChannel.class,
-            m -> m.notice() instanceof Switchboard.Arrived,
+            InternalMessage.FromChannel.class,
+            m -> m.notice() instanceof SecureChannel.Arrived,
             m -> onChannelNotice(m.notice()))
         .onMessage(CoordinatorCommand.GetFormatVersions.class, this::onGetFormatVersions)
         .onMessage(CoordinatorCommand.GetTally.class, this::onGetTally)
@@ -203,10 +203,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   private Behavior<Message> onFromNetwork(CoordinatorCommand.FromNetwork message) {
-    Intake.Taken taken = intake.take(message.envelope());
-    if (taken == Intake.Taken.YES) {
-      switchboard.tell(new Switchboard.Open(message.envelope()));
-    } else if (taken == Intake.Taken.FULL) {
+    InboundBudget.Taken taken = intake.take(message.envelope());
+    if (taken == InboundBudget.Taken.YES) {
+      channel.tell(new SecureChannel.Open(message.envelope()));
+    } else if (taken == InboundBudget.Taken.FULL) {
       getContext()
           .getLog()
           .warn("envelopes arrive faster than they can be opened; some are dropped");
@@ -226,31 +226,31 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   private void serve(RequestDirectory directory) {
     board.serve();
-    liveness.tell(new Liveness.Serve());
-    TokenBook.Parts book =
-        new TokenBook.Parts(
+    monitor.tell(new HealthMonitor.Serve());
+    TokenStore.Parts book =
+        new TokenStore.Parts(
             parts.clock(),
             log,
             tokens::saw,
             getContext()
                 .messageAdapter(
-                    TokenBook.LogFailed.class, m -> new CoordinatorNews.LogLost(m.cause())));
-    tokens.open(getContext().spawn(TokenBook.create(book), "tokens"));
+                    TokenStore.LogFailed.class, m -> new InternalMessage.LogLost(m.cause())));
+    tokens.open(getContext().spawn(TokenStore.create(book), "tokens"));
     requests.recover(directory);
   }
 
   private Behavior<Message> onTakeRecord(CoordinatorCommand.TakeRecord message) {
-    registrar.tell(new Registrar.Bring(message.record(), message.replyTo()));
+    distributor.tell(new ConfigDistributor.Offer(message.record(), message.replyTo()));
     return Behaviors.same();
   }
 
   private Behavior<Message> onFindIds(CoordinatorCommand.FindIds message) {
-    search.start(message, registry.directory());
+    search.start(message, index.directory());
     return Behaviors.same();
   }
 
   private Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
-    switchboard.tell(new Switchboard.ShowVersions(message.replyTo()));
+    channel.tell(new SecureChannel.ShowVersions(message.replyTo()));
     return Behaviors.same();
   }
 
@@ -259,13 +259,13 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .replyTo()
         .tell(
             parts
-                .tally()
+                .counters()
                 .view(
                     parts.slots().waiting(),
                     parts.copies().waiting(),
                     ring,
                     board,
-                    parts.steady().instant()));
+                    parts.monotonicClock().instant()));
     return Behaviors.same();
   }
 
@@ -275,8 +275,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   private Behavior<Message> onListForAgent(CoordinatorCommand.ListForAgent message) {
-    List<RequestView> his = registry.inbox(message.agent(), ring, Registry.LISTED_MAX);
-    message.replyTo().tell(new CoordinatorCommand.RequestList(his));
+    List<RequestView> visible = index.inbox(message.agent(), ring, RequestIndex.LISTED_MAX);
+    message.replyTo().tell(new CoordinatorCommand.RequestList(visible));
     return Behaviors.same();
   }
 
@@ -285,7 +285,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .replyTo()
         .tell(
             new CoordinatorCommand.RequestList(
-                registry.views(message.requester(), Registry.LISTED_MAX)));
+                index.views(message.requester(), RequestIndex.LISTED_MAX)));
     return Behaviors.same();
   }
 
@@ -297,12 +297,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   /** How the ring is, with the requests of one requester. */
   private StatusView status(String requester) {
     return statusViews.of(
-        board.latest(), registry.open(), registry.views(requester, StatusViews.REQUESTS_MAX));
+        board.latest(), index.open(), index.views(requester, StatusViews.REQUESTS_MAX));
   }
 
   /** Ends what acts; it knows the ring's health still. */
   private void stopActing() {
-    Set<String> kept = Set.of(switchboard.path().name(), liveness.path().name());
+    Set<String> kept = Set.of(channel.path().name(), monitor.path().name());
     for (ActorRef<Void> child : getContext().getChildren()) {
       if (!kept.contains(child.path().name())) {
         getContext().stop(child);
@@ -310,11 +310,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     }
   }
 
-  private Behavior<Message> onChannelNotice(Switchboard.Notice notice) {
-    if (notice instanceof Switchboard.Arrived m) {
+  private Behavior<Message> onChannelNotice(SecureChannel.Notice notice) {
+    if (notice instanceof SecureChannel.Arrived m) {
       arrivals.pass(m.from(), m.message());
-    } else if (notice instanceof Switchboard.Unreadable m) {
-      scribe.tell(new Scribe.Unreadable(m.check(), m.detail()));
+    } else if (notice instanceof SecureChannel.Unreadable m) {
+      auditWriter.tell(new AuditWriter.Unreadable(m.check(), m.detail()));
     } else {
       throw new IllegalStateException("no handler for " + notice.getClass());
     }
@@ -329,7 +329,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     } else if (notice instanceof RequestNotice.NotStored m) {
       return requests.onNotStored(m);
     } else if (notice instanceof RequestNotice.ConfigSigned m) {
-      registrar.tell(new Registrar.Bring(m.record(), getContext().getSystem().ignoreRef()));
+      distributor.tell(new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));
       return Behaviors.same();
     } else if (notice instanceof RequestNotice.LogFailed m) {
       return halt(m.cause(), m.clients());
@@ -337,18 +337,18 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     throw new IllegalStateException("no handler for " + notice.getClass());
   }
 
-  private Behavior<Message> onDistributorNotice(Registrar.Notice notice) {
-    if (notice instanceof Registrar.Applied) {
+  private Behavior<Message> onDistributorNotice(ConfigDistributor.Notice notice) {
+    if (notice instanceof ConfigDistributor.Applied) {
       return requests.wakeAll();
-    } else if (notice instanceof Registrar.LogFailed m) {
+    } else if (notice instanceof ConfigDistributor.LogFailed m) {
       return halt(m.cause(), List.of());
     }
     throw new IllegalStateException("no handler for " + notice.getClass());
   }
 
   private Behavior<Message> onRefused(CoordinatorCommand.Refused message) {
-    scribe.tell(
-        new Scribe.Refused(
+    auditWriter.tell(
+        new AuditWriter.Refused(
             message.check(), message.requester(), message.request(), message.detail()));
     return Behaviors.same();
   }

@@ -131,7 +131,7 @@ public record CoordinatorLimits(
   }
 
   /** Octets of copies of documents that are on their way to agents at the same time. */
-  long copiesOctets() {
+  long copiesBytes() {
     return Math.max(1, openContentOctets / COPIES_PART);
   }
 

@@ -29,14 +29,14 @@ import java.util.Optional;
  */
 final class Decisions {
   private final Ring ring;
-  private final Stored stored;
-  private final Situation situation;
+  private final RequestState stored;
+  private final QuorumView quorumView;
   private final Instant wall;
 
-  Decisions(Ring ring, Stored stored, Situation situation, Instant wall) {
+  Decisions(Ring ring, RequestState stored, QuorumView quorumView, Instant wall) {
     this.ring = ring;
     this.stored = stored;
-    this.situation = situation;
+    this.quorumView = quorumView;
     this.wall = wall;
   }
 
@@ -54,7 +54,7 @@ final class Decisions {
    * @param type {@code typ} of the evidence
    */
   Outcome of(Octets id, String agent, String type, String evidence) {
-    if (stored.isEmpty() || !stored.about().concerns(agent, ring)) {
+    if (stored.isEmpty() || !stored.resolved().concerns(agent, ring)) {
       return new Outcome(Optional.empty(), Optional.of(new CoordinatorCommand.NotFound(id)));
     }
     try {
@@ -68,10 +68,10 @@ final class Decisions {
 
   private Optional<RequestEvent> approved(String agent, String evidence) {
     Ring.Party device = ring.party(ring.agent(agent).orElseThrow().device()).orElseThrow();
-    SignedRequest request = stored.about().signed();
+    SignedRequest request = stored.resolved().signed();
     SignedApproval signed = SignedApproval.verified(evidence, request, ring, device, wall);
     requireOwn("approval:agent", signed.approval().agent(), agent);
-    if (situation.approvals(device.name()).containsKey(agent)) {
+    if (quorumView.approvals(device.name()).containsKey(agent)) {
       return Optional.empty();
     }
     requireNotAhead(signed, wall);
@@ -85,14 +85,14 @@ final class Decisions {
         "approval:withdrawn",
         agent + " took this approval back: approve once more to give a new one");
     List<String> all = new ArrayList<>();
-    situation.approvals(device.name()).values().forEach(given -> all.add(given.jws().text()));
+    quorumView.approvals(device.name()).values().forEach(given -> all.add(given.jws().text()));
     all.add(evidence);
     return Optional.of(
         new RequestEvent.ApprovalsGathered(device.name(), all, wall.getEpochSecond()));
   }
 
   private Optional<RequestEvent> dissented(String agent, String evidence) {
-    SignedDissent signed = SignedDissent.verified(evidence, stored.about().signed(), ring, wall);
+    SignedDissent signed = SignedDissent.verified(evidence, stored.resolved().signed(), ring, wall);
     Dissent dissent = signed.dissent();
     requireOwn("dissent:agent", dissent.agent(), agent);
     boolean refuses = dissent.act().equals(Dissent.REFUSE);
@@ -100,7 +100,7 @@ final class Decisions {
       return Optional.empty();
     }
     requireOpen();
-    SignedApproval given = situation.approvals(dissent.device()).get(agent);
+    SignedApproval given = quorumView.approvals(dissent.device()).get(agent);
     if (given == null) {
       check(refuses, "dissent:nothing", "there is no approval of " + agent + " to take back");
       return Optional.of(event(dissent, 0, evidence));
@@ -132,7 +132,7 @@ final class Decisions {
 
   static void requireNotAhead(SignedApproval signed, Instant wall) {
     check(
-        Situation.ahead(signed, wall) == 0,
+        QuorumView.ahead(signed, wall) == 0,
         "approval:clock",
         "is dated too far ahead: set the clock of the machine where "
             + signed.approval().agent()
@@ -155,11 +155,11 @@ final class Decisions {
   }
 
   /** Takes what was checked into a step. */
-  static void take(Turn turn, RequestEvent event) {
-    turn.emit(event);
+  static void take(TransitionBuilder step, RequestEvent event) {
+    step.emit(event);
     if (event instanceof RequestEvent.ApprovalsGathered gathered) {
-      turn.progress(
-          turn.progress().withApprovals(With.out(turn.progress().approvals(), gathered.device())));
+      step.progress(
+          step.progress().withApprovals(With.out(step.progress().approvals(), gathered.device())));
     }
   }
 }

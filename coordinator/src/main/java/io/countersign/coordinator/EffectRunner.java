@@ -21,10 +21,10 @@ final class EffectRunner {
       if (effect instanceof RequestEffect.ToDevice e) {
         toDevice(e);
       } else if (effect instanceof RequestEffect.ToAgents e) {
-        parts.switchboard().tell(new Switchboard.Send(e.node(), e.message()));
+        parts.channel().tell(new SecureChannel.Send(e.node(), e.message()));
       } else if (effect instanceof RequestEffect.Compute e) {
         compute(e);
-      } else if (effect instanceof RequestEffect.BringRecord e) {
+      } else if (effect instanceof RequestEffect.ApplyRecord e) {
         parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
       } else if (effect instanceof RequestEffect.Note e) {
         context.getLog().warn("request {}: {}", id, e.text());
@@ -34,7 +34,7 @@ final class EffectRunner {
 
   /**
    * An attempt that is resumed after a restart may name a device that has not yet checked its log
-   * for a rollback (see {@link Liveness}). The attempt asks it again before its deadline.
+   * for a rollback (see {@link HealthMonitor}). The attempt asks it again before its deadline.
    */
   private void toDevice(RequestEffect.ToDevice effect) {
     if (parts
@@ -43,7 +43,7 @@ final class EffectRunner {
         .device(effect.device())
         .filter(Health.Device::reachable)
         .isPresent()) {
-      parts.switchboard().tell(new Switchboard.Send(effect.device(), effect.message()));
+      parts.channel().tell(new SecureChannel.Send(effect.device(), effect.message()));
     }
   }
 

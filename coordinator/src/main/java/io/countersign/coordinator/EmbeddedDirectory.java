@@ -149,7 +149,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
   @Override
   public List<String> ended() {
     List<String> all = allEnded();
-    return all.subList(Math.max(0, all.size() - Registry.LISTED_MAX), all.size());
+    return all.subList(Math.max(0, all.size() - RequestIndex.LISTED_MAX), all.size());
   }
 
   private List<String> allEnded() {

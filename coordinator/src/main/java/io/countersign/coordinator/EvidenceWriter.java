@@ -32,14 +32,14 @@ final class EvidenceWriter {
   }
 
   /** Of a request that is signed. */
-  ReleasedEvidence of(Stored stored) {
+  ReleasedEvidence of(RequestState stored) {
     return of(stored, ring, this::statement);
   }
 
   /**
    * @param statement signs for a line of the log where the journal does not have that
    */
-  static ReleasedEvidence of(Stored stored, Ring ring, UnaryOperator<String> statement) {
+  static ReleasedEvidence of(RequestState stored, Ring ring, UnaryOperator<String> statement) {
     RequestEvent.AttemptPlanned plan = stored.last().orElseThrow();
     RequestEvent.Signed signed = (RequestEvent.Signed) stored.ending().orElseThrow();
     boolean logged = !signed.line().isEmpty();
@@ -48,10 +48,10 @@ final class EvidenceWriter {
             EvidenceFile.TYPE,
             EvidenceFile.VERSION,
             List.of(),
-            stored.about().signed().jws().text(),
+            stored.resolved().signed().jws().text(),
             signed.attempt(),
             plan.mode(),
-            stored.about().record().phf().index(plan.row()),
+            stored.resolved().record().phf().index(plan.row()),
             signers(stored, plan, signed),
             logged && signed.statement().isEmpty()
                 ? statement.apply(signed.line())
@@ -67,7 +67,7 @@ final class EvidenceWriter {
   }
 
   private static List<Signer> signers(
-      Stored stored, RequestEvent.AttemptPlanned plan, RequestEvent.Signed signed) {
+      RequestState stored, RequestEvent.AttemptPlanned plan, RequestEvent.Signed signed) {
     Map<Integer, Octets> votes =
         signed.votes().stream()
             .collect(Collectors.toMap(DeviceProtocol.Vote::device, DeviceProtocol.Vote::signature));
@@ -102,10 +102,10 @@ final class EvidenceWriter {
    * All that a device's agents gave and did not take back: who reads it counts those that were
    * valid then.
    */
-  private static List<String> approvals(Stored stored, int device) {
+  private static List<String> approvals(RequestState stored, int device) {
     return stored
         .approvals()
-        .getOrDefault(stored.about().nameOf(device), Map.of())
+        .getOrDefault(stored.resolved().nameOf(device), Map.of())
         .values()
         .stream()
         .filter(approval -> stands(stored, approval.approval()))
@@ -114,7 +114,7 @@ final class EvidenceWriter {
         .toList();
   }
 
-  private static boolean stands(Stored stored, Approval approval) {
+  private static boolean stands(RequestState stored, Approval approval) {
     return approval.issued() > stored.withdrawn().getOrDefault(approval.agent(), 0L);
   }
 }

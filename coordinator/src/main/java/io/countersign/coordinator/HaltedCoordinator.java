@@ -56,7 +56,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
     this.log = log;
     this.halt = halt(failure);
     context.getLog().error("the coordinator does nothing: {}", halt.reason());
-    timers.startTimerWithFixedDelay(CoordinatorNews.Retry.DUE, RETRY);
+    timers.startTimerWithFixedDelay(InternalMessage.Retry.DUE, RETRY);
   }
 
   private Halt halt(Throwable failure) {
@@ -77,21 +77,21 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.AskTokens.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.TakeRecord.class, m -> refuse(m.replyTo()))
-        .onMessage(CoordinatorNews.LogLost.class, m -> onLogLost(m.cause()))
-        .onMessage(CoordinatorNews.FromRequest.class, m -> onRequestNotice(m.notice()))
+        .onMessage(InternalMessage.LogLost.class, m -> onLogLost(m.cause()))
+        .onMessage(InternalMessage.FromRequest.class, m -> onRequestNotice(m.notice()))
         .onMessage(
-            CoordinatorNews.FromDistributor.class,
+            InternalMessage.FromDistributor.class,
             m ->
-                m.notice() instanceof Registrar.LogFailed failed ? onLogLost(failed.cause()) : this)
-        .onMessageEquals(CoordinatorNews.Retry.DUE, this::onTry)
-        .onMessageEquals(CoordinatorNews.Retry.SUCCEEDED, this::onOver)
+                m.notice() instanceof ConfigDistributor.LogFailed failed ? onLogLost(failed.cause()) : this)
+        .onMessageEquals(InternalMessage.Retry.DUE, this::onTry)
+        .onMessageEquals(InternalMessage.Retry.SUCCEEDED, this::onOver)
         // Nobody waits for a reply to these, and acting on them would need the audit log.
         .onMessage(CoordinatorCommand.Serve.class, m -> this)
         .onMessage(CoordinatorCommand.Remember.class, m -> this)
         .onMessage(CoordinatorCommand.Refused.class, m -> this)
-        .onMessage(CoordinatorNews.FromChannel.class, m -> this)
-        .onMessage(CoordinatorNews.Supervision.class, m -> this)
-        .onMessage(CoordinatorNews.HealthChanged.class, m -> this)
+        .onMessage(InternalMessage.FromChannel.class, m -> this)
+        .onMessage(InternalMessage.Supervision.class, m -> this)
+        .onMessage(InternalMessage.HealthChanged.class, m -> this)
         .onAnyMessage(
             m -> {
               throw new IllegalStateException("no handler for " + m.getClass());
@@ -131,8 +131,8 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
             log.submit(List.of(halt.entry())),
             (records, failure) ->
                 failure == null
-                    ? CoordinatorNews.Retry.SUCCEEDED
-                    : new CoordinatorNews.LogLost(failure));
+                    ? InternalMessage.Retry.SUCCEEDED
+                    : new InternalMessage.LogLost(failure));
     return this;
   }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * Who answered probes, and what they said. Only parties that answered in this life of the
  * coordinator are in it. It decides whom to ask, and never who is to blame. Times are those of the
- * {@link SteadyTime}. Immutable.
+ * {@link MonotonicClock}. Immutable.
  */
 record Health(
     Map<String, Device> devices,
@@ -147,12 +147,12 @@ record Health(
   /** Whether an agent's card can be asked now, or he decides himself. */
   boolean canAsk(String agent, String node) {
     Node there = nodes.get(node);
-    return decidesHimself(agent, node)
+    return decidesManually(agent, node)
         || (there != null && there.reachable() && there.policies().containsKey(agent));
   }
 
   /** Whether his node said of the agent that he decides himself; it need not be there for that. */
-  boolean decidesHimself(String agent, String node) {
+  boolean decidesManually(String agent, String node) {
     Node there = nodes.get(node);
     return there != null && there.policies().getOrDefault(agent, "").equals(AgentState.ASK);
   }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where {@link Liveness}, alone, writes the latest {@link Health} and requests read it, and where
+ * Where {@link HealthMonitor}, alone, writes the latest {@link Health} and requests read it, and where
  * requests write down for each other how long devices take.
  */
 final class HealthBoard {
   private volatile boolean serving;
   private volatile Health latest = Health.NOTHING;
-  private volatile Paces paces = Paces.UNKNOWN;
-  private volatile Map<String, Instant> headsTold = Map.of();
+  private volatile LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
+  private volatile Map<String, Instant> headsReported = Map.of();
 
   Health latest() {
     return latest;
@@ -22,27 +22,27 @@ final class HealthBoard {
     latest = health;
   }
 
-  Paces paces() {
-    return paces;
+  LatencyEstimator latencies() {
+    return latencies;
   }
 
   /** A request saw how long devices took. */
-  void saw(List<Paces.Seen> seen) {
+  void saw(List<LatencyEstimator.Sample> seen) {
     if (!seen.isEmpty()) {
       synchronized (this) {
-        paces = paces.with(seen);
+        latencies = latencies.with(seen);
       }
     }
   }
 
-  /** When each node last said where its log stands, by the {@link SteadyTime}. */
-  Map<String, Instant> headsTold() {
-    return headsTold;
+  /** When each node last said where its log stands, by the {@link MonotonicClock}. */
+  Map<String, Instant> headsReported() {
+    return headsReported;
   }
 
-  /** Of {@link Liveness} alone. */
-  void headTold(String node, Instant now) {
-    headsTold = With.entry(headsTold, node, now);
+  /** Of {@link HealthMonitor} alone. */
+  void headReported(String node, Instant now) {
+    headsReported = With.entry(headsReported, node, now);
   }
 
   /** Requests hang on it from now on. */

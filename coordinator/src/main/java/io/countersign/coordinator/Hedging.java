@@ -15,36 +15,36 @@ import java.util.Optional;
 final class Hedging {
   private Hedging() {}
 
-  static void watch(Turn turn) {
-    Optional<Map.Entry<Integer, Pending>> last = last(turn);
+  static void watch(TransitionBuilder step) {
+    Optional<Map.Entry<Integer, Pending>> last = last(step);
     if (last.isEmpty()) {
       return;
     }
     int device = last.get().getKey();
     Pending pending = last.get().getValue();
     if (!pending.slow()) {
-      if (tooLongAt(turn, device, pending).filter(at -> !turn.now().isBefore(at)).isEmpty()) {
+      if (slowAt(step, device, pending).filter(at -> !step.now().isBefore(at)).isEmpty()) {
         return;
       }
-      turn.saw(seen(turn, turn.progress().phase(), device, pending, /* late= */ true));
-      turn.phase(turn.progress().phase().waitingFor(Map.of(device, pending.tooSlow())));
+      step.saw(seen(step, step.progress().phase(), device, pending, /* late= */ true));
+      step.phase(step.progress().phase().waitingFor(Map.of(device, pending.tooSlow())));
     }
-    if (turn.situation().planner().canDoWithout(device)) {
-      String name = turn.matter().nameOf(device);
-      Attempts.fail(turn, name + " is much slower than it usually is", List.of(), List.of(name));
+    if (step.quorumView().planner().canDoWithout(device)) {
+      String name = step.resolved().nameOf(device);
+      Attempts.fail(step, name + " is much slower than it usually is", List.of(), List.of(name));
     }
   }
 
   /** Whether a device is found to be slow, and others may be needed. */
-  static boolean wantsOthers(Turn turn) {
-    return turn.progress().phase().waiting().values().stream().anyMatch(Pending::slow);
+  static boolean wantsOthers(TransitionBuilder step) {
+    return step.progress().phase().waiting().values().stream().anyMatch(Pending::slow);
   }
 
   /** When the one that is waited for will have taken too long. */
-  static Optional<Instant> next(Turn turn) {
-    return last(turn)
+  static Optional<Instant> next(TransitionBuilder step) {
+    return last(step)
         .filter(last -> !last.getValue().slow())
-        .flatMap(last -> tooLongAt(turn, last.getKey(), last.getValue()));
+        .flatMap(last -> slowAt(step, last.getKey(), last.getValue()));
   }
 
   /**
@@ -52,44 +52,44 @@ final class Hedging {
    *
    * @param before the phase in which it was asked
    */
-  static void answered(Turn turn, Phase before, String from) {
-    Phase after = turn.progress().phase();
-    int device = turn.matter().key().indexOf(from).orElse(0);
+  static void answered(TransitionBuilder step, Phase before, String from) {
+    Phase after = step.progress().phase();
+    int device = step.resolved().key().indexOf(from).orElse(0);
     Pending asked = before.waiting().get(device);
     boolean waited =
         after.getClass().equals(before.getClass()) && after.waiting().containsKey(device);
-    if (asked != null && !turn.isIdle() && !waited) {
-      turn.saw(seen(turn, before, device, asked, /* late= */ false));
+    if (asked != null && !step.isIdle() && !waited) {
+      step.saw(seen(step, before, device, asked, /* late= */ false));
     }
   }
 
   /** The only signer whose answer is missing, where the attempt may be given up for that. */
-  private static Optional<Map.Entry<Integer, Pending>> last(Turn turn) {
-    Phase phase = turn.progress().phase();
-    boolean may = !(phase instanceof Phase.Proving) && turn.progress().failures() == 0;
+  private static Optional<Map.Entry<Integer, Pending>> last(TransitionBuilder step) {
+    Phase phase = step.progress().phase();
+    boolean may = !(phase instanceof Phase.Proving) && step.progress().failures() == 0;
     return may && phase.waiting().size() == 1
         ? phase.waiting().entrySet().stream().findFirst()
         : Optional.empty();
   }
 
-  private static Optional<Instant> tooLongAt(Turn turn, int device, Pending pending) {
-    Paces paces = turn.moment().paces();
-    return paces.mayHedge()
-        ? paces
-            .tooLong(kind(turn, turn.progress().phase(), device))
+  private static Optional<Instant> slowAt(TransitionBuilder step, int device, Pending pending) {
+    LatencyEstimator latencies = step.context().latencies();
+    return latencies.mayHedge()
+        ? latencies
+            .slowThreshold(kind(step, step.progress().phase(), device))
             .map(time -> pending.asked().plus(time))
         : Optional.empty();
   }
 
-  private static Paces.Seen seen(
-      Turn turn, Phase phase, int device, Pending pending, boolean late) {
-    Duration took = Duration.between(pending.asked(), turn.now());
-    return new Paces.Seen(kind(turn, phase, device), took, late, turn.now());
+  private static LatencyEstimator.Sample seen(
+      TransitionBuilder step, Phase phase, int device, Pending pending, boolean late) {
+    Duration took = Duration.between(pending.asked(), step.now());
+    return new LatencyEstimator.Sample(kind(step, phase, device), took, late, step.now());
   }
 
-  private static Paces.Kind kind(Turn turn, Phase phase, int device) {
-    Matter matter = turn.matter();
-    return new Paces.Kind(
-        matter.nameOf(device), matter.key().name(), phase.getClass().getSimpleName());
+  private static LatencyEstimator.Kind kind(TransitionBuilder step, Phase phase, int device) {
+    ResolvedRequest resolved = step.resolved();
+    return new LatencyEstimator.Kind(
+        resolved.nameOf(device), resolved.key().name(), phase.getClass().getSimpleName());
   }
 }

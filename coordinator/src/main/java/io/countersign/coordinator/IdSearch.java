@@ -42,7 +42,7 @@ final class IdSearch {
     try {
       String start = RequestDirectory.PREFIX + search.prefix();
       return new CoordinatorCommand.Ids(
-          Registry.requests(directory.startingWith(start, search.limit())));
+          RequestIndex.requests(directory.startingWith(start, search.limit())));
     } catch (IOException e) {
       return busy("the journal cannot be searched (" + e.getMessage() + ")");
     }

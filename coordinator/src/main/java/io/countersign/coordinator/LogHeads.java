@@ -29,7 +29,7 @@ final class LogHeads {
   }
 
   /** A node said this of its own log. */
-  void told(String from, HeadStatement head) {
+  void reported(String from, HeadStatement head) {
     HeadStatement before = heads.get(from);
     boolean same = before != null && before.sameHead(head);
     if (!same && ring.party(from).filter(head::saidBy).isPresent()) {

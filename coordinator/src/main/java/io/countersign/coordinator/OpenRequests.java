@@ -32,17 +32,17 @@ final class OpenRequests {
   private final Map<String, Sum> byRequester = new HashMap<>();
   private Sum all = Sum.NONE;
 
-  private record Entry(String requester, long octets) {}
+  private record Entry(String requester, long bytes) {}
 
-  private record Sum(int requests, long octets) {
+  private record Sum(int requests, long bytes) {
     static final Sum NONE = new Sum(0, 0);
 
     Sum with(long more) {
-      return new Sum(requests + 1, octets + more);
+      return new Sum(requests + 1, bytes + more);
     }
 
     Sum without(long less) {
-      return new Sum(requests - 1, octets - less);
+      return new Sum(requests - 1, bytes - less);
     }
   }
 
@@ -55,9 +55,9 @@ final class OpenRequests {
   }
 
   /** Why no other request of this requester can be taken; empty if one can. */
-  Optional<String> whyFull(String requester, long octets) {
+  Optional<String> whyFull(String requester, long bytes) {
     Optional<String> full =
-        whyFull("", all, octets, limits.openRequests(), limits.openContentOctets());
+        whyFull("", all, bytes, limits.openRequests(), limits.openContentOctets());
     if (full.isPresent() || !shared.getAsBoolean()) {
       return full;
     }
@@ -65,24 +65,24 @@ final class OpenRequests {
     return whyFull(
         " of " + requester,
         byRequester.getOrDefault(requester, Sum.NONE),
-        octets,
+        bytes,
         Math.max(1, limits.openRequests() / PARTS),
         Math.max(oneDocument, limits.openContentOctets() / PARTS));
   }
 
   private static Optional<String> whyFull(
-      String whose, Sum sum, long octets, int mostRequests, long mostOctets) {
+      String whose, Sum sum, long bytes, int mostRequests, long mostBytes) {
     if (sum.requests >= mostRequests) {
       return Optional.of(sum.requests + " requests" + whose + " are open, at most " + mostRequests);
     }
-    if (sum.octets + octets > mostOctets) {
+    if (sum.bytes + bytes > mostBytes) {
       return Optional.of(
           "documents of open requests"
               + whose
               + " take "
-              + sum.octets
+              + sum.bytes
               + " octets, at most "
-              + mostOctets);
+              + mostBytes);
     }
     return Optional.empty();
   }
@@ -93,14 +93,14 @@ final class OpenRequests {
         && Collections.frequency(adminRequesters.values(), requester) < ADMIN_PLACES;
   }
 
-  void put(Octets id, String requester, long octets, boolean admin) {
+  void put(Octets id, String requester, long bytes, boolean admin) {
     remove(id);
     if (admin) {
       adminRequesters.put(id, requester);
     }
-    entries.put(id, new Entry(requester, octets));
-    all = all.with(octets);
-    byRequester.put(requester, byRequester.getOrDefault(requester, Sum.NONE).with(octets));
+    entries.put(id, new Entry(requester, bytes));
+    all = all.with(bytes);
+    byRequester.put(requester, byRequester.getOrDefault(requester, Sum.NONE).with(bytes));
   }
 
   void remove(Octets id) {
@@ -109,8 +109,8 @@ final class OpenRequests {
       return;
     }
     adminRequesters.remove(id);
-    all = all.without(entry.octets);
-    Sum left = byRequester.getOrDefault(entry.requester, Sum.NONE).without(entry.octets);
+    all = all.without(entry.bytes);
+    Sum left = byRequester.getOrDefault(entry.requester, Sum.NONE).without(entry.bytes);
     if (left.requests <= 0) {
       byRequester.remove(entry.requester);
     } else {

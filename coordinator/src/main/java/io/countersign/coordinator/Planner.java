@@ -20,8 +20,8 @@ final class Planner {
 
   private static final Comparator<Candidate> CLOSEST =
       Comparator.comparing((Candidate c) -> !c.possible())
-          .thenComparingInt(Candidate::peopleMissing)
-          .thenComparing(c -> !c.hopeful())
+          .thenComparingInt(Candidate::approvalsMissing)
+          .thenComparing(c -> !c.viable())
           .thenComparingInt(Candidate::index);
 
   private final List<Candidate> candidates;
@@ -80,7 +80,7 @@ final class Planner {
    * @return empty if fewer than t devices will do
    */
   Optional<Set<String>> fewest(int turn, Set<String> near, Set<String> asked) {
-    List<Candidate> signers = best(Candidate::hopeful, turn, near, asked);
+    List<Candidate> signers = best(Candidate::viable, turn, near, asked);
     if (signers.size() < threshold) {
       return Optional.empty();
     }
@@ -89,7 +89,7 @@ final class Planner {
       List<String> open = new ArrayList<>(signer.open());
       Collections.rotate(open, turn);
       open.sort(Comparator.comparing(agent -> !asked.contains(agent)));
-      agents.addAll(open.subList(0, signer.peopleMissing()));
+      agents.addAll(open.subList(0, signer.approvalsMissing()));
     }
     return Optional.of(agents);
   }
@@ -108,7 +108,7 @@ final class Planner {
   }
 
   /** Whether enough people agreed, whether or not their devices are there. */
-  boolean peopleComplete() {
+  boolean approvalsComplete() {
     return count(c -> c.quorate() && !c.excluded()) >= threshold;
   }
 
@@ -119,7 +119,7 @@ final class Planner {
 
   /** Whether t devices could sign as things stand: those who are there, if they say yes. */
   boolean canSucceed() {
-    return count(Candidate::hopeful) >= threshold;
+    return count(Candidate::viable) >= threshold;
   }
 
   /** Whether t devices could sign if everybody came back. */
@@ -143,7 +143,7 @@ final class Planner {
   /** Agents who are there and whose yes is missing at these devices. */
   List<String> wanted() {
     return closest().stream()
-        .filter(c -> c.peopleMissing() > 0)
+        .filter(c -> c.approvalsMissing() > 0)
         .flatMap(c -> c.open().stream())
         .toList();
   }
@@ -155,7 +155,7 @@ final class Planner {
     StringJoiner needs = new StringJoiner(", ");
     for (Candidate close : closest()) {
       need += close.need();
-      missing += close.peopleMissing();
+      missing += close.approvalsMissing();
       needs(close).ifPresent(needs::add);
     }
     String text =
@@ -168,7 +168,7 @@ final class Planner {
   }
 
   private static Optional<String> needs(Candidate c) {
-    int missing = c.peopleMissing();
+    int missing = c.approvalsMissing();
     if (missing == 0) {
       return Optional.empty();
     }
@@ -206,13 +206,13 @@ final class Planner {
   /** One sentence: what keeps a request from being signed now; empty if nothing does. */
   String missing() {
     List<String> parts = new ArrayList<>();
-    if (!peopleComplete()) {
+    if (!approvalsComplete()) {
       parts.add(people(List.of(), List.of()).text());
     }
     RequestView.Devices devices = devices();
     if (devices.have() < threshold) {
       parts.add(devices.text() + ", needs " + threshold);
-    } else if (peopleComplete() && count(c -> c.usable() && c.quorate()) < threshold) {
+    } else if (approvalsComplete() && count(c -> c.usable() && c.quorate()) < threshold) {
       parts.add(
           "devices with their people's approvals "
               + count(c -> c.usable() && c.quorate())

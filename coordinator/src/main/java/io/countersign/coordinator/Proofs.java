@@ -11,38 +11,38 @@ import io.countersign.protocol.wire.DeviceProtocol.Proved;
 final class Proofs {
   private Proofs() {}
 
-  static void onProof(Turn turn, int device, Proved message) {
-    if (!(turn.progress().phase() instanceof Phase.Proving phase)
+  static void onProof(TransitionBuilder step, int device, Proved message) {
+    if (!(step.progress().phase() instanceof Phase.Proving phase)
         || !phase.waiting().containsKey(device)) {
       return;
     }
     try {
-      turn.phase(
-          phase.with(device, ProofOfCorrectness.decode(turn.matter().record(), message.proof())));
-      blameWhenAllAnswered(turn);
+      step.phase(
+          phase.with(device, ProofOfCorrectness.decode(step.resolved().record(), message.proof())));
+      blameWhenAllAnswered(step);
     } catch (CheckFailed e) {
-      Attempts.failBecauseOf(turn, device, e.check());
+      Attempts.failBecauseOf(step, device, e.check());
     }
   }
 
   /** A device will give no proof. */
-  static void withoutProof(Turn turn, int device) {
-    Phase phase = turn.progress().phase();
-    turn.phase(phase.waitingFor(With.out(phase.waiting(), device)));
-    blameWhenAllAnswered(turn);
+  static void withoutProof(TransitionBuilder step, int device) {
+    Phase phase = step.progress().phase();
+    step.phase(phase.waitingFor(With.out(phase.waiting(), device)));
+    blameWhenAllAnswered(step);
   }
 
-  static void blameWhenAllAnswered(Turn turn) {
-    if (turn.progress().phase() instanceof Phase.Proving phase && phase.waiting().isEmpty()) {
-      turn.phase(new Phase.Blaming(phase.accuser()));
-      SessionHeader header = Attempts.header(turn);
-      Parallel.compute(
-          turn,
+  static void blameWhenAllAnswered(TransitionBuilder step) {
+    if (step.progress().phase() instanceof Phase.Proving phase && phase.waiting().isEmpty()) {
+      step.phase(new Phase.Blaming(phase.accuser()));
+      SessionHeader header = Attempts.header(step);
+      ParallelRound.compute(
+          step,
           phase.hops().isEmpty()
               ? new CombineJob.Blame(
-                  turn.matter(), header, Parallel.values(turn, phase.partials()), phase.proofs())
+                  step.resolved(), header, ParallelRound.values(step, phase.partials()), phase.proofs())
               : new CombineJob.BlameHops(
-                  turn.matter(), header, Serial.chain(turn, phase.hops(), phase.proofs())));
+                  step.resolved(), header, SerialRound.chain(step, phase.hops(), phase.proofs())));
     }
   }
 }

@@ -13,7 +13,7 @@ final class Quorums {
   private Quorums() {}
 
   /** Stores approvals that came with the request: nobody could be asked for them again. */
-  static void enclosed(Turn turn, List<SignedApproval> approvals) {
+  static void enclosed(TransitionBuilder step, List<SignedApproval> approvals) {
     Map<String, List<String>> byDevice = new TreeMap<>();
     for (SignedApproval signed : approvals) {
       byDevice
@@ -22,45 +22,45 @@ final class Quorums {
     }
     byDevice.forEach(
         (device, texts) ->
-            turn.emit(new RequestEvent.ApprovalsGathered(device, texts, turn.seconds())));
+            step.emit(new RequestEvent.ApprovalsGathered(device, texts, step.seconds())));
   }
 
   /**
    * Stores complete quorums that waited long enough for an attempt to be stored with: approvals of
    * people who will not be asked twice because we crashed.
    */
-  static void flush(Turn turn) {
+  static void flush(TransitionBuilder step) {
     boolean complete = false;
-    for (String device : turn.progress().approvals().keySet()) {
-      complete |= Situation.of(turn).isQuorate(device);
+    for (String device : step.progress().approvals().keySet()) {
+      complete |= QuorumView.of(step).isQuorate(device);
     }
     if (!complete) {
-      turn.progress(turn.progress().withFlushAt(Optional.empty()));
+      step.progress(step.progress().withFlushAt(Optional.empty()));
       return;
     }
     Instant flushAt =
-        turn.progress().flushAt().orElse(turn.now().plus(turn.limits().approvalFlush()));
-    turn.progress(turn.progress().withFlushAt(Optional.of(flushAt)));
-    if (!turn.now().isBefore(flushAt)) {
-      store(turn);
+        step.progress().flushAt().orElse(step.now().plus(step.limits().approvalFlush()));
+    step.progress(step.progress().withFlushAt(Optional.of(flushAt)));
+    if (!step.now().isBefore(flushAt)) {
+      store(step);
     }
   }
 
   /** Stores every complete quorum that is not stored yet. */
-  static void store(Turn turn) {
-    Situation situation = Situation.of(turn);
-    for (String device : turn.progress().approvals().keySet().stream().sorted().toList()) {
-      if (situation.isQuorate(device)) {
-        turn.emit(
+  static void store(TransitionBuilder step) {
+    QuorumView quorumView = QuorumView.of(step);
+    for (String device : step.progress().approvals().keySet().stream().sorted().toList()) {
+      if (quorumView.isQuorate(device)) {
+        step.emit(
             new RequestEvent.ApprovalsGathered(
                 device,
-                situation.approvals(device).values().stream()
+                quorumView.approvals(device).values().stream()
                     .map(approval -> approval.jws().text())
                     .toList(),
-                turn.seconds()));
-        turn.progress(turn.progress().withApprovals(With.out(turn.progress().approvals(), device)));
+                step.seconds()));
+        step.progress(step.progress().withApprovals(With.out(step.progress().approvals(), device)));
       }
     }
-    turn.progress(turn.progress().withFlushAt(Optional.empty()));
+    step.progress(step.progress().withFlushAt(Optional.empty()));
   }
 }

@@ -40,10 +40,10 @@ final class RequestActors<M> {
   private final ActorContext<M> context;
   private final TimerScheduler<M> timers;
   private final Function<Signal, M> wrap;
-  private final Registry registry;
+  private final RequestIndex index;
   private final RequestServices parts;
   private final boolean asksJournal;
-  private final Waking waking;
+  private final BatchWaker waking;
   private long spawned;
 
   /**
@@ -54,38 +54,38 @@ final class RequestActors<M> {
       ActorContext<M> context,
       TimerScheduler<M> timers,
       Function<Signal, M> wrap,
-      Registry registry,
+      RequestIndex index,
       RequestServices parts,
       boolean asksJournal) {
     this.context = context;
     this.timers = timers;
     this.wrap = wrap;
-    this.registry = registry;
+    this.index = index;
     this.parts = parts;
     this.asksJournal = asksJournal;
     this.waking =
-        new Waking(
-            registry, () -> timers.startSingleTimer(wrap.apply(new WakeMore()), Waking.PAUSE));
+        new BatchWaker(
+            index, () -> timers.startSingleTimer(wrap.apply(new WakeMore()), BatchWaker.PAUSE));
   }
 
   /** Resumes what the journal holds, a few at a time. */
   void recover(RequestDirectory directory) {
-    registry.toRecover(directory);
+    index.toRecover(directory);
     recoverNext();
   }
 
   Behavior<M> onSubmit(CoordinatorCommand.Submit message) {
     Octets id = message.request().id();
     Optional<Octets> content = Optional.ofNullable(message.content());
-    if (!registry.isKnown(id)) {
+    if (!index.isKnown(id)) {
       String requester = message.request().request().requester();
-      long octets = content.map(Octets::length).orElse(0);
-      Optional<String> full = registry.whyFull(message.request().request(), octets);
+      long bytes = content.map(Octets::length).orElse(0);
+      Optional<String> full = index.whyFull(message.request().request(), bytes);
       if (full.isPresent()) {
         message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
         return Behaviors.same();
       }
-      registry.admit(id, requester, message.request().request().key(), octets);
+      index.admit(id, requester, message.request().request().key(), bytes);
     }
     var submitted = new RequestInput.Submitted(message.request(), content, message.approvals());
     child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));
@@ -93,14 +93,14 @@ final class RequestActors<M> {
   }
 
   Behavior<M> onShow(CoordinatorCommand.Show message) {
-    Predicate<Matter> own = about -> about.request().requester().equals(message.requester());
+    Predicate<ResolvedRequest> own = resolved -> resolved.request().requester().equals(message.requester());
     var show = new RequestCommand.Show(own, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }
 
   Behavior<M> onShowToAgent(CoordinatorCommand.ShowToAgent message) {
-    Predicate<Matter> his = about -> about.concerns(message.agent(), parts.core().ring());
-    var show = new RequestCommand.Show(his, message.waitFor(), message.replyTo());
+    Predicate<ResolvedRequest> visible = resolved -> resolved.concerns(message.agent(), parts.core().ring());
+    var show = new RequestCommand.Show(visible, message.waitFor(), message.replyTo());
     return toRequest(message.id(), show, message.replyTo());
   }
 
@@ -114,7 +114,7 @@ final class RequestActors<M> {
 
   private Behavior<M> toRequest(
       Octets id, RequestCommand message, ActorRef<CoordinatorCommand.Reply> client) {
-    if (asksJournal || registry.isKnown(id)) {
+    if (asksJournal || index.isKnown(id)) {
       child(id).tell(message);
     } else {
       client.tell(new CoordinatorCommand.NotFound(id));
@@ -130,7 +130,7 @@ final class RequestActors<M> {
 
   Behavior<M> onSignal(Signal signal) {
     if (signal instanceof WakeMore) {
-      waking.goOn();
+      waking.wakeNextBatch();
     } else if (signal instanceof Stopped stopped) {
       onStopped(stopped);
     } else if (signal instanceof Respawn respawn) {
@@ -142,7 +142,7 @@ final class RequestActors<M> {
   }
 
   Behavior<M> onUpdated(RequestNotice.Updated message) {
-    registry
+    index
         .seen(message.id(), message.view(), message.contentBytes())
         .forEach(child -> child.tell(new RequestCommand.Retire()));
     recoverNext();
@@ -150,13 +150,13 @@ final class RequestActors<M> {
   }
 
   Behavior<M> onNotInJournal(RequestNotice.NotInJournal message) {
-    registry.nothing(message.id()).ifPresent(child -> child.tell(new RequestCommand.Retire()));
+    index.nothing(message.id()).ifPresent(child -> child.tell(new RequestCommand.Retire()));
     recoverNext();
     return Behaviors.same();
   }
 
   Behavior<M> onNotStored(RequestNotice.NotStored message) {
-    registry.notStored(message.id(), message.actor());
+    index.notStored(message.id(), message.actor());
     message.actor().tell(new RequestCommand.Retire());
     CoordinatorCommand.Unwritable answer =
         new CoordinatorCommand.Unwritable(UNWRITABLE, Replies.RETRY_AFTER);
@@ -165,7 +165,7 @@ final class RequestActors<M> {
   }
 
   private void onStopped(Stopped message) {
-    if (registry.stopped(message.id(), message.actor())) {
+    if (index.stopped(message.id(), message.actor())) {
       context.getLog().error("request {} stopped; it is resumed", message.id());
       timers.startSingleTimer(message.id(), wrap.apply(new Respawn(message.id())), RESPAWN);
     }
@@ -173,12 +173,12 @@ final class RequestActors<M> {
   }
 
   private void recoverNext() {
-    registry.nextToRecover().forEach(this::child);
+    index.nextToRecover().forEach(this::child);
   }
 
   /** The request's actor, woken if it sleeps. */
   private ActorRef<RequestCommand> child(Octets id) {
-    return registry
+    return index
         .running(id)
         .orElseGet(
             () -> {
@@ -188,7 +188,7 @@ final class RequestActors<M> {
                       id.hex() + "-" + ++spawned,
                       DispatcherSelector.fromConfig(DISPATCHER));
               context.watchWith(child, wrap.apply(new Stopped(id, child)));
-              registry.started(id, child);
+              index.started(id, child);
               return child;
             });
   }

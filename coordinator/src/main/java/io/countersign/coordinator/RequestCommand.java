@@ -13,7 +13,7 @@ sealed interface RequestCommand {
       implements RequestCommand {}
 
   /** To whom the request is another's it is not found. */
-  record Show(Predicate<Matter> may, Duration waitFor, ActorRef<CoordinatorCommand.Reply> replyTo)
+  record Show(Predicate<ResolvedRequest> may, Duration waitFor, ActorRef<CoordinatorCommand.Reply> replyTo)
       implements RequestCommand {}
 
   record Decide(CoordinatorCommand.Decide decision) implements RequestCommand {}

@@ -102,23 +102,23 @@ final class RequestCore {
    *
    * @param stored the state after the events
    * @param progress the rest of the state
-   * @param situation what both mean
+   * @param quorumView what both mean
    * @param events to be stored, all or none
    * @param effects to be carried out after that, in order
    * @param wantsSlot whether an attempt waits for its turn alone
    * @param wantsToAsk whether copies of its document for agents wait for their turn
    * @param seen how long devices took, for other requests to know
-   * @param wake when a {@link RequestInput.Tick} is due at the latest, by the {@link SteadyTime}
+   * @param wake when a {@link RequestInput.Tick} is due at the latest, by the {@link MonotonicClock}
    */
   record Step(
-      Stored stored,
-      Progress progress,
-      Situation situation,
+      RequestState stored,
+      TransientState progress,
+      QuorumView quorumView,
       List<RequestEvent> events,
       List<RequestEffect> effects,
       boolean wantsSlot,
       boolean wantsToAsk,
-      List<Paces.Seen> seen,
+      List<LatencyEstimator.Sample> seen,
       Optional<Instant> wake) {
     Step {
       seen = List.copyOf(seen);
@@ -136,99 +136,99 @@ final class RequestCore {
   }
 
   /** Takes one step. */
-  Step step(Stored stored, Progress progress, RequestInput input, Moment moment) {
-    Turn turn = new Turn(ring, limits, stored.revised(ring), progress, moment);
-    Attempts.failIfKeyRevised(turn);
+  Step step(RequestState stored, TransientState progress, RequestInput input, StepContext context) {
+    TransitionBuilder step = new TransitionBuilder(ring, limits, stored.revised(ring), progress, context);
+    Attempts.failIfKeyRevised(step);
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
-      turn.emit(
+      step.emit(
           new RequestEvent.Accepted(
-              submitted.request().jws().text(), submitted.content().orElse(null), turn.seconds()));
-      Quorums.enclosed(turn, submitted.approvals());
-    } else if (turn.isOpen()) {
-      take(turn, input);
+              submitted.request().jws().text(), submitted.content().orElse(null), step.seconds()));
+      Quorums.enclosed(step, submitted.approvals());
+    } else if (step.isOpen()) {
+      take(step, input);
     }
-    if (turn.isOpen()) {
-      settle(turn, input);
+    if (step.isOpen()) {
+      settle(step, input);
     }
-    Progress left = turn.isOpen() ? turn.progress() : Progress.NONE;
+    TransientState left = step.isOpen() ? step.progress() : TransientState.NONE;
     return new Step(
-        turn.stored(),
+        step.stored(),
         left,
-        turn.situation().after(turn.stored(), left),
-        turn.events(),
-        turn.effects(),
-        turn.wantsSlot(),
-        turn.isOpen() && turn.wantsToAsk(),
-        turn.seen(),
-        turn.isOpen() ? Optional.of(wake(turn)) : Optional.empty());
+        step.quorumView().after(step.stored(), left),
+        step.events(),
+        step.effects(),
+        step.wantsSlot(),
+        step.isOpen() && step.wantsToAsk(),
+        step.seen(),
+        step.isOpen() ? Optional.of(wake(step)) : Optional.empty());
   }
 
-  private static void take(Turn turn, RequestInput input) {
+  private static void take(TransitionBuilder step, RequestInput input) {
     if (input instanceof RequestInput.FromDevice m) {
-      Phase before = turn.progress().phase();
-      Devices.on(turn, m.device(), m.message());
-      Hedging.answered(turn, before, m.device());
+      Phase before = step.progress().phase();
+      DeviceReplyHandler.on(step, m.device(), m.message());
+      Hedging.answered(step, before, m.device());
     } else if (input instanceof RequestInput.FromAgents m) {
-      People.on(turn, m.node(), m.message());
+      ApprovalCollector.on(step, m.node(), m.message());
     } else if (input instanceof RequestInput.Decided m) {
-      Decisions.take(turn, m.event());
+      Decisions.take(step, m.event());
     } else if (input instanceof RequestInput.Cancelled) {
-      turn.emit(new RequestEvent.Failed(CANCELLED, turn.seconds()));
+      step.emit(new RequestEvent.Failed(CANCELLED, step.seconds()));
     } else if (input instanceof RequestInput.Computed m) {
-      Devices.onComputed(turn, m.attempt(), m.outcome());
-    } else if (input instanceof RequestInput.Resumed && turn.stored().running()) {
-      Attempts.resume(turn);
+      DeviceReplyHandler.onComputed(step, m.attempt(), m.outcome());
+    } else if (input instanceof RequestInput.Resumed && step.stored().running()) {
+      Attempts.resume(step);
     }
   }
 
   /** What follows from the state and the world. */
-  private static void settle(Turn turn, RequestInput input) {
-    if (turn.sure().getEpochSecond() > turn.matter().request().notAfter()) {
-      turn.emit(new RequestEvent.Expired(turn.seconds()));
+  private static void settle(TransitionBuilder step, RequestInput input) {
+    if (step.expiryClock().getEpochSecond() > step.resolved().request().notAfter()) {
+      step.emit(new RequestEvent.Expired(step.seconds()));
       return;
     }
-    Optional<String> over = turn.matter().whyOver(turn.ring());
+    Optional<String> over = step.resolved().whyOver(step.ring());
     if (over.isPresent()) {
-      turn.emit(new RequestEvent.Failed(over.get(), turn.seconds()));
+      step.emit(new RequestEvent.Failed(over.get(), step.seconds()));
       return;
     }
-    if (People.awaitsMore(turn, input)) {
-      Quorums.flush(turn);
+    if (ApprovalCollector.awaitsMore(step, input)) {
+      Quorums.flush(step);
       return;
     }
-    Attempts.watch(turn);
-    Hedging.watch(turn);
-    if (turn.isIdle()) {
-      Attempts.plan(turn);
+    Attempts.watch(step);
+    Hedging.watch(step);
+    if (step.isIdle()) {
+      Attempts.plan(step);
     }
-    if (turn.isOpen()) {
-      Quorums.flush(turn);
-      People.ask(turn);
+    if (step.isOpen()) {
+      Quorums.flush(step);
+      ApprovalCollector.ask(step);
     }
   }
 
-  private static Instant wake(Turn turn) {
-    Progress progress = turn.progress();
+  private static Instant wake(TransitionBuilder step) {
+    TransientState progress = step.progress();
     List<Instant> times = new ArrayList<>();
-    Instant validityOver = Instant.ofEpochSecond(turn.matter().request().notAfter() + 1);
-    times.add(turn.now().plus(Duration.between(turn.sure(), validityOver)));
+    Instant validityOver = Instant.ofEpochSecond(step.resolved().request().notAfter() + 1);
+    times.add(step.now().plus(Duration.between(step.expiryClock(), validityOver)));
     progress.flushAt().ifPresent(times::add);
-    Situation situation = Situation.of(turn);
-    if (!turn.wantsToAsk()) {
-      times.addAll(People.nextAsks(turn));
+    QuorumView quorumView = QuorumView.of(step);
+    if (!step.wantsToAsk()) {
+      times.addAll(ApprovalCollector.nextAsks(step));
     }
     if (!progress.copies().isEmpty()) {
       times.add(progress.copiesUntil());
     }
-    if (turn.isIdle()) {
-      if (turn.now().isBefore(progress.planNotBefore())) {
+    if (step.isIdle()) {
+      if (step.now().isBefore(progress.planNotBefore())) {
         times.add(progress.planNotBefore());
       }
-      Instant nextProbe = turn.now().plus(turn.limits().probeInterval());
-      situation.restEnds().ifPresent(ends -> times.add(ends.isAfter(nextProbe) ? ends : nextProbe));
+      Instant nextProbe = step.now().plus(step.limits().probeInterval());
+      quorumView.restEnds().ifPresent(ends -> times.add(ends.isAfter(nextProbe) ? ends : nextProbe));
     }
     progress.phase().waiting().values().forEach(pending -> times.add(pending.next()));
-    Hedging.next(turn).ifPresent(times::add);
+    Hedging.next(step).ifPresent(times::add);
     return Collections.min(times);
   }
 }

@@ -15,7 +15,7 @@ sealed interface RequestEffect {
   record Compute(int attempt, CombineJob job) implements RequestEffect {}
 
   /** Brings the ring's next record, which was signed (I3), whoever asked for it. */
-  record BringRecord(String record) implements RequestEffect {}
+  record ApplyRecord(String record) implements RequestEffect {}
 
   /** A line for the log: a peer misbehaved or was late. */
   record Note(String text) implements RequestEffect {}

@@ -29,20 +29,20 @@ import org.jspecify.annotations.Nullable;
  * records a step's acts in the coordinator's log (I7), then stores its events (I6), then carries
  * out its effects, and answers who waits.
  */
-final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, Stored> {
+final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, RequestState> {
   private static final Duration RESTART_MIN = Duration.ofMillis(200);
   private static final Duration RESTART_MAX = Duration.ofSeconds(10);
   private static final double RESTART_SPREAD = 0.2;
   private static final int RESTARTS_MAX = 8;
 
   /** A step whose acts are not in the log yet. */
-  private record Unrecorded(long number, RequestCore.Step step, Consumer<Stored> then) {}
+  private record Unrecorded(long number, RequestCore.Step step, Consumer<RequestState> then) {}
 
   private final Octets id;
   private final RequestServices parts;
   private final ActorContext<RequestCommand> context;
   private final RequestSteps steps;
-  private final RequestShown shown;
+  private final RequestPublisher shown;
   private final Waiters waiters;
   private final EffectRunner effects;
   private final List<ActorRef<CoordinatorCommand.Reply>> submitting = new ArrayList<>();
@@ -66,8 +66,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     this.context = context;
     this.steps = new RequestSteps(parts, context.getSelf(), timers);
     this.effects = new EffectRunner(id, parts, context);
-    this.shown = new RequestShown(id, parts, context);
-    this.waiters = new Waiters(parts.core().limits().waitersPerRequest(), parts.steady());
+    this.shown = new RequestPublisher(id, parts, context);
+    this.waiters = new Waiters(parts.core().limits().waitersPerRequest(), parts.monotonicClock());
   }
 
   static Behavior<RequestCommand> create(Octets id, RequestServices parts) {
@@ -80,17 +80,17 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   @Override
-  public Stored emptyState() {
-    return Stored.EMPTY;
+  public RequestState emptyState() {
+    return RequestState.EMPTY;
   }
 
   @Override
-  public EventHandler<Stored, RequestEvent> eventHandler() {
+  public EventHandler<RequestState, RequestEvent> eventHandler() {
     return (stored, event) -> stored.apply(event, parts.core().ring());
   }
 
   @Override
-  public SignalHandler<Stored> signalHandler() {
+  public SignalHandler<RequestState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.class, (stored, signal) -> onRecovered(stored))
         .onSignal(PostStop.class, (stored, signal) -> steps.leaveSlots())
@@ -98,7 +98,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   @Override
-  public CommandHandler<RequestCommand, RequestEvent, Stored> commandHandler() {
+  public CommandHandler<RequestCommand, RequestEvent, RequestState> commandHandler() {
     var handlers = newCommandHandlerBuilder();
     handlers
         .forState(stored -> unrecorded != null)
@@ -125,29 +125,29 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return handlers.build();
   }
 
-  private void onRecovered(Stored stored) {
+  private void onRecovered(RequestState stored) {
     steps.forget();
     unrecorded = null;
     shown.forget();
     if (stored.isOpen()) {
       context.getSelf().tell(new RequestCommand.Begin());
     } else {
-      shown.tell(stored, steps.progress(), steps.situation(stored));
-      bringRecord(stored);
+      shown.tell(stored, steps.progress(), steps.quorumView(stored));
+      applyRecord(stored);
     }
     answerSubmitting(stored);
   }
 
   /** A coordinator may have ended, or its disk been full, between a record's signature and this. */
-  private void bringRecord(Stored stored) {
+  private void applyRecord(RequestState stored) {
     stored
         .signature()
-        .flatMap(signature -> stored.about().ringRecord(signature))
-        .ifPresent(record -> effects.run(List.of(new RequestEffect.BringRecord(record))));
+        .flatMap(signature -> stored.resolved().ringRecord(signature))
+        .ifPresent(record -> effects.run(List.of(new RequestEffect.ApplyRecord(record))));
   }
 
   /** Whoever was waiting for the request to be stored when that failed. */
-  private void answerSubmitting(Stored stored) {
+  private void answerSubmitting(RequestState stored) {
     List<ActorRef<CoordinatorCommand.Reply>> clients = List.copyOf(submitting);
     submitting.clear();
     if (stored.isEmpty() && !clients.isEmpty()) {
@@ -157,7 +157,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     }
   }
 
-  private Effect<RequestEvent, Stored> onSubmit(Stored stored, RequestCommand.Submit message) {
+  private Effect<RequestEvent, RequestState> onSubmit(RequestState stored, RequestCommand.Submit message) {
     if (!stored.isEmpty()) {
       message.replyTo().tell(found(stored));
       return Effect().none();
@@ -172,8 +172,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         });
   }
 
-  private Effect<RequestEvent, Stored> onShow(Stored stored, RequestCommand.Show message) {
-    if (stored.isEmpty() || !message.may().test(stored.about())) {
+  private Effect<RequestEvent, RequestState> onShow(RequestState stored, RequestCommand.Show message) {
+    if (stored.isEmpty() || !message.may().test(stored.resolved())) {
       message.replyTo().tell(new CoordinatorCommand.NotFound(id));
     } else if (stored.isEnded() || message.waitFor().isZero()) {
       message.replyTo().tell(found(stored));
@@ -184,10 +184,10 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return Effect().none();
   }
 
-  private Effect<RequestEvent, Stored> onDecide(Stored stored, RequestCommand.Decide message) {
+  private Effect<RequestEvent, RequestState> onDecide(RequestState stored, RequestCommand.Decide message) {
     CoordinatorCommand.Decide asked = message.decision();
     Decisions.Outcome outcome =
-        new Decisions(parts.core().ring(), stored, steps.situation(stored), parts.clock().instant())
+        new Decisions(parts.core().ring(), stored, steps.quorumView(stored), parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
     if (outcome.event().isEmpty()) {
       asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
@@ -197,21 +197,21 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return take(stored, decided, after -> asked.replyTo().tell(found(after)));
   }
 
-  private Effect<RequestEvent, Stored> onCancel(Stored stored, RequestCommand.Cancel message) {
+  private Effect<RequestEvent, RequestState> onCancel(RequestState stored, RequestCommand.Cancel message) {
     CoordinatorCommand.Cancel asked = message.asked();
-    if (stored.isEmpty() || !stored.about().request().requester().equals(asked.requester())) {
+    if (stored.isEmpty() || !stored.resolved().request().requester().equals(asked.requester())) {
       asked.replyTo().tell(new CoordinatorCommand.NotFound(id));
       return Effect().none();
     }
     return take(stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(found(after)));
   }
 
-  private Effect<RequestEvent, Stored> onRetire(Stored stored, RequestCommand.Retire message) {
+  private Effect<RequestEvent, RequestState> onRetire(RequestState stored, RequestCommand.Retire message) {
     waiters.answer(true, () -> found(stored));
     return Effect().stop();
   }
 
-  private Effect<RequestEvent, Stored> take(Stored stored, RequestInput input) {
+  private Effect<RequestEvent, RequestState> take(RequestState stored, RequestInput input) {
     return take(stored, input, after -> {});
   }
 
@@ -219,17 +219,17 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
    * One step: its acts are recorded, its events stored, both synced, and only then its effects
    * carried out. While a record is on its way, everything else waits.
    */
-  private Effect<RequestEvent, Stored> take(
-      Stored stored, RequestInput input, Consumer<Stored> then) {
+  private Effect<RequestEvent, RequestState> take(
+      RequestState stored, RequestInput input, Consumer<RequestState> then) {
     RequestCore.Step step = steps.take(stored, input);
     if (step.events().isEmpty()) {
       effects.run(step.effects());
-      after(stored, step.situation());
+      after(stored, step.quorumView());
       then.accept(stored);
       return Effect().none();
     }
     List<LogEntry> entries =
-        ActRecords.of(step.events(), step.stored(), parts.core().ring().sequence());
+        AuditEntries.of(step.events(), step.stored(), parts.core().ring().sequence());
     if (entries.isEmpty()) {
       return store(step, step.events(), then);
     }
@@ -244,53 +244,53 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return Effect().none();
   }
 
-  private Effect<RequestEvent, Stored> onRecorded(RequestCommand.Recorded message) {
+  private Effect<RequestEvent, RequestState> onRecorded(RequestCommand.Recorded message) {
     Unrecorded waited = unrecorded;
     if (waited == null || waited.number() != message.number()) {
       return Effect().none(); // Of a life before the journal failed.
     }
     unrecorded = null;
     List<RequestEvent> logged =
-        ActRecords.logged(waited.step().events(), message.records(), parts.evidence()::statement);
+        AuditEntries.logged(waited.step().events(), message.records(), parts.evidence()::statement);
     return store(waited.step(), logged, waited.then());
   }
 
   /** Nothing of the step is done; the coordinator stops, and this actor with it (I7). */
-  private Effect<RequestEvent, Stored> onLogLost(RequestCommand.LogLost lost) {
+  private Effect<RequestEvent, RequestState> onLogLost(RequestCommand.LogLost lost) {
     parts.parent().tell(new RequestNotice.LogFailed(lost.cause(), List.copyOf(submitting)));
     return Effect().none();
   }
 
-  private Effect<RequestEvent, Stored> store(
-      RequestCore.Step step, List<RequestEvent> events, Consumer<Stored> then) {
+  private Effect<RequestEvent, RequestState> store(
+      RequestCore.Step step, List<RequestEvent> events, Consumer<RequestState> then) {
     return Effect()
         .persist(events)
         .thenRun(
-            (Stored after) -> {
+            (RequestState after) -> {
               count(events, after);
               effects.run(step.effects());
-              after(after, step.situation());
+              after(after, step.quorumView());
               then.accept(after);
             })
         .thenUnstashAll();
   }
 
-  private void count(List<RequestEvent> events, Stored after) {
-    Instant now = parts.steady().instant();
+  private void count(List<RequestEvent> events, RequestState after) {
+    Instant now = parts.monotonicClock().instant();
     if (acceptedAt == null) {
       long before = Math.max(0, parts.clock().instant().getEpochSecond() - after.accepted());
       acceptedAt = now.minusSeconds(before);
     }
-    parts.tally().stored(events, after, Duration.between(acceptedAt, now));
+    parts.counters().stored(events, after, Duration.between(acceptedAt, now));
   }
 
-  private void after(Stored stored, Situation situation) {
-    shown.tell(stored, steps.progress(), situation);
+  private void after(RequestState stored, QuorumView quorumView) {
+    shown.tell(stored, steps.progress(), quorumView);
     waiters.answer(stored.isEnded(), () -> found(stored));
     steps.armTimer(waiters.next());
   }
 
-  private CoordinatorCommand.Found found(Stored stored) {
-    return shown.found(stored, steps.progress(), steps.situation(stored));
+  private CoordinatorCommand.Found found(RequestState stored) {
+    return shown.found(stored, steps.progress(), steps.quorumView(stored));
   }
 }

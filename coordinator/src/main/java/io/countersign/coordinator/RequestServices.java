@@ -13,8 +13,8 @@ import java.util.function.Supplier;
  * The collaborators that all request actors share.
  *
  * @param clock wall clock
- * @param steady monotonic clock, for deadlines
- * @param sure clock by which requests expire
+ * @param monotonicClock monotonic clock, for deadlines
+ * @param expiryClock clock by which requests expire
  * @param log the coordinator's audit log
  * @param slots limits concurrent attempts
  * @param copies limits the bytes of documents in transit to approvers
@@ -22,17 +22,17 @@ import java.util.function.Supplier;
 record RequestServices(
     RequestCore core,
     Clock clock,
-    InstantSource steady,
-    InstantSource sure,
+    InstantSource monotonicClock,
+    InstantSource expiryClock,
     HealthBoard board,
-    Combining combining,
+    CombineRunner combining,
     GroupCommitter log,
-    Slots slots,
-    Slots copies,
-    ActorRef<Switchboard.Message> switchboard,
+    FairLimiter slots,
+    FairLimiter copies,
+    ActorRef<SecureChannel.Message> channel,
     EvidenceWriter evidence,
     Verifier verifier,
-    Tally tally,
+    Counters counters,
     ActorRef<RequestNotice> parent) {
 
   /** Verifies a stored signature again before it is released (I4). */

@@ -11,18 +11,18 @@ import java.util.Optional;
 
 /**
  * Takes the steps of one request: shows {@link RequestCore} the world, keeps from one step to the
- * next what is not in the journal, its {@link Progress} and its {@link Slots}, and has the request
+ * next what is not in the journal, its {@link TransientState} and its {@link FairLimiter}, and has the request
  * woken when the next is due. Thread: its actor's.
  */
 final class RequestSteps {
   private static final Duration WAKE_MIN = Duration.ofMillis(5);
   private static final Duration WAKE_MAX = Duration.ofMinutes(10);
-  private static final int LIGHT_OCTETS = 64 * 1024;
+  private static final int LIGHT_BYTES = 64 * 1024;
 
   private final RequestServices parts;
   private final ActorRef<RequestCommand> request;
   private final TimerScheduler<RequestCommand> timers;
-  private Progress progress = Progress.NONE;
+  private TransientState progress = TransientState.NONE;
   private Optional<Instant> due = Optional.empty();
 
   /** What the timer is set for, until it may have run out. */
@@ -40,23 +40,23 @@ final class RequestSteps {
   /** Begins anew with what the journal holds. */
   void forget() {
     leaveSlots();
-    progress = Progress.NONE;
+    progress = TransientState.NONE;
     armed = Optional.empty();
   }
 
   void leaveSlots() {
     parts.slots().leave(request);
     parts.copies().leave(request);
-    parts.copies().look();
+    parts.copies().grantWaiting();
   }
 
   /** Takes one step; what it wants stored and done is left to the caller. */
-  RequestCore.Step take(Stored stored, RequestInput input) {
+  RequestCore.Step take(RequestState stored, RequestInput input) {
     if (input instanceof RequestInput.Submitted submitted && !submitted.approvals().isEmpty()) {
       // With a slot its first attempt is stored together with it.
       parts.slots().takeIfFree(request, claim(submitted.request().request()));
     }
-    RequestCore.Step step = parts.core().step(stored, progress, input, moment());
+    RequestCore.Step step = parts.core().step(stored, progress, input, context());
     progress = step.progress();
     parts.board().saw(step.seen());
     due = step.wake();
@@ -64,59 +64,59 @@ final class RequestSteps {
       armed = Optional.empty();
     }
     if (step.wantsSlot()) {
-      parts.slots().want(request, claim(step.stored().about().request()));
+      parts.slots().want(request, claim(step.stored().resolved().request()));
     } else if (progress.phase() instanceof Phase.Idle) {
       parts.slots().leave(request);
     }
-    parts.copies().look(); // Fewer may wait for a slot by now.
+    parts.copies().grantWaiting(); // Fewer may wait for a slot by now.
     if (step.wantsToAsk()) {
-      Matter about = step.stored().about();
-      long octets = People.copiesOctets(about, parts.core().ring());
-      parts.copies().want(request, claim(about.request()).weighing(octets));
+      ResolvedRequest resolved = step.stored().resolved();
+      long bytes = ApprovalCollector.copiesBytes(resolved, parts.core().ring());
+      parts.copies().want(request, claim(resolved.request()).weighing(bytes));
     } else if (progress.copies().isEmpty()) {
       parts.copies().leave(request);
     }
     return step;
   }
 
-  private Slots.Claim claim(SigningRequest asked) {
+  private FairLimiter.Claim claim(SigningRequest asked) {
     int priority = parts.core().limits().scheduling().priorities().getOrDefault(asked.key(), 0);
-    return new Slots.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
+    return new FairLimiter.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
   }
 
   /** Each signer gets a copy of the document, and a hop takes several exponentiations. */
   static int weight(SigningRequest asked, Ring ring) {
     boolean light =
-        asked.size() <= LIGHT_OCTETS
+        asked.size() <= LIGHT_BYTES
             && !asked.mode().equals(SigningMode.SERIAL.label())
             && ring.key(asked.key()).flatMap(key -> key.sharing(SigningMode.PARALLEL)).isPresent();
     return light ? 1 : 2;
   }
 
-  Progress progress() {
+  TransientState progress() {
     return progress;
   }
 
   /** What a state means now. */
-  Situation situation(Stored stored) {
-    return new Situation(parts.core().ring(), stored, progress, moment());
+  QuorumView quorumView(RequestState stored) {
+    return new QuorumView(parts.core().ring(), stored, progress, context());
   }
 
-  private Moment moment() {
-    return new Moment(
+  private StepContext context() {
+    return new StepContext(
         parts.clock().instant(),
-        parts.sure().instant(),
-        parts.steady().instant(),
+        parts.expiryClock().instant(),
+        parts.monotonicClock().instant(),
         parts.board().latest(),
         parts.slots().holds(request),
         parts.copies().holds(request),
-        parts.board().paces());
+        parts.board().latencies());
   }
 
   /**
    * Has the request woken when its next step is due.
    *
-   * @param other when it has something else to do, by the {@link SteadyTime}
+   * @param other when it has something else to do, by the {@link MonotonicClock}
    */
   void armTimer(Optional<Instant> other) {
     Optional<Instant> next =
@@ -129,7 +129,7 @@ final class RequestSteps {
       timers.cancel(RequestCommand.Wake.class);
       return;
     }
-    Duration pause = Duration.between(parts.steady().instant(), next.get());
+    Duration pause = Duration.between(parts.monotonicClock().instant(), next.get());
     Duration bounded = pause.compareTo(WAKE_MIN) < 0 ? WAKE_MIN : pause;
     timers.startSingleTimer(
         RequestCommand.Wake.class,

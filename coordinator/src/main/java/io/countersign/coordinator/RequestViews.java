@@ -18,29 +18,29 @@ final class RequestViews {
   }
 
   /** The view of a request that was accepted, in its situation. */
-  RequestView of(Stored stored, Progress progress, Situation situation) {
-    Matter matter = stored.about();
-    SigningRequest request = matter.request();
-    Planner planner = situation.planner();
-    String state = state(stored, progress, planner, matter);
+  RequestView of(RequestState stored, TransientState progress, QuorumView quorumView) {
+    ResolvedRequest resolved = stored.resolved();
+    SigningRequest request = resolved.request();
+    Planner planner = quorumView.planner();
+    String state = state(stored, progress, planner, resolved);
     boolean waits = state.equals(RequestView.COLLECTING) || state.equals(RequestView.WAITING);
     return new RequestView(
-        matter.id().hex(),
+        resolved.id().hex(),
         request.name(),
         request.key(),
         request.alg(),
-        matter.mode().label(),
+        resolved.mode().label(),
         request.digest(),
         request.size(),
         request.requester(),
         state,
-        planner.people(approved(stored, situation), declined(stored, progress)),
+        planner.people(approved(stored, quorumView), declined(stored, progress)),
         planner.devices(),
-        waits ? missing(situation) : "",
+        waits ? missing(quorumView) : "",
         stored.isOpen() ? planner.canSucceed() : state.equals(RequestView.SIGNED),
         stored.attempts(),
         stored.running() || state.equals(RequestView.SIGNED) ? stored.signerNames() : List.of(),
-        culprits(stored, matter),
+        culprits(stored, resolved),
         reason(stored),
         stored.accepted(),
         request.notAfter(),
@@ -48,13 +48,13 @@ final class RequestViews {
         "");
   }
 
-  private static String missing(Situation situation) {
-    String missing = situation.planner().missing();
-    List<String> people = situation.waitsFor();
+  private static String missing(QuorumView quorumView) {
+    String missing = quorumView.planner().missing();
+    List<String> people = quorumView.waitsFor();
     return people.isEmpty() ? missing : missing + "; waits for " + String.join(", ", people);
   }
 
-  private static String state(Stored stored, Progress progress, Planner planner, Matter matter) {
+  private static String state(RequestState stored, TransientState progress, Planner planner, ResolvedRequest resolved) {
     if (stored.ending().isPresent()) {
       RequestEvent ending = stored.ending().get();
       if (ending instanceof RequestEvent.Signed) {
@@ -62,24 +62,24 @@ final class RequestViews {
       }
       return ending instanceof RequestEvent.Expired ? RequestView.EXPIRED : RequestView.REFUSED;
     }
-    PerfectHashFamily family = matter.record().phf();
+    PerfectHashFamily family = resolved.record().phf();
     if (!(progress.phase() instanceof Phase.Idle)
         || stored.running()
         || planner.choose(family, 0, Set.of()).isPresent()) {
       return RequestView.SIGNING;
     }
-    return planner.peopleComplete() ? RequestView.WAITING : RequestView.COLLECTING;
+    return planner.approvalsComplete() ? RequestView.WAITING : RequestView.COLLECTING;
   }
 
-  private static List<String> approved(Stored stored, Situation situation) {
+  private static List<String> approved(RequestState stored, QuorumView quorumView) {
     List<String> names = new ArrayList<>();
-    for (KeyRecord.Device device : stored.about().key().record().devices()) {
-      names.addAll(situation.approvals(device.name()).keySet());
+    for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
+      names.addAll(quorumView.approvals(device.name()).keySet());
     }
     return names;
   }
 
-  private List<RequestView.DeclinedView> declined(Stored stored, Progress progress) {
+  private List<RequestView.DeclinedView> declined(RequestState stored, TransientState progress) {
     List<RequestView.DeclinedView> all = new ArrayList<>();
     stored.declined().forEach((agent, reason) -> all.add(declined(agent, true, reason)));
     progress
@@ -98,15 +98,15 @@ final class RequestViews {
     return new RequestView.DeclinedView(agent, device, lasting, reason);
   }
 
-  private static List<RequestView.CulpritView> culprits(Stored stored, Matter matter) {
+  private static List<RequestView.CulpritView> culprits(RequestState stored, ResolvedRequest resolved) {
     return stored.excluded().values().stream()
         .filter(RequestEvent.Exclusion::culprit)
         .sorted(Comparator.comparingInt(RequestEvent.Exclusion::device))
-        .map(e -> new RequestView.CulpritView(matter.nameOf(e.device()), e.check()))
+        .map(e -> new RequestView.CulpritView(resolved.nameOf(e.device()), e.check()))
         .toList();
   }
 
-  private static String reason(Stored stored) {
+  private static String reason(RequestState stored) {
     if (stored.ending().isEmpty()) {
       return "";
     }
@@ -119,7 +119,7 @@ final class RequestViews {
         : "";
   }
 
-  private static long ended(Stored stored) {
+  private static long ended(RequestState stored) {
     if (stored.ending().isEmpty()) {
       return 0;
     }

@@ -19,10 +19,10 @@ final class StatusViews {
   private final String coordinator;
   private final Ring ring;
   private final Clock clock;
-  private final InstantSource steady;
+  private final InstantSource monotonicClock;
 
-  StatusViews(CoordinatorSetup setup, InstantSource steady) {
-    this.steady = steady;
+  StatusViews(CoordinatorSetup setup, InstantSource monotonicClock) {
+    this.monotonicClock = monotonicClock;
     this.coordinator = setup.name();
     this.ring = setup.ring();
     this.clock = setup.clock();
@@ -80,7 +80,7 @@ final class StatusViews {
         device.load(),
         state.capacity(),
         state.residentBytes(),
-        Duration.between(device.lastAnswer(), steady.instant()).toMillis(),
+        Duration.between(device.lastAnswer(), monotonicClock.instant()).toMillis(),
         health.lockedOut(name).stream()
             .map(out -> new StatusView.LockedOutView(out.sender(), out.times(), out.leftMillis()))
             .toList(),

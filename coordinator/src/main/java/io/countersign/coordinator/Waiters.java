@@ -13,18 +13,18 @@ import java.util.function.Supplier;
 /** Clients who wait for one request to end, each until a moment of his own. Thread: one. */
 final class Waiters {
   private final int most;
-  private final InstantSource steady;
+  private final InstantSource monotonicClock;
   private final Queue<Waiter> waiting = new PriorityQueue<>(1, Comparator.comparing(Waiter::until));
 
   private record Waiter(Instant until, ActorRef<CoordinatorCommand.Reply> replyTo) {}
 
   /**
    * @param most how many may wait at once
-   * @param steady a clock that nobody sets
+   * @param monotonicClock a clock that nobody sets
    */
-  Waiters(int most, InstantSource steady) {
+  Waiters(int most, InstantSource monotonicClock) {
     this.most = most;
-    this.steady = steady;
+    this.monotonicClock = monotonicClock;
   }
 
   /** If too many wait already, the client is told so at once. */
@@ -34,7 +34,7 @@ final class Waiters {
       client.tell(new CoordinatorCommand.Busy(reason, Duration.ofSeconds(1)));
       return;
     }
-    waiting.add(new Waiter(steady.instant().plus(waitFor), client));
+    waiting.add(new Waiter(monotonicClock.instant().plus(waitFor), client));
   }
 
   /**
@@ -43,7 +43,7 @@ final class Waiters {
    * @param all whether everybody's has
    */
   void answer(boolean all, Supplier<? extends CoordinatorCommand.Reply> answer) {
-    Instant now = steady.instant();
+    Instant now = monotonicClock.instant();
     while (!waiting.isEmpty() && (all || !now.isBefore(waiting.element().until()))) {
       waiting.remove().replyTo().tell(answer.get());
     }

@@ -255,18 +255,18 @@ class DecisionsTest {
   }
 
   private Decisions.Outcome decide(String agent, String type, String evidence) {
-    Octets id = bench.stored.about().id();
-    return new Decisions(bench.ring.ring(), bench.stored, bench.last.situation(), bench.now)
+    Octets id = bench.stored.resolved().id();
+    return new Decisions(bench.ring.ring(), bench.stored, bench.last.quorumView(), bench.now)
         .of(id, agent, type, evidence);
   }
 
   private String approval(String agent, long later) {
-    SigningRequest request = bench.stored.about().request();
+    SigningRequest request = bench.stored.resolved().request();
     Ring.Agent known = bench.ring.ring().agent(agent).orElseThrow();
     Approval approval =
         new Approval(
             Approval.VERSION,
-            bench.stored.about().id().hex(),
+            bench.stored.resolved().id().hex(),
             known.device(),
             bench.ring.ring().party(known.device()).orElseThrow().serial(),
             request.digest(),
@@ -283,9 +283,9 @@ class DecisionsTest {
     Dissent dissent =
         new Dissent(
             Dissent.VERSION,
-            bench.stored.about().id().hex(),
+            bench.stored.resolved().id().hex(),
             known.device(),
-            bench.stored.about().request().digest(),
+            bench.stored.resolved().request().digest(),
             agent,
             act,
             "wrong draft",

@@ -170,7 +170,7 @@ class EventSerializerTest {
   }
 
   private static Map<String, String> frozen() throws IOException {
-    try (InputStream in = EventSerializerTest.class.getResourceAsStream("events-v1.txt")) {
+    try (InputStream in = EventSerializerTest.class.getResourceAsStream("/io/countersign/coordinator/events-v1.txt")) {
       assertThat(in).isNotNull();
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()

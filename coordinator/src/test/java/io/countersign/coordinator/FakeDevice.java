@@ -118,8 +118,8 @@ final class FakeDevice {
 
   private DeviceProtocol voted(DeviceProtocol.Prepare m) {
     SignedRequest request = SignedRequest.verified(m.signedRequest(), ring.ring());
-    Matter matter = Matter.of(request, Optional.ofNullable(m.content()), ring.ring());
-    SessionHeader header = matter.header(m.plan().attempt(), m.plan().row(), m.plan().signers());
+    ResolvedRequest resolved = ResolvedRequest.of(request, Optional.ofNullable(m.content()), ring.ring());
+    SessionHeader header = resolved.header(m.plan().attempt(), m.plan().row(), m.plan().signers());
     if (!header.hash().octets().equals(m.header())) {
       return refused(m.request(), m.plan().attempt(), "header:hash");
     }

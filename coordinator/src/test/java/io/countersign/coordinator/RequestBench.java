@@ -34,8 +34,8 @@ final class RequestBench {
   final List<RequestEvent> journal = new ArrayList<>();
   final Parties<Health.Device> deviceHealth = new Parties<>();
   final Parties<Health.Node> nodeHealth = new Parties<>();
-  Stored stored = Stored.EMPTY;
-  Progress progress = Progress.NONE;
+  RequestState stored = RequestState.EMPTY;
+  TransientState progress = TransientState.NONE;
   Instant now = Instant.now();
 
   /** How far the wall clock is before the time that never jumps. */
@@ -45,7 +45,7 @@ final class RequestBench {
   boolean mayAsk = true;
 
   /** How long devices usually take, as far as other requests found out. */
-  Paces paces = Paces.UNKNOWN;
+  LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
 
   RequestCore.Step last;
 
@@ -61,7 +61,7 @@ final class RequestBench {
             stored,
             progress,
             new RequestInput.Tick(),
-            new Moment(now, now, now, Health.NOTHING, slot, mayAsk, paces));
+            new StepContext(now, now, now, Health.NOTHING, slot, mayAsk, latencies));
     ring.ring()
         .parties(Role.DEVICE)
         .forEach(p -> devices.put(p.name(), new FakeDevice(ring, p.name())));
@@ -102,15 +102,15 @@ final class RequestBench {
             stored,
             progress,
             input,
-            new Moment(
+            new StepContext(
                 now.plus(clockAhead),
                 now.plus(clockAhead),
                 now,
                 new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of()),
                 slot,
                 mayAsk,
-                paces));
-    Stored folded = stored;
+                latencies));
+    RequestState folded = stored;
     for (RequestEvent event : last.events()) {
       folded = folded.apply(event, ring.ring());
       journal.add(event);
@@ -185,11 +185,11 @@ final class RequestBench {
 
   AgentProtocol.AskApproval ask(String agent) {
     return new AgentProtocol.AskApproval(
-        stored.about().id(),
+        stored.resolved().id(),
         agent,
         ring.ring().agent(agent).orElseThrow().device(),
-        stored.about().signed().jws().text(),
-        stored.about().content().orElse(null));
+        stored.resolved().signed().jws().text(),
+        stored.resolved().content().orElse(null));
   }
 
   /**
@@ -263,7 +263,7 @@ final class RequestBench {
 
   RequestCore.Step refuse(String device, Refusal refusal) {
     return answer(
-        device, new DeviceProtocol.Refused(stored.about().id(), plan().attempt(), device, refusal));
+        device, new DeviceProtocol.Refused(stored.resolved().id(), plan().attempt(), device, refusal));
   }
 
   /** Runs what the last step wants computed. */
@@ -274,17 +274,17 @@ final class RequestBench {
             .map(RequestEffect.Compute.class::cast)
             .findFirst()
             .orElseThrow();
-    return feed(new RequestInput.Computed(compute.attempt(), Combining.run(compute.job())));
+    return feed(new RequestInput.Computed(compute.attempt(), CombineRunner.run(compute.job())));
   }
 
   /** Forgets what is not in the journal, and reads that. */
   RequestCore.Step restart() {
-    Stored read = Stored.EMPTY;
+    RequestState read = RequestState.EMPTY;
     for (RequestEvent event : journal) {
       read = read.apply(event, ring.ring());
     }
     stored = read;
-    progress = Progress.NONE;
+    progress = TransientState.NONE;
     return feed(new RequestInput.Resumed());
   }
 
@@ -325,7 +325,7 @@ final class RequestBench {
             .answer(e.device(), e.message())
             .ifPresent(a -> todo.addAll(answer(e.device(), a).effects()));
       } else if (effect instanceof RequestEffect.Compute e) {
-        todo.addAll(feed(new RequestInput.Computed(e.attempt(), Combining.run(e.job()))).effects());
+        todo.addAll(feed(new RequestInput.Computed(e.attempt(), CombineRunner.run(e.job()))).effects());
       } else if (effect == null) {
         pass();
         todo.addAll(last.effects());
@@ -353,18 +353,18 @@ final class RequestBench {
         .of(
             stored,
             progress,
-            new Situation(
+            new QuorumView(
                 ring.ring(),
                 stored,
                 progress,
-                new Moment(
+                new StepContext(
                     now.plus(clockAhead),
                     now.plus(clockAhead),
                     now,
                     new Health(deviceHealth.asMap(), nodeHealth.asMap(), Map.of(), Map.of()),
                     slot,
                     mayAsk,
-                    paces)));
+                    latencies)));
   }
 
   <T> T lastEvent(Class<T> type) {

@@ -87,7 +87,7 @@ class RequestCoreTest {
 
       bench.feed(
           new RequestInput.Submitted(
-              bench.stored.about().signed(), Optional.of(Octets.of(RequestBench.DOCUMENT))));
+              bench.stored.resolved().signed(), Optional.of(Octets.of(RequestBench.DOCUMENT))));
 
       assertThat(bench.last.events()).isEmpty();
       assertThat(bench.asked()).isEmpty();
@@ -106,7 +106,7 @@ class RequestCoreTest {
           new RequestInput.FromAgents(
               "agents-1",
               new AgentProtocol.Approved(
-                  bench.stored.about().id(), "agent-1-1", "device-1", mixed)));
+                  bench.stored.resolved().id(), "agent-1-1", "device-1", mixed)));
 
       assertThat(bench.last.events()).isEmpty();
       assertThat(bench.notes()).singleElement().asString().contains("approval:signature");
@@ -297,7 +297,7 @@ class RequestCoreTest {
     bench.answerAll();
     bench.compute();
     for (RequestEffect effect : bench.last.effects()) {
-      if (effect instanceof RequestEffect.BringRecord bring) {
+      if (effect instanceof RequestEffect.ApplyRecord bring) {
         brought.add(bring.record());
       }
     }
@@ -310,7 +310,7 @@ class RequestCoreTest {
     usual.answerAll();
     usual.compute();
     assertThat(usual.view().state()).isEqualTo("signed");
-    assertThat(usual.last.effects()).noneMatch(RequestEffect.BringRecord.class::isInstance);
+    assertThat(usual.last.effects()).noneMatch(RequestEffect.ApplyRecord.class::isInstance);
   }
 
   @Nested
@@ -672,7 +672,7 @@ class RequestCoreTest {
     void line47AsksPeopleOfOthersWhenTheLastDeviceIsMuchSlowerThanItUsuallyIs() {
       RequestBench bench = slow();
 
-      bench.tick(Paces.LEAST.minusMillis(1));
+      bench.tick(LatencyEstimator.LEAST.minusMillis(1));
       assertThat(bench.asked()).isEmpty();
       assertThat(bench.last.wake()).contains(bench.now.plusMillis(1));
       bench.tick(Duration.ofMillis(1));
@@ -690,7 +690,7 @@ class RequestCoreTest {
       DeviceProtocol.Voted vote = vote(bench, "device-2");
       known(bench);
       bench.answer("device-1", vote(bench, "device-1"));
-      bench.tick(Paces.LEAST);
+      bench.tick(LatencyEstimator.LEAST);
       assertThat(bench.asked()).isNotEmpty();
 
       bench.answer("device-2", vote);
@@ -703,7 +703,7 @@ class RequestCoreTest {
     @Test
     void line48PlansWithoutTheSlowDeviceOnceOthersAreReadyAndBlamesNobody() {
       RequestBench bench = slow();
-      bench.tick(Paces.LEAST);
+      bench.tick(LatencyEstimator.LEAST);
 
       bench.agree(3);
 
@@ -717,15 +717,15 @@ class RequestCoreTest {
     @Test
     void line48HappensOnceInARequestAndNotWhenMostAreSlow() {
       RequestBench again = slow();
-      again.tick(Paces.LEAST);
+      again.tick(LatencyEstimator.LEAST);
       again.agree(3);
       again.answer("device-1", answer(again, "device-1"));
       again.tick(VOTE.minusMillis(1));
       assertThat(again.plan().attempt()).isEqualTo(2);
 
       RequestBench spent = slow();
-      while (spent.paces.mayHedge()) {
-        spent.paces = spent.paces.with(List.of(seen("device-1", VOTE, /* late= */ true)));
+      while (spent.latencies.mayHedge()) {
+        spent.latencies = spent.latencies.with(List.of(seen("device-1", VOTE, /* late= */ true)));
       }
       spent.agree(3);
       spent.tick(VOTE.minusMillis(1));
@@ -744,7 +744,7 @@ class RequestCoreTest {
     @Test
     void takesADeviceThatWasSlowJustNowAfterOthers() {
       RequestBench bench = RequestBench.agreed(Rings.SMALL);
-      bench.paces = Paces.UNKNOWN.with(List.of(seen("device-1", VOTE, bench.now, true)));
+      bench.latencies = LatencyEstimator.UNKNOWN.with(List.of(seen("device-1", VOTE, bench.now, true)));
 
       bench.tick(Duration.ofMillis(1));
 
@@ -760,22 +760,22 @@ class RequestCoreTest {
     }
 
     private void known(RequestBench bench) {
-      for (int i = 0; i < Paces.ENOUGH; i++) {
-        bench.paces = bench.paces.with(List.of(seen("device-2", USUAL, /* late= */ false)));
+      for (int i = 0; i < LatencyEstimator.ENOUGH; i++) {
+        bench.latencies = bench.latencies.with(List.of(seen("device-2", USUAL, /* late= */ false)));
       }
     }
   }
 
-  private static Paces.Seen seen(String device, Duration took, boolean late) {
+  private static LatencyEstimator.Sample seen(String device, Duration took, boolean late) {
     return seen(device, took, Instant.EPOCH, late);
   }
 
-  private static Paces.Seen seen(String device, Duration took, Instant at) {
+  private static LatencyEstimator.Sample seen(String device, Duration took, Instant at) {
     return seen(device, took, at, /* late= */ false);
   }
 
-  private static Paces.Seen seen(String device, Duration took, Instant at, boolean late) {
-    return new Paces.Seen(new Paces.Kind(device, TestRing.MAIN, "Voting"), took, late, at);
+  private static LatencyEstimator.Sample seen(String device, Duration took, Instant at, boolean late) {
+    return new LatencyEstimator.Sample(new LatencyEstimator.Kind(device, TestRing.MAIN, "Voting"), took, late, at);
   }
 
   @Nested
@@ -917,7 +917,7 @@ class RequestCoreTest {
   }
 
   @Nested
-  class Combining {
+  class CombineRunner {
     @Test
     void line27SignsWithAVerifiedSignature() {
       RequestBench bench = RequestBench.releasing();
@@ -1045,7 +1045,7 @@ class RequestCoreTest {
       assertThat(bench.lastEvent(RequestEvent.AttemptFailed.class).reason())
           .contains(second + " accused others");
       assertThat(bench.plan().signers())
-          .doesNotContain(bench.stored.about().key().indexOf(second).orElseThrow());
+          .doesNotContain(bench.stored.resolved().key().indexOf(second).orElseThrow());
     }
   }
 
@@ -1122,7 +1122,7 @@ class RequestCoreTest {
       RequestBench bench = new RequestBench(Rings.SMALL);
       bench.submit("parallel");
       assertThat(bench.last.wake().orElseThrow())
-          .isBefore(Instant.ofEpochSecond(bench.stored.about().request().notAfter() + 2));
+          .isBefore(Instant.ofEpochSecond(bench.stored.resolved().request().notAfter() + 2));
 
       bench.tick(Duration.ofSeconds(3601));
 
@@ -1149,7 +1149,7 @@ class RequestCoreTest {
           new DeviceProtocol.Voted(vote.request(), 2, vote.header(), 1, vote.signature());
       DeviceProtocol.Voted otherDevice =
           new DeviceProtocol.Voted(vote.request(), 1, vote.header(), 2, vote.signature());
-      Progress before = bench.progress;
+      TransientState before = bench.progress;
 
       bench.answer("device-1", otherAttempt);
       bench.answer("device-1", otherDevice);
@@ -1163,17 +1163,17 @@ class RequestCoreTest {
     @Test
     void keepsNoDocumentAfterTheEnd() {
       RequestBench bench = RequestBench.releasing();
-      assertThat(bench.stored.about().content()).isPresent();
+      assertThat(bench.stored.resolved().content()).isPresent();
       bench.answerAll();
       bench.compute();
       assertThat(bench.stored.isEnded()).isTrue();
-      assertThat(bench.stored.about().content()).isEmpty();
+      assertThat(bench.stored.resolved().content()).isEmpty();
 
       bench.restart();
 
       assertThat(bench.stored.isEnded()).isTrue();
-      assertThat(bench.stored.about().content()).isEmpty();
-      assertThat(bench.stored.about().signed().id()).isEqualTo(bench.stored.about().id());
+      assertThat(bench.stored.resolved().content()).isEmpty();
+      assertThat(bench.stored.resolved().signed().id()).isEqualTo(bench.stored.resolved().id());
     }
 
     @Test
@@ -1201,14 +1201,14 @@ class RequestCoreTest {
       RequestBench bench = RequestBench.releasing();
       bench.answerAll();
       bench.compute();
-      Matter about = bench.stored.about();
+      ResolvedRequest resolved = bench.stored.resolved();
       byte[] altered = bench.stored.signature().orElseThrow().toByteArray();
       altered[altered.length - 1] ^= 1;
 
       assertThatThrownBy(
               () ->
                   ReleasedSignature.stored(
-                      about.key(), about.request(), Octets.of(altered), NO_EVIDENCE))
+                      resolved.key(), resolved.request(), Octets.of(altered), NO_EVIDENCE))
           .isInstanceOf(IllegalStateException.class);
     }
 
@@ -1257,7 +1257,7 @@ class RequestCoreTest {
       second.down("device-1");
       second.feed(
           new RequestInput.Submitted(
-              first.stored.about().signed(), Optional.of(Octets.of(RequestBench.DOCUMENT))));
+              first.stored.resolved().signed(), Optional.of(Octets.of(RequestBench.DOCUMENT))));
       second.agree(2);
       second.agree(3);
       second.answerAll();
@@ -1292,15 +1292,15 @@ class RequestCoreTest {
     RequestEvent.AttemptPlanned plan = bench.plan();
     Phase.Chaining phase = (Phase.Chaining) bench.progress.phase();
     return new DeviceProtocol.SignHop(
-        bench.stored.about().id(), plan.attempt(), plan.header(), phase.votes(), phase.hops());
+        bench.stored.resolved().id(), plan.attempt(), plan.header(), phase.votes(), phase.hops());
   }
 
   private static void assertVerifies(RequestBench bench) {
-    Matter about = bench.stored.about();
+    ResolvedRequest resolved = bench.stored.resolved();
     assertThat(
             ReleasedSignature.stored(
-                    about.key(),
-                    about.request(),
+                    resolved.key(),
+                    resolved.request(),
                     bench.stored.signature().orElseThrow(),
                     NO_EVIDENCE)
                 .octets()

@@ -54,7 +54,7 @@ class RevisedKeyTest {
     finish();
     revise("x509");
 
-    Stored replayed = Stored.EMPTY;
+    RequestState replayed = RequestState.EMPTY;
     for (RequestEvent event : bench.journal) {
       replayed = replayed.apply(event, made.ring());
     }

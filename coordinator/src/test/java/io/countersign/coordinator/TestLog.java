@@ -127,7 +127,7 @@ public final class TestLog {
   }
 
   /** Returns the parts of a coordinator's log that its health monitor is given. */
-  static Liveness.OwnLog ownLog(CoordinatorLog log) {
-    return new Liveness.OwnLog(log::head, log.speaker(), log.heads());
+  static HealthMonitor.OwnLog ownLog(CoordinatorLog log) {
+    return new HealthMonitor.OwnLog(log::head, log.speaker(), log.heads());
   }
 }

@@ -106,6 +106,6 @@ class UnwillingDeviceTest {
             ? prepare.plan().attempt()
             : bench.plan().attempt();
     return Optional.of(
-        new DeviceProtocol.Refused(bench.stored.about().id(), attempt, device, refusal));
+        new DeviceProtocol.Refused(bench.stored.resolved().id(), attempt, device, refusal));
   }
 }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The product's {@link RequestCore} and {@link Combining} without an actor, on time that the caller
+ * The product's {@link RequestCore} and {@link CombineRunner} without an actor, on time that the caller
  * tells. Thread: one.
  */
 public final class RequestOnBench {
@@ -28,8 +28,8 @@ public final class RequestOnBench {
   private final Map<String, Health.Node> nodes = new HashMap<>();
   private final Deque<RequestEffect.Compute> work = new ArrayDeque<>();
   private final List<Failure> failures = new ArrayList<>();
-  private Stored stored = Stored.EMPTY;
-  private Progress progress = Progress.NONE;
+  private RequestState stored = RequestState.EMPTY;
+  private TransientState progress = TransientState.NONE;
   private Optional<Instant> wake = Optional.empty();
 
   /** A message on its way. */
@@ -96,7 +96,7 @@ public final class RequestOnBench {
   /** Computes what has waited longest. */
   public List<Sent> compute(Instant now) {
     RequestEffect.Compute next = work.remove();
-    return step(new RequestInput.Computed(next.attempt(), Combining.run(next.job())), now);
+    return step(new RequestInput.Computed(next.attempt(), CombineRunner.run(next.job())), now);
   }
 
   /** When it wants to be told the time at the latest. */
@@ -124,10 +124,10 @@ public final class RequestOnBench {
 
   private List<Sent> step(RequestInput input, Instant now) {
     Health health = new Health(answering(now), nodes, Map.of(), Map.of());
-    Progress before = progress;
+    TransientState before = progress;
     RequestCore.Step step =
         core.step(
-            stored, progress, input, new Moment(now, now, now, health, true, true, Paces.UNKNOWN));
+            stored, progress, input, new StepContext(now, now, now, health, true, true, LatencyEstimator.UNKNOWN));
     stored = step.stored();
     progress = step.progress();
     wake = step.wake();
@@ -163,11 +163,11 @@ public final class RequestOnBench {
     return all;
   }
 
-  private Failure failure(RequestEvent.AttemptFailed failed, Progress before) {
+  private Failure failure(RequestEvent.AttemptFailed failed, TransientState before) {
     Set<String> accused = new TreeSet<>();
     Set<String> leftOut = new TreeSet<>();
     for (RequestEvent.Exclusion exclusion : failed.excluded()) {
-      (exclusion.culprit() ? accused : leftOut).add(stored.about().nameOf(exclusion.device()));
+      (exclusion.culprit() ? accused : leftOut).add(stored.resolved().nameOf(exclusion.device()));
     }
     Set<String> resting = new TreeSet<>();
     progress
