@@ -1,5 +1,7 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.request.Decisions;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;

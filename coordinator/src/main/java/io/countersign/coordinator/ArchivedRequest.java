@@ -1,5 +1,9 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.event.EventSerializer;
+import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceFile;

@@ -11,6 +11,30 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.entity.FairLimiter;
+import io.countersign.coordinator.internal.entity.IdSearch;
+import io.countersign.coordinator.internal.entity.InboundRouter;
+import io.countersign.coordinator.internal.entity.OpenRequests;
+import io.countersign.coordinator.internal.entity.RequestActors;
+import io.countersign.coordinator.internal.entity.RequestIndex;
+import io.countersign.coordinator.internal.entity.RequestNotice;
+import io.countersign.coordinator.internal.entity.RequestServices;
+import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.node.AuditWriter;
+import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.HealthMonitor;
+import io.countersign.coordinator.internal.node.InboundBudget;
+import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.request.RequestCore;
+import io.countersign.coordinator.internal.status.Counters;
+import io.countersign.coordinator.internal.status.StatusViews;
+import io.countersign.coordinator.internal.support.JumpGuardedClock;
+import io.countersign.coordinator.internal.support.MonotonicClock;
+import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.coordinator.internal.token.TokenCache;
+import io.countersign.coordinator.internal.token.TokenStore;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.GroupCommitter;
@@ -24,9 +48,9 @@ import java.util.Set;
 /**
  * The guardian of a coordinator: one actor per request ({@link RequestActors}), all unfinished ones
  * resumed when it begins to serve (I6), a {@link SecureChannel} for what crosses the network, a
- * {@link HealthMonitor} for who is there, a {@link AuditWriter} for what was refused. If its log cannot be
- * written, nothing that waited for a record is done, nor anything else until it can: see {@link
- * HaltedCoordinator} (I7).
+ * {@link HealthMonitor} for who is there, a {@link AuditWriter} for what was refused. If its log
+ * cannot be written, nothing that waited for a record is done, nor anything else until it can: see
+ * {@link HaltedCoordinator} (I7).
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
@@ -71,11 +95,14 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     var fromChannel =
         context.messageAdapter(SecureChannel.Notice.class, InternalMessage.FromChannel::new);
     var fromMonitor =
-        context.messageAdapter(HealthMonitor.Changed.class, m -> new InternalMessage.HealthChanged());
+        context.messageAdapter(
+            HealthMonitor.Changed.class, m -> new InternalMessage.HealthChanged());
     var fromAudit =
-        context.messageAdapter(AuditWriter.LogFailed.class, m -> new InternalMessage.LogLost(m.cause()));
+        context.messageAdapter(
+            AuditWriter.LogFailed.class, m -> new InternalMessage.LogLost(m.cause()));
     var fromDistributor =
-        context.messageAdapter(ConfigDistributor.Notice.class, InternalMessage.FromDistributor::new);
+        context.messageAdapter(
+            ConfigDistributor.Notice.class, InternalMessage.FromDistributor::new);
     var fromRequests =
         context.messageAdapter(RequestNotice.class, InternalMessage.FromRequest::new);
     CoordinatorLog auditLog = setup.log();
@@ -84,7 +111,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.monitor =
         context.spawn(
             Behaviors.supervise(
-                    HealthMonitor.create(setup, ownLog, monotonicClock, board, channel, fromMonitor))
+                    HealthMonitor.create(
+                        setup, ownLog, monotonicClock, board, channel, fromMonitor))
                 .onFailure(SupervisorStrategy.restart()),
             "liveness");
     // A request waits for one record at a time, so that a slow disk never finds this queue full.
@@ -98,10 +126,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.log = GroupCommitter.start(auditLog.log(), most);
     Counters counters = new Counters();
     this.auditWriter =
-        context.spawn(AuditWriter.create(setup, log, auditLog.heads(), counters, fromAudit), "scribe");
+        context.spawn(
+            AuditWriter.create(setup, log, auditLog.heads(), counters, fromAudit), "scribe");
     this.distributor =
         context.spawn(ConfigDistributor.create(setup, log, channel, fromDistributor), "registrar");
-    this.arrivals = new InboundRouter(ring, index, monitor, auditWriter, distributor, context.getLog());
+    this.arrivals =
+        new InboundRouter(ring, index, monitor, auditWriter, distributor, context.getLog());
     CombineRunner combining =
         new CombineRunner(
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
@@ -275,7 +305,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   private Behavior<Message> onListForAgent(CoordinatorCommand.ListForAgent message) {
-    List<RequestView> visible = index.inbox(message.agent(), ring, RequestIndex.LISTED_MAX);
+    List<RequestView> visible = index.inbox(message.agent(), ring, Replies.LISTED_MAX);
     message.replyTo().tell(new CoordinatorCommand.RequestList(visible));
     return Behaviors.same();
   }
@@ -285,7 +315,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .replyTo()
         .tell(
             new CoordinatorCommand.RequestList(
-                index.views(message.requester(), RequestIndex.LISTED_MAX)));
+                index.views(message.requester(), Replies.LISTED_MAX)));
     return Behaviors.same();
   }
 
@@ -329,7 +359,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     } else if (notice instanceof RequestNotice.NotStored m) {
       return requests.onNotStored(m);
     } else if (notice instanceof RequestNotice.ConfigSigned m) {
-      distributor.tell(new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));
+      distributor.tell(
+          new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));
       return Behaviors.same();
     } else if (notice instanceof RequestNotice.LogFailed m) {
       return halt(m.cause(), m.clients());

@@ -1,5 +1,8 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.event.EventSerializer;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -149,7 +152,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
   @Override
   public List<String> ended() {
     List<String> all = allEnded();
-    return all.subList(Math.max(0, all.size() - RequestIndex.LISTED_MAX), all.size());
+    return all.subList(Math.max(0, all.size() - Replies.LISTED_MAX), all.size());
   }
 
   private List<String> allEnded() {

@@ -8,6 +8,9 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.Coordinator.Message;
+import io.countersign.coordinator.internal.entity.RequestNotice;
+import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.Halt;
 import java.time.Clock;
@@ -82,7 +85,9 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(
             InternalMessage.FromDistributor.class,
             m ->
-                m.notice() instanceof ConfigDistributor.LogFailed failed ? onLogLost(failed.cause()) : this)
+                m.notice() instanceof ConfigDistributor.LogFailed failed
+                    ? onLogLost(failed.cause())
+                    : this)
         .onMessageEquals(InternalMessage.Retry.DUE, this::onTry)
         .onMessageEquals(InternalMessage.Retry.SUCCEEDED, this::onOver)
         // Nobody waits for a reply to these, and acting on them would need the audit log.

@@ -1,5 +1,10 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.entity.RequestActors;
+import io.countersign.coordinator.internal.entity.RequestNotice;
+import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.SecureChannel;
+
 /**
  * Internal messages of a {@link Coordinator}: its timers, and its children's notices as the message
  * adapters wrap them. Messages from outside are {@link CoordinatorCommand}s.

@@ -14,23 +14,23 @@ import java.util.List;
 import java.util.Map;
 
 /** An agents' node whose agents say yes, unless told otherwise. */
-final class FakeAgents {
+public final class FakeAgents {
   private final TestRing ring;
   private final String node;
   private final Map<String, Boolean> declining = new HashMap<>();
   private volatile boolean silent;
   private volatile boolean people;
 
-  FakeAgents(TestRing ring, String node) {
+  public FakeAgents(TestRing ring, String node) {
     this.ring = ring;
     this.node = node;
   }
 
-  String node() {
+  public String node() {
     return node;
   }
 
-  void decline(String agent, boolean lasting) {
+  public void decline(String agent, boolean lasting) {
     declining.put(agent, lasting);
   }
 
@@ -43,7 +43,7 @@ final class FakeAgents {
     people = true;
   }
 
-  AgentProtocol.AgentState state(long id) {
+  public AgentProtocol.AgentState state(long id) {
     return new AgentProtocol.AgentState(
         id,
         node,
@@ -54,7 +54,7 @@ final class FakeAgents {
         1);
   }
 
-  List<AgentProtocol> answer(AgentProtocol message) {
+  public List<AgentProtocol> answer(AgentProtocol message) {
     if (message instanceof AgentProtocol.AgentProbe probe) {
       return List.of(state(probe.id()));
     }
@@ -78,7 +78,7 @@ final class FakeAgents {
     return List.of(approval(ask));
   }
 
-  AgentProtocol.Approved approval(AgentProtocol.AskApproval ask) {
+  public AgentProtocol.Approved approval(AgentProtocol.AskApproval ask) {
     SigningRequest request = SignedRequest.verified(ask.signedRequest(), ring.ring()).request();
     Ring.Agent agent = ring.ring().agent(ask.agent()).orElseThrow();
     Approval approval =

@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -32,7 +33,7 @@ import java.util.Optional;
  * A device that signs with its real shares and checks little. It can lie: its partial signatures
  * and hops are then wrong, and properly signed.
  */
-final class FakeDevice {
+public final class FakeDevice {
   private final TestRing ring;
   private final String name;
   private final SecureRandom random = new SecureRandom();
@@ -41,21 +42,21 @@ final class FakeDevice {
   private boolean lies;
   private int load;
 
-  FakeDevice(TestRing ring, String name) {
+  public FakeDevice(TestRing ring, String name) {
     this.ring = ring;
     this.name = name;
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
-  void lie() {
+  public void lie() {
     lies = true;
   }
 
   /** What it says of the computations that it has to do. */
-  void claimLoad(int inFlight) {
+  public void claimLoad(int inFlight) {
     load = inFlight;
   }
 
@@ -64,7 +65,7 @@ final class FakeDevice {
     return received;
   }
 
-  DeviceProtocol answer(DeviceProtocol message) {
+  public DeviceProtocol answer(DeviceProtocol message) {
     received.add(message);
     if (message instanceof DeviceProtocol.Probe m) {
       return state(m.id());
@@ -90,7 +91,7 @@ final class FakeDevice {
     throw new IllegalArgumentException("not a question: " + message);
   }
 
-  DeviceProtocol.DeviceState state(long id) {
+  public DeviceProtocol.DeviceState state(long id) {
     return new DeviceProtocol.DeviceState(
         id,
         name,
@@ -118,7 +119,8 @@ final class FakeDevice {
 
   private DeviceProtocol voted(DeviceProtocol.Prepare m) {
     SignedRequest request = SignedRequest.verified(m.signedRequest(), ring.ring());
-    ResolvedRequest resolved = ResolvedRequest.of(request, Optional.ofNullable(m.content()), ring.ring());
+    ResolvedRequest resolved =
+        ResolvedRequest.of(request, Optional.ofNullable(m.content()), ring.ring());
     SessionHeader header = resolved.header(m.plan().attempt(), m.plan().row(), m.plan().signers());
     if (!header.hash().octets().equals(m.header())) {
       return refused(m.request(), m.plan().attempt(), "header:hash");
@@ -237,12 +239,12 @@ final class FakeDevice {
     return square.min(record.modulus().subtract(square));
   }
 
-  DeviceProtocol.Refused refused(Octets request, int attempt, String check) {
+  public DeviceProtocol.Refused refused(Octets request, int attempt, String check) {
     return new DeviceProtocol.Refused(
         request, attempt, name, Refusal.of(Refusal.Code.BAD_REQUEST, check, "will never do"));
   }
 
-  Octets signed(Octets octets) {
+  public Octets signed(Octets octets) {
     return Octets.of(ring.identity(name).sign(octets.toByteArray()));
   }
 

@@ -2,6 +2,7 @@ package io.countersign.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogLimits;
@@ -74,12 +75,12 @@ public final class TestLog {
   }
 
   /** Syncs fail from now on, or do no longer. */
-  void breakDown(boolean fails) {
+  public void breakDown(boolean fails) {
     broken = fails;
   }
 
   /** What it holds but genesis and seals; nobody may have it open. */
-  List<LogRecord> records(TestRing ring) throws IOException {
+  public List<LogRecord> records(TestRing ring) throws IOException {
     List<LogRecord> records = new ArrayList<>();
     var owner =
         CoordinatorLog.owner(
@@ -127,7 +128,12 @@ public final class TestLog {
   }
 
   /** Returns the parts of a coordinator's log that its health monitor is given. */
-  static HealthMonitor.OwnLog ownLog(CoordinatorLog log) {
+  public static HealthMonitor.OwnLog ownLog(CoordinatorLog log) {
     return new HealthMonitor.OwnLog(log::head, log.speaker(), log.heads());
+  }
+
+  /** Returns the writable log behind a coordinator's log. */
+  public static NodeLog nodeLog(CoordinatorLog log) {
+    return log.log();
   }
 }

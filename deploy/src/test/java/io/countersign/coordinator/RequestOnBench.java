@@ -1,5 +1,15 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.LatencyEstimator;
+import io.countersign.coordinator.internal.request.RequestCore;
+import io.countersign.coordinator.internal.request.RequestEffect;
+import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.request.StepContext;
+import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -19,8 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The product's {@link RequestCore} and {@link CombineRunner} without an actor, on time that the caller
- * tells. Thread: one.
+ * The product's {@link RequestCore} and {@link CombineRunner} without an actor, on time that the
+ * caller tells. Thread: one.
  */
 public final class RequestOnBench {
   private final RequestCore core;
@@ -127,7 +137,10 @@ public final class RequestOnBench {
     TransientState before = progress;
     RequestCore.Step step =
         core.step(
-            stored, progress, input, new StepContext(now, now, now, health, true, true, LatencyEstimator.UNKNOWN));
+            stored,
+            progress,
+            input,
+            new StepContext(now, now, now, health, true, true, LatencyEstimator.UNKNOWN));
     stored = step.stored();
     progress = step.progress();
     wake = step.wake();

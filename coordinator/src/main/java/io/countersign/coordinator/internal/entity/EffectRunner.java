@@ -1,0 +1,64 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.javadsl.ActorContext;
+import io.countersign.coordinator.internal.combine.CombineOutcome;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.request.RequestEffect;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+
+/** Carries out what a step of a request wants done. Thread: its actor's. */
+final class EffectRunner {
+  private final Octets id;
+  private final RequestServices parts;
+  private final ActorContext<RequestCommand> context;
+
+  EffectRunner(Octets id, RequestServices parts, ActorContext<RequestCommand> context) {
+    this.id = id;
+    this.parts = parts;
+    this.context = context;
+  }
+
+  void run(List<RequestEffect> effects) {
+    for (RequestEffect effect : effects) {
+      if (effect instanceof RequestEffect.ToDevice e) {
+        toDevice(e);
+      } else if (effect instanceof RequestEffect.ToAgents e) {
+        parts.channel().tell(new SecureChannel.Send(e.node(), e.message()));
+      } else if (effect instanceof RequestEffect.Compute e) {
+        compute(e);
+      } else if (effect instanceof RequestEffect.ApplyRecord e) {
+        parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
+      } else if (effect instanceof RequestEffect.Note e) {
+        context.getLog().warn("request {}: {}", id, e.text());
+      }
+    }
+  }
+
+  /**
+   * An attempt that is resumed after a restart may name a device that has not yet checked its log
+   * for a rollback (see {@code HealthMonitor}). The attempt asks it again before its deadline.
+   */
+  private void toDevice(RequestEffect.ToDevice effect) {
+    if (parts
+        .board()
+        .latest()
+        .device(effect.device())
+        .filter(Health.Device::reachable)
+        .isPresent()) {
+      parts.channel().tell(new SecureChannel.Send(effect.device(), effect.message()));
+    }
+  }
+
+  private void compute(RequestEffect.Compute effect) {
+    context.pipeToSelf(
+        parts.combining().start(effect.job()),
+        (outcome, failure) ->
+            new RequestCommand.Computed(
+                effect.attempt(),
+                outcome != null
+                    ? outcome
+                    : new CombineOutcome.Broken("combining failed: " + failure)));
+  }
+}

@@ -1,0 +1,56 @@
+package io.countersign.coordinator.internal.entity;
+
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.RequestDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Searches of the journal by id prefix. They may wait for a database, so they run on threads of
+ * their own and only a bounded number may queue. Thread: safe for concurrent use.
+ */
+public final class IdSearch {
+  public static final String DISPATCHER = "countersign.coordinator.search-dispatcher";
+
+  private static final int QUEUED_MAX = 64;
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final Executor executor;
+  private final Semaphore places = new Semaphore(QUEUED_MAX);
+
+  public IdSearch(Executor executor) {
+    this.executor = executor;
+  }
+
+  public void start(CoordinatorCommand.FindIds search, RequestDirectory directory) {
+    if (!places.tryAcquire()) {
+      search.replyTo().tell(busy("too many searches by id prefix are running"));
+      return;
+    }
+    executor.execute(
+        () -> {
+          try {
+            search.replyTo().tell(find(search, directory));
+          } finally {
+            places.release();
+          }
+        });
+  }
+
+  private static CoordinatorCommand.Reply find(
+      CoordinatorCommand.FindIds search, RequestDirectory directory) {
+    try {
+      String start = RequestDirectory.PREFIX + search.prefix();
+      return new CoordinatorCommand.Ids(
+          RequestIndex.requests(directory.startingWith(start, search.limit())));
+    } catch (IOException e) {
+      return busy("the journal cannot be searched (" + e.getMessage() + ")");
+    }
+  }
+
+  private static CoordinatorCommand.Busy busy(String cause) {
+    return new CoordinatorCommand.Busy(cause + ": try again, or give the full id", RETRY);
+  }
+}

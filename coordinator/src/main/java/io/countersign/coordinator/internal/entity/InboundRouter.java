@@ -1,0 +1,91 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.internal.node.AuditWriter;
+import io.countersign.coordinator.internal.node.ConfigDistributor;
+import io.countersign.coordinator.internal.node.HealthMonitor;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.HeadStatement;
+import io.countersign.protocol.wire.Refusal;
+import io.countersign.protocol.wire.ServerProtocol;
+import io.countersign.protocol.wire.WireMessage;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/**
+ * Where what nodes say goes: to the request that it is about, to who watches over their health, to
+ * the log. Thread: its coordinator's.
+ */
+public record InboundRouter(
+    Ring ring,
+    RequestIndex index,
+    ActorRef<HealthMonitor.Message> monitor,
+    ActorRef<AuditWriter.Message> auditWriter,
+    ActorRef<ConfigDistributor.Message> distributor,
+    Logger log) {
+
+  /** Gives a message that was opened to those whom it concerns. */
+  public void pass(String from, WireMessage message) {
+    if (message instanceof DeviceProtocol.DeviceState state) {
+      monitor.tell(new HealthMonitor.Answered(from, state));
+      catchUpIfBehind(from, Role.DEVICE, state.ring());
+    } else if (message instanceof AgentProtocol.AgentState state) {
+      monitor.tell(new HealthMonitor.Answered(from, state));
+      catchUpIfBehind(from, Role.AGENTS, state.ring());
+    } else if (message instanceof DeviceProtocol.Halted
+        || message instanceof AgentProtocol.AgentHalted) {
+      monitor.tell(new HealthMonitor.Answered(from, message));
+    } else if (message instanceof DeviceProtocol.HeadTold told) {
+      onHead(from, told.head());
+    } else if (message instanceof AgentProtocol.AgentHeadTold told) {
+      onHead(from, told.head());
+    } else if (message instanceof ServerProtocol server) {
+      onServer(from, server);
+    } else {
+      monitor.tell(new HealthMonitor.Heard(from));
+      Routing.requestOf(message)
+          .flatMap(index::running)
+          .ifPresent(child -> child.tell(new RequestCommand.Arrived(from, message)));
+    }
+  }
+
+  /** A node that obeys an earlier record is told the one after that, until it obeys this one. */
+  private void catchUpIfBehind(String party, Role role, long sequence) {
+    if (sequence < ring.sequence()) {
+      distributor.tell(new ConfigDistributor.Behind(party, role, sequence));
+    }
+  }
+
+  /** A message server speaks for itself alone; that it is busy says nothing of its device (M8). */
+  private void onServer(String from, ServerProtocol message) {
+    Optional<Ring.Party> server =
+        ring.party(from).filter(party -> party.role() == Role.MESSAGE_SERVER);
+    if (server.isEmpty()) {
+      log.warn("{} speaks as a message server and is none", from);
+      return;
+    }
+    String device = ring.servedBy(server.get()).name();
+    if (message instanceof ServerProtocol.ServerState state) {
+      onHead(from, state.head());
+      catchUpIfBehind(from, Role.MESSAGE_SERVER, state.ring());
+      monitor.tell(new HealthMonitor.ServerReported(device, state));
+    } else if (message instanceof ServerProtocol.ServerHalted halted) {
+      monitor.tell(new HealthMonitor.ServerHalted(device, halted.reason() + ", that of " + from));
+    } else if (message instanceof ServerProtocol.TurnedAway turned
+        && turned.refusal().code() == Refusal.Code.BUSY) {
+      DeviceProtocol.Refused refused =
+          new DeviceProtocol.Refused(turned.request(), turned.attempt(), device, turned.refusal());
+      Routing.requestOf(refused)
+          .flatMap(index::running)
+          .ifPresent(child -> child.tell(new RequestCommand.Arrived(device, refused)));
+    }
+  }
+
+  private void onHead(String from, HeadStatement head) {
+    monitor.tell(new HealthMonitor.HeadReported(from, head));
+    auditWriter.tell(new AuditWriter.HeadReported(from, head));
+  }
+}

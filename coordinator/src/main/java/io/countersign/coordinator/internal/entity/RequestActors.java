@@ -1,0 +1,202 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.RequestDirectory;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The actors of a coordinator's requests, one for each. They are resumed while the journal holds
+ * them unfinished (I6), given what clients ask of them, woken when who is there changed, and retire
+ * once they have ended. Thread: the guardian's, for whom it handles all messages about requests.
+ */
+public final class RequestActors<M> {
+  /** A timer or termination message that the hosting actor hands back to {@link #onSignal}. */
+  public sealed interface Signal {}
+
+  /** Time to wake the next batch of open requests. */
+  private record WakeMore() implements Signal {}
+
+  /** A request's actor stopped, whether or not it was told to. */
+  private record Stopped(Octets id, ActorRef<RequestCommand> actor) implements Signal {}
+
+  /** Time to restart a request whose actor stopped unexpectedly. */
+  private record Respawn(Octets id) implements Signal {}
+
+  private static final String DISPATCHER = "countersign.coordinator.requests-dispatcher";
+  private static final Duration RESPAWN = Duration.ofSeconds(1);
+  private static final String UNWRITABLE =
+      "the journal cannot be written: the request is not accepted. Free space or repair the disk"
+          + " (the coordinator's log names the cause); it goes on by itself, and sending the same"
+          + " request again is safe";
+
+  private final ActorContext<M> context;
+  private final TimerScheduler<M> timers;
+  private final Function<Signal, M> wrap;
+  private final RequestIndex index;
+  private final RequestServices parts;
+  private final boolean asksJournal;
+  private final BatchWaker waking;
+  private long spawned;
+
+  /**
+   * @param context the guardian's
+   * @param asksJournal whether the journal is asked for requests that are not known here
+   */
+  public RequestActors(
+      ActorContext<M> context,
+      TimerScheduler<M> timers,
+      Function<Signal, M> wrap,
+      RequestIndex index,
+      RequestServices parts,
+      boolean asksJournal) {
+    this.context = context;
+    this.timers = timers;
+    this.wrap = wrap;
+    this.index = index;
+    this.parts = parts;
+    this.asksJournal = asksJournal;
+    this.waking =
+        new BatchWaker(
+            index, () -> timers.startSingleTimer(wrap.apply(new WakeMore()), BatchWaker.PAUSE));
+  }
+
+  /** Resumes what the journal holds, a few at a time. */
+  public void recover(RequestDirectory directory) {
+    index.toRecover(directory);
+    recoverNext();
+  }
+
+  public Behavior<M> onSubmit(CoordinatorCommand.Submit message) {
+    Octets id = message.request().id();
+    Optional<Octets> content = Optional.ofNullable(message.content());
+    if (!index.isKnown(id)) {
+      String requester = message.request().request().requester();
+      long bytes = content.map(Octets::length).orElse(0);
+      Optional<String> full = index.whyFull(message.request().request(), bytes);
+      if (full.isPresent()) {
+        message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
+        return Behaviors.same();
+      }
+      index.admit(id, requester, message.request().request().key(), bytes);
+    }
+    var submitted = new RequestInput.Submitted(message.request(), content, message.approvals());
+    child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));
+    return Behaviors.same();
+  }
+
+  public Behavior<M> onShow(CoordinatorCommand.Show message) {
+    Predicate<ResolvedRequest> own =
+        resolved -> resolved.request().requester().equals(message.requester());
+    var show = new RequestCommand.Show(own, message.waitFor(), message.replyTo());
+    return toRequest(message.id(), show, message.replyTo());
+  }
+
+  public Behavior<M> onShowToAgent(CoordinatorCommand.ShowToAgent message) {
+    Predicate<ResolvedRequest> visible =
+        resolved -> resolved.concerns(message.agent(), parts.core().ring());
+    var show = new RequestCommand.Show(visible, message.waitFor(), message.replyTo());
+    return toRequest(message.id(), show, message.replyTo());
+  }
+
+  public Behavior<M> onDecide(CoordinatorCommand.Decide message) {
+    return toRequest(message.id(), new RequestCommand.Decide(message), message.replyTo());
+  }
+
+  public Behavior<M> onCancel(CoordinatorCommand.Cancel message) {
+    return toRequest(message.id(), new RequestCommand.Cancel(message), message.replyTo());
+  }
+
+  private Behavior<M> toRequest(
+      Octets id, RequestCommand message, ActorRef<CoordinatorCommand.Reply> client) {
+    if (asksJournal || index.isKnown(id)) {
+      child(id).tell(message);
+    } else {
+      client.tell(new CoordinatorCommand.NotFound(id));
+    }
+    return Behaviors.same();
+  }
+
+  /** Wakes all open requests, because the ring's health or configuration changed. */
+  public Behavior<M> wakeAll() {
+    waking.begin();
+    return Behaviors.same();
+  }
+
+  public Behavior<M> onSignal(Signal signal) {
+    if (signal instanceof WakeMore) {
+      waking.wakeNextBatch();
+    } else if (signal instanceof Stopped stopped) {
+      onStopped(stopped);
+    } else if (signal instanceof Respawn respawn) {
+      child(respawn.id());
+    } else {
+      throw new IllegalStateException("no handler for " + signal.getClass());
+    }
+    return Behaviors.same();
+  }
+
+  public Behavior<M> onUpdated(RequestNotice.Updated message) {
+    index
+        .seen(message.id(), message.view(), message.contentBytes())
+        .forEach(child -> child.tell(new RequestCommand.Retire()));
+    recoverNext();
+    return Behaviors.same();
+  }
+
+  public Behavior<M> onNotInJournal(RequestNotice.NotInJournal message) {
+    index.nothing(message.id()).ifPresent(child -> child.tell(new RequestCommand.Retire()));
+    recoverNext();
+    return Behaviors.same();
+  }
+
+  public Behavior<M> onNotStored(RequestNotice.NotStored message) {
+    index.notStored(message.id(), message.actor());
+    message.actor().tell(new RequestCommand.Retire());
+    CoordinatorCommand.Unwritable answer =
+        new CoordinatorCommand.Unwritable(UNWRITABLE, Replies.RETRY_AFTER);
+    message.clients().forEach(client -> client.tell(answer));
+    return Behaviors.same();
+  }
+
+  private void onStopped(Stopped message) {
+    if (index.stopped(message.id(), message.actor())) {
+      context.getLog().error("request {} stopped; it is resumed", message.id());
+      timers.startSingleTimer(message.id(), wrap.apply(new Respawn(message.id())), RESPAWN);
+    }
+    recoverNext();
+  }
+
+  private void recoverNext() {
+    index.nextToRecover().forEach(this::child);
+  }
+
+  /** The request's actor, woken if it sleeps. */
+  private ActorRef<RequestCommand> child(Octets id) {
+    return index
+        .running(id)
+        .orElseGet(
+            () -> {
+              ActorRef<RequestCommand> child =
+                  context.spawn(
+                      RequestEntity.create(id, parts),
+                      id.hex() + "-" + ++spawned,
+                      DispatcherSelector.fromConfig(DISPATCHER));
+              context.watchWith(child, wrap.apply(new Stopped(id, child)));
+              index.started(id, child);
+              return child;
+            });
+  }
+}

@@ -1,0 +1,312 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.RecoveryCompleted;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.Effect;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import akka.persistence.typed.javadsl.SignalHandler;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.RequestDirectory;
+import io.countersign.coordinator.internal.event.AuditEntries;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.request.Decisions;
+import io.countersign.coordinator.internal.request.QuorumView;
+import io.countersign.coordinator.internal.request.RequestCore;
+import io.countersign.coordinator.internal.request.RequestEffect;
+import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The actor around {@link RequestCore}: one per request, the only writer of {@code request|id}. It
+ * records a step's acts in the coordinator's log (I7), then stores its events (I6), then carries
+ * out its effects, and answers who waits.
+ */
+final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, RequestState> {
+  private static final Duration RESTART_MIN = Duration.ofMillis(200);
+  private static final Duration RESTART_MAX = Duration.ofSeconds(10);
+  private static final double RESTART_SPREAD = 0.2;
+  private static final int RESTARTS_MAX = 8;
+
+  /** A step whose acts are not in the log yet. */
+  private record Unrecorded(long number, RequestCore.Step step, Consumer<RequestState> then) {}
+
+  private final Octets id;
+  private final RequestServices parts;
+  private final ActorContext<RequestCommand> context;
+  private final RequestSteps steps;
+  private final RequestPublisher shown;
+  private final Waiters waiters;
+  private final EffectRunner effects;
+  private final List<ActorRef<CoordinatorCommand.Reply>> submitting = new ArrayList<>();
+  private @Nullable Unrecorded unrecorded;
+  private long recordings;
+
+  /** By the steady time, once something of it was stored in this life. */
+  private @Nullable Instant acceptedAt;
+
+  private RequestEntity(
+      Octets id,
+      RequestServices parts,
+      ActorContext<RequestCommand> context,
+      TimerScheduler<RequestCommand> timers) {
+    super(
+        PersistenceId.ofUniqueId(RequestDirectory.PREFIX + id.hex()),
+        SupervisorStrategy.restartWithBackoff(RESTART_MIN, RESTART_MAX, RESTART_SPREAD)
+            .withMaxRestarts(RESTARTS_MAX));
+    this.id = id;
+    this.parts = parts;
+    this.context = context;
+    this.steps = new RequestSteps(parts, context.getSelf(), timers);
+    this.effects = new EffectRunner(id, parts, context);
+    this.shown = new RequestPublisher(id, parts, context);
+    this.waiters = new Waiters(parts.core().limits().waitersPerRequest(), parts.monotonicClock());
+  }
+
+  static Behavior<RequestCommand> create(Octets id, RequestServices parts) {
+    return Behaviors.withMdc(
+        RequestCommand.class,
+        Map.of("request", id.hex()),
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(timers -> new RequestEntity(id, parts, context, timers))));
+  }
+
+  @Override
+  public RequestState emptyState() {
+    return RequestState.EMPTY;
+  }
+
+  @Override
+  public EventHandler<RequestState, RequestEvent> eventHandler() {
+    return (stored, event) -> stored.apply(event, parts.core().ring());
+  }
+
+  @Override
+  public SignalHandler<RequestState> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.class, (stored, signal) -> onRecovered(stored))
+        .onSignal(PostStop.class, (stored, signal) -> steps.leaveSlots())
+        .build();
+  }
+
+  @Override
+  public CommandHandler<RequestCommand, RequestEvent, RequestState> commandHandler() {
+    var handlers = newCommandHandlerBuilder();
+    handlers
+        .forState(stored -> unrecorded != null)
+        .onCommand(RequestCommand.Recorded.class, this::onRecorded)
+        .onCommand(RequestCommand.LogLost.class, this::onLogLost)
+        .onAnyCommand(message -> Effect().stash());
+    handlers
+        .forAnyState()
+        .onCommand(RequestCommand.Recorded.class, this::onRecorded)
+        .onCommand(RequestCommand.LogLost.class, this::onLogLost)
+        .onCommand(RequestCommand.Submit.class, this::onSubmit)
+        .onCommand(RequestCommand.Show.class, this::onShow)
+        .onCommand(RequestCommand.Decide.class, this::onDecide)
+        .onCommand(RequestCommand.Cancel.class, this::onCancel)
+        .onCommand(
+            RequestCommand.Arrived.class,
+            (s, m) -> take(s, RequestInput.from(m.from(), m.message())))
+        .onCommand(
+            RequestCommand.Computed.class,
+            (s, m) -> take(s, new RequestInput.Computed(m.attempt(), m.outcome())))
+        .onCommand(RequestCommand.Begin.class, (s, m) -> take(s, new RequestInput.Resumed()))
+        .onCommand(RequestCommand.Wake.class, (s, m) -> take(s, new RequestInput.Tick()))
+        .onCommand(RequestCommand.Retire.class, this::onRetire);
+    return handlers.build();
+  }
+
+  private void onRecovered(RequestState stored) {
+    steps.forget();
+    unrecorded = null;
+    shown.forget();
+    if (stored.isOpen()) {
+      context.getSelf().tell(new RequestCommand.Begin());
+    } else {
+      shown.tell(stored, steps.progress(), steps.quorumView(stored));
+      applyRecord(stored);
+    }
+    answerSubmitting(stored);
+  }
+
+  /** A coordinator may have ended, or its disk been full, between a record's signature and this. */
+  private void applyRecord(RequestState stored) {
+    stored
+        .signature()
+        .flatMap(signature -> stored.resolved().ringRecord(signature))
+        .ifPresent(record -> effects.run(List.of(new RequestEffect.ApplyRecord(record))));
+  }
+
+  /** Whoever was waiting for the request to be stored when that failed. */
+  private void answerSubmitting(RequestState stored) {
+    List<ActorRef<CoordinatorCommand.Reply>> clients = List.copyOf(submitting);
+    submitting.clear();
+    if (stored.isEmpty() && !clients.isEmpty()) {
+      parts.parent().tell(new RequestNotice.NotStored(id, context.getSelf(), clients));
+    } else {
+      clients.forEach(client -> client.tell(found(stored)));
+    }
+  }
+
+  private Effect<RequestEvent, RequestState> onSubmit(
+      RequestState stored, RequestCommand.Submit message) {
+    if (!stored.isEmpty()) {
+      message.replyTo().tell(found(stored));
+      return Effect().none();
+    }
+    submitting.add(message.replyTo());
+    return take(
+        stored,
+        message.submitted(),
+        after -> {
+          submitting.remove(message.replyTo());
+          message.replyTo().tell(shown.accepted());
+        });
+  }
+
+  private Effect<RequestEvent, RequestState> onShow(
+      RequestState stored, RequestCommand.Show message) {
+    if (stored.isEmpty() || !message.may().test(stored.resolved())) {
+      message.replyTo().tell(new CoordinatorCommand.NotFound(id));
+    } else if (stored.isEnded() || message.waitFor().isZero()) {
+      message.replyTo().tell(found(stored));
+    } else {
+      waiters.add(message.replyTo(), message.waitFor());
+      steps.armTimer(waiters.next());
+    }
+    return Effect().none();
+  }
+
+  private Effect<RequestEvent, RequestState> onDecide(
+      RequestState stored, RequestCommand.Decide message) {
+    CoordinatorCommand.Decide asked = message.decision();
+    Decisions.Outcome outcome =
+        new Decisions(
+                parts.core().ring(), stored, steps.quorumView(stored), parts.clock().instant())
+            .of(id, asked.agent(), asked.type(), asked.evidence());
+    if (outcome.event().isEmpty()) {
+      asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
+      return Effect().none();
+    }
+    RequestInput.Decided decided = new RequestInput.Decided(outcome.event().get());
+    return take(stored, decided, after -> asked.replyTo().tell(found(after)));
+  }
+
+  private Effect<RequestEvent, RequestState> onCancel(
+      RequestState stored, RequestCommand.Cancel message) {
+    CoordinatorCommand.Cancel asked = message.asked();
+    if (stored.isEmpty() || !stored.resolved().request().requester().equals(asked.requester())) {
+      asked.replyTo().tell(new CoordinatorCommand.NotFound(id));
+      return Effect().none();
+    }
+    return take(stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(found(after)));
+  }
+
+  private Effect<RequestEvent, RequestState> onRetire(
+      RequestState stored, RequestCommand.Retire message) {
+    waiters.answer(true, () -> found(stored));
+    return Effect().stop();
+  }
+
+  private Effect<RequestEvent, RequestState> take(RequestState stored, RequestInput input) {
+    return take(stored, input, after -> {});
+  }
+
+  /**
+   * One step: its acts are recorded, its events stored, both synced, and only then its effects
+   * carried out. While a record is on its way, everything else waits.
+   */
+  private Effect<RequestEvent, RequestState> take(
+      RequestState stored, RequestInput input, Consumer<RequestState> then) {
+    RequestCore.Step step = steps.take(stored, input);
+    if (step.events().isEmpty()) {
+      effects.run(step.effects());
+      after(stored, step.quorumView());
+      then.accept(stored);
+      return Effect().none();
+    }
+    List<LogEntry> entries =
+        AuditEntries.of(step.events(), step.stored(), parts.core().ring().sequence());
+    if (entries.isEmpty()) {
+      return store(step, step.events(), then);
+    }
+    long number = ++recordings;
+    unrecorded = new Unrecorded(number, step, then);
+    context.pipeToSelf(
+        parts.log().submit(entries, context.getExecutionContext()),
+        (records, failure) ->
+            failure == null
+                ? new RequestCommand.Recorded(number, records)
+                : new RequestCommand.LogLost(failure));
+    return Effect().none();
+  }
+
+  private Effect<RequestEvent, RequestState> onRecorded(RequestCommand.Recorded message) {
+    Unrecorded waited = unrecorded;
+    if (waited == null || waited.number() != message.number()) {
+      return Effect().none(); // Of a life before the journal failed.
+    }
+    unrecorded = null;
+    List<RequestEvent> logged =
+        AuditEntries.logged(waited.step().events(), message.records(), parts.evidence()::statement);
+    return store(waited.step(), logged, waited.then());
+  }
+
+  /** Nothing of the step is done; the coordinator stops, and this actor with it (I7). */
+  private Effect<RequestEvent, RequestState> onLogLost(RequestCommand.LogLost lost) {
+    parts.parent().tell(new RequestNotice.LogFailed(lost.cause(), List.copyOf(submitting)));
+    return Effect().none();
+  }
+
+  private Effect<RequestEvent, RequestState> store(
+      RequestCore.Step step, List<RequestEvent> events, Consumer<RequestState> then) {
+    return Effect()
+        .persist(events)
+        .thenRun(
+            (RequestState after) -> {
+              count(events, after);
+              effects.run(step.effects());
+              after(after, step.quorumView());
+              then.accept(after);
+            })
+        .thenUnstashAll();
+  }
+
+  private void count(List<RequestEvent> events, RequestState after) {
+    Instant now = parts.monotonicClock().instant();
+    if (acceptedAt == null) {
+      long before = Math.max(0, parts.clock().instant().getEpochSecond() - after.accepted());
+      acceptedAt = now.minusSeconds(before);
+    }
+    parts.counters().stored(events, after, Duration.between(acceptedAt, now));
+  }
+
+  private void after(RequestState stored, QuorumView quorumView) {
+    shown.tell(stored, steps.progress(), quorumView);
+    waiters.answer(stored.isEnded(), () -> found(stored));
+    steps.armTimer(waiters.next());
+  }
+
+  private CoordinatorCommand.Found found(RequestState stored) {
+    return shown.found(stored, steps.progress(), steps.quorumView(stored));
+  }
+}

@@ -1,0 +1,314 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.coordinator.RequestDirectory;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Which requests there are, which are open, and whose actors run. Used by the guardian's thread
+ * alone.
+ */
+public final class RequestIndex {
+
+  private static final Comparator<RequestView> NEWEST =
+      Comparator.comparingLong(RequestView::accepted).reversed();
+
+  private final CoordinatorLimits limits;
+  private final Set<Octets> known = new HashSet<>();
+  private final Set<Octets> admitted = new HashSet<>();
+  private final OpenRequests open;
+  private final Map<Octets, RequestView> openViews = new HashMap<>();
+  private final Map<Octets, RequestView> endedViews = new LinkedHashMap<>();
+  private final Map<Octets, ActorRef<RequestCommand>> running = new HashMap<>();
+  private final Set<Octets> endedRunning = new LinkedHashSet<>();
+  private final Deque<Octets> toRecover = new ArrayDeque<>();
+  private final Deque<Octets> toRemember = new ArrayDeque<>();
+  private final Set<Octets> recovering = new HashSet<>();
+
+  /** Open requests that nobody has read since the start: what they weigh is not known yet. */
+  private final Set<Octets> unread = new HashSet<>();
+
+  /** Whether the journal is asked for requests that are not known here. */
+  private final boolean asksJournal;
+
+  private RequestDirectory journal = List::of;
+
+  /**
+   * @param shared whether there is more than one requester who is not revoked
+   * @param asksJournal whether requests that ended long ago need not be known
+   */
+  public RequestIndex(CoordinatorLimits limits, BooleanSupplier shared, boolean asksJournal) {
+    this.limits = limits;
+    this.asksJournal = asksJournal;
+    this.open = new OpenRequests(limits, shared);
+  }
+
+  /** Takes what the journal holds. */
+  void toRecover(RequestDirectory directory) {
+    journal = directory;
+    List<Octets> ended = requests(directory.ended());
+    for (Octets id : requests(directory.open())) {
+      if (known.add(id)) {
+        toRecover.add(id);
+        unread.add(id);
+      }
+    }
+    for (Octets id : ended) {
+      if (known.add(id)) {
+        toRemember.add(id);
+      }
+    }
+  }
+
+  public RequestDirectory directory() {
+    return journal;
+  }
+
+  /** The request ids among persistence ids. */
+  public static List<Octets> requests(Collection<String> persistenceIds) {
+    return persistenceIds.stream()
+        .filter(id -> id.matches("request\\|[0-9a-f]{64}"))
+        .map(id -> Octets.ofHex(id.substring(RequestDirectory.PREFIX.length())))
+        .toList();
+  }
+
+  /**
+   * Requests to be woken now, so that no more than the bound are read at the same time; those that
+   * are known to have ended come last and one by one.
+   */
+  List<Octets> nextToRecover() {
+    List<Octets> next = new ArrayList<>();
+    if (recovering.isEmpty() && toRecover.isEmpty() && !toRemember.isEmpty()) {
+      toRecover.add(toRemember.remove());
+    }
+    while (recovering.size() < limits.recoveries() && !toRecover.isEmpty()) {
+      Octets id = toRecover.remove();
+      if (!running.containsKey(id)) {
+        recovering.add(id);
+        next.add(id);
+      }
+    }
+    return next;
+  }
+
+  /**
+   * The journal has nothing of a request.
+   *
+   * @return its actor, if nobody hands it in now
+   */
+  Optional<ActorRef<RequestCommand>> nothing(Octets id) {
+    recovering.remove(id);
+    unread.remove(id);
+    if (admitted.contains(id) || isInJournal(id)) {
+      return Optional.empty();
+    }
+    known.remove(id); // It may have left the journal.
+    endedViews.remove(id);
+    return Optional.ofNullable(running.remove(id));
+  }
+
+  boolean isKnown(Octets id) {
+    return known.contains(id) || isInJournal(id);
+  }
+
+  private boolean isInJournal(Octets id) {
+    return journal.holds(RequestDirectory.PREFIX + id.hex());
+  }
+
+  /**
+   * Why no other request of this requester can be taken; empty if one can. Whoever fills the
+   * journal or the places for open requests can be revoked yet.
+   */
+  Optional<String> whyFull(SigningRequest request, long bytes) {
+    boolean admin = isAdmin(request.key());
+    boolean reserved = admin && unread.isEmpty() && open.hasAdminPlace(request.requester());
+    Optional<String> full = reserved ? Optional.empty() : whyFull(request.requester(), bytes);
+    return full.or(() -> journal.whyFull(request.requester(), admin));
+  }
+
+  private static boolean isAdmin(String key) {
+    return key.equals(RingRecord.SWA);
+  }
+
+  Optional<String> whyFull(String requester, long bytes) {
+    return unread.isEmpty()
+        ? open.whyFull(requester, bytes)
+        : Optional.of(unread.size() + " open requests are being read from the journal");
+  }
+
+  /** Counts a request as open from before it is stored. */
+  void admit(Octets id, String requester, String key, long bytes) {
+    known.add(id);
+    admitted.add(id);
+    open.put(id, requester, bytes, isAdmin(key));
+  }
+
+  public int open() {
+    return open.size();
+  }
+
+  Optional<ActorRef<RequestCommand>> running(Octets id) {
+    return Optional.ofNullable(running.get(id));
+  }
+
+  Collection<Octets> openIds() {
+    return open.ids();
+  }
+
+  /** Those whose attempts run: they wait for devices. */
+  List<ActorRef<RequestCommand>> attempting() {
+    return openViews.entrySet().stream()
+        .filter(entry -> !entry.getValue().signers().isEmpty())
+        .flatMap(entry -> running(entry.getKey()).stream())
+        .toList();
+  }
+
+  void started(Octets id, ActorRef<RequestCommand> actor) {
+    running.put(id, actor);
+  }
+
+  /**
+   * Remembers how a request is.
+   *
+   * @return actors of ended requests that are no longer kept in memory
+   */
+  List<ActorRef<RequestCommand>> seen(Octets id, RequestView view, long bytes) {
+    known.add(id);
+    unread.remove(id);
+    boolean recovered = recovering.remove(id);
+    admitted.remove(id);
+    if (!view.over()) {
+      open.put(id, view.requester(), bytes, isAdmin(view.key()));
+      openViews.put(id, view);
+      return List.of();
+    }
+    setClosed(id);
+    journal.oneMoreEnded();
+    endedViews.remove(id);
+    endedViews.put(id, view);
+    forgetOldest();
+    endedRunning.remove(id);
+    endedRunning.add(id);
+    return retired(recovered ? Optional.of(id) : Optional.empty());
+  }
+
+  private List<ActorRef<RequestCommand>> retired(Optional<Octets> atOnce) {
+    List<Octets> gone = new ArrayList<>();
+    atOnce.ifPresent(gone::add);
+    int over = endedRunning.size() - gone.size() - limits.endedKept();
+    endedRunning.stream().limit(Math.max(0, over)).forEach(gone::add);
+    List<ActorRef<RequestCommand>> actors = new ArrayList<>();
+    for (Octets id : gone) {
+      endedRunning.remove(id);
+      ActorRef<RequestCommand> actor = running.remove(id);
+      if (actor != null) {
+        actors.add(actor);
+      }
+    }
+    return actors;
+  }
+
+  private void forgetOldest() {
+    if (endedViews.size() > Replies.LISTED_MAX) {
+      Octets oldest = endedViews.keySet().iterator().next();
+      endedViews.remove(oldest);
+      if (asksJournal || isInJournal(oldest)) {
+        known.remove(oldest);
+      }
+    }
+  }
+
+  /** Forgets a request that could not be stored: its client is told to send it again. */
+  void notStored(Octets id, ActorRef<RequestCommand> actor) {
+    running.remove(id, actor);
+    if (admitted.remove(id)) {
+      setClosed(id);
+      known.remove(id);
+    }
+  }
+
+  /**
+   * Takes an actor that stopped out.
+   *
+   * @return whether it must run again: it was not told to stop, and the journal has it
+   */
+  boolean stopped(Octets id, ActorRef<RequestCommand> actor) {
+    boolean current = actor.equals(running.get(id));
+    if (current) {
+      running.remove(id);
+      endedRunning.remove(id);
+    }
+    recovering.remove(id);
+    unread.remove(id);
+    if (current && admitted.remove(id)) {
+      // It was never stored and nobody was told that it was: its client sends it again.
+      setClosed(id);
+      known.remove(id);
+      return false;
+    }
+    // The second: it was sent again, and stored after all, before it was told to stop.
+    return current || (open.contains(id) && !running.containsKey(id));
+  }
+
+  /**
+   * The requests of a requester, newest first; if there are more, ended ones are left out first.
+   */
+  public List<RequestView> views(String requester, int max) {
+    Predicate<RequestView> own = view -> view.requester().equals(requester);
+    return views(openViews.values().stream().filter(own).sorted(NEWEST), own, max);
+  }
+
+  /**
+   * The requests that concern an agent, newest first. If there are more, those that wait longest
+   * stay: they would end before he sees them. Requesters and keys take turns, so that a flood of
+   * requests hides no other.
+   */
+  public List<RequestView> inbox(String agent, Ring ring, int max) {
+    Predicate<RequestView> concerns = view -> ResolvedRequest.concerns(agent, view.key(), ring);
+    Map<List<String>, Integer> taken = new HashMap<>();
+    Map<Integer, List<RequestView>> turns = new TreeMap<>();
+    for (RequestView view :
+        openViews.values().stream().filter(concerns).sorted(NEWEST.reversed()).toList()) {
+      int turn = taken.merge(List.of(view.requester(), view.key()), 1, Integer::sum);
+      turns.computeIfAbsent(turn, unused -> new ArrayList<>()).add(view);
+    }
+    return views(turns.values().stream().flatMap(List::stream), concerns, max);
+  }
+
+  private List<RequestView> views(
+      Stream<RequestView> waiting, Predicate<RequestView> kind, int max) {
+    return Stream.concat(waiting, endedViews.values().stream().filter(kind).sorted(NEWEST))
+        .limit(max)
+        .sorted(NEWEST)
+        .toList();
+  }
+
+  private void setClosed(Octets id) {
+    open.remove(id);
+    openViews.remove(id);
+  }
+}

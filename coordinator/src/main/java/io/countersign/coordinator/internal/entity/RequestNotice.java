@@ -1,0 +1,28 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+
+/** A report from a {@link RequestEntity} to its parent. */
+public sealed interface RequestNotice {
+  /** The request's current view, and the size of the document that it holds in memory. */
+  record Updated(Octets id, RequestView view, long contentBytes) implements RequestNotice {}
+
+  /** The journal holds no events for this id. */
+  record NotInJournal(Octets id) implements RequestNotice {}
+
+  /** A new request could not be stored. Its clients are still waiting for a reply. */
+  record NotStored(
+      Octets id, ActorRef<RequestCommand> actor, List<ActorRef<CoordinatorCommand.Reply>> clients)
+      implements RequestNotice {}
+
+  /** The request produced a signed configuration record, which must now be applied (I3). */
+  record ConfigSigned(String record) implements RequestNotice {}
+
+  /** An audit entry could not be written. The clients are still waiting for a reply. */
+  record LogFailed(Throwable cause, List<ActorRef<CoordinatorCommand.Reply>> clients)
+      implements RequestNotice {}
+}

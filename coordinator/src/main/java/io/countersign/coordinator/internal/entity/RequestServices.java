@@ -1,0 +1,55 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.ReleasedEvidence;
+import io.countersign.coordinator.ReleasedSignature;
+import io.countersign.coordinator.internal.combine.CombineRunner;
+import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.request.RequestCore;
+import io.countersign.coordinator.internal.status.Counters;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.log.GroupCommitter;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Clock;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+
+/**
+ * The collaborators that all request actors share.
+ *
+ * @param clock wall clock
+ * @param monotonicClock monotonic clock, for deadlines
+ * @param expiryClock clock by which requests expire
+ * @param log the coordinator's audit log
+ * @param slots limits concurrent attempts
+ * @param copies limits the bytes of documents in transit to approvers
+ */
+public record RequestServices(
+    RequestCore core,
+    Clock clock,
+    InstantSource monotonicClock,
+    InstantSource expiryClock,
+    HealthBoard board,
+    CombineRunner combining,
+    GroupCommitter log,
+    FairLimiter slots,
+    FairLimiter copies,
+    ActorRef<SecureChannel.Message> channel,
+    EvidenceWriter evidence,
+    Verifier verifier,
+    Counters counters,
+    ActorRef<RequestNotice> parent) {
+
+  /** Verifies a stored signature again before it is released (I4). */
+  @FunctionalInterface
+  public interface Verifier {
+    ReleasedSignature verify(
+        Ring.KeySet key,
+        SigningRequest request,
+        Octets signature,
+        Supplier<ReleasedEvidence> evidence);
+  }
+}

@@ -1,0 +1,148 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.request.ApprovalCollector;
+import io.countersign.coordinator.internal.request.Phase;
+import io.countersign.coordinator.internal.request.QuorumView;
+import io.countersign.coordinator.internal.request.RequestCore;
+import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.request.StepContext;
+import io.countersign.coordinator.internal.request.TransientState;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Takes the steps of one request: shows {@link RequestCore} the world, keeps from one step to the
+ * next what is not in the journal, its {@link TransientState} and its {@link FairLimiter}, and has
+ * the request woken when the next is due. Thread: its actor's.
+ */
+final class RequestSteps {
+  private static final Duration WAKE_MIN = Duration.ofMillis(5);
+  private static final Duration WAKE_MAX = Duration.ofMinutes(10);
+  private static final int LIGHT_BYTES = 64 * 1024;
+
+  private final RequestServices parts;
+  private final ActorRef<RequestCommand> request;
+  private final TimerScheduler<RequestCommand> timers;
+  private TransientState progress = TransientState.NONE;
+  private Optional<Instant> due = Optional.empty();
+
+  /** What the timer is set for, until it may have run out. */
+  private Optional<Instant> armed = Optional.empty();
+
+  RequestSteps(
+      RequestServices parts,
+      ActorRef<RequestCommand> request,
+      TimerScheduler<RequestCommand> timers) {
+    this.parts = parts;
+    this.request = request;
+    this.timers = timers;
+  }
+
+  /** Begins anew with what the journal holds. */
+  void forget() {
+    leaveSlots();
+    progress = TransientState.NONE;
+    armed = Optional.empty();
+  }
+
+  void leaveSlots() {
+    parts.slots().leave(request);
+    parts.copies().leave(request);
+    parts.copies().grantWaiting();
+  }
+
+  /** Takes one step; what it wants stored and done is left to the caller. */
+  RequestCore.Step take(RequestState stored, RequestInput input) {
+    if (input instanceof RequestInput.Submitted submitted && !submitted.approvals().isEmpty()) {
+      // With a slot its first attempt is stored together with it.
+      parts.slots().takeIfFree(request, claim(submitted.request().request()));
+    }
+    RequestCore.Step step = parts.core().step(stored, progress, input, context());
+    progress = step.progress();
+    parts.board().saw(step.seen());
+    due = step.wake();
+    if (input instanceof RequestInput.Tick) {
+      armed = Optional.empty();
+    }
+    if (step.wantsSlot()) {
+      parts.slots().want(request, claim(step.stored().resolved().request()));
+    } else if (progress.phase() instanceof Phase.Idle) {
+      parts.slots().leave(request);
+    }
+    parts.copies().grantWaiting(); // Fewer may wait for a slot by now.
+    if (step.wantsToAsk()) {
+      ResolvedRequest resolved = step.stored().resolved();
+      long bytes = ApprovalCollector.copiesBytes(resolved, parts.core().ring());
+      parts.copies().want(request, claim(resolved.request()).weighing(bytes));
+    } else if (progress.copies().isEmpty()) {
+      parts.copies().leave(request);
+    }
+    return step;
+  }
+
+  private FairLimiter.Claim claim(SigningRequest asked) {
+    int priority = parts.core().limits().scheduling().priorities().getOrDefault(asked.key(), 0);
+    return new FairLimiter.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
+  }
+
+  /** Each signer gets a copy of the document, and a hop takes several exponentiations. */
+  static int weight(SigningRequest asked, Ring ring) {
+    boolean light =
+        asked.size() <= LIGHT_BYTES
+            && !asked.mode().equals(SigningMode.SERIAL.label())
+            && ring.key(asked.key()).flatMap(key -> key.sharing(SigningMode.PARALLEL)).isPresent();
+    return light ? 1 : 2;
+  }
+
+  TransientState progress() {
+    return progress;
+  }
+
+  /** What a state means now. */
+  QuorumView quorumView(RequestState stored) {
+    return new QuorumView(parts.core().ring(), stored, progress, context());
+  }
+
+  private StepContext context() {
+    return new StepContext(
+        parts.clock().instant(),
+        parts.expiryClock().instant(),
+        parts.monotonicClock().instant(),
+        parts.board().latest(),
+        parts.slots().holds(request),
+        parts.copies().holds(request),
+        parts.board().latencies());
+  }
+
+  /**
+   * Has the request woken when its next step is due.
+   *
+   * @param other when it has something else to do, by the {@code MonotonicClock}
+   */
+  void armTimer(Optional<Instant> other) {
+    Optional<Instant> next =
+        due.isEmpty() || (other.isPresent() && other.get().isBefore(due.get())) ? other : due;
+    if (next.isPresent() && next.equals(armed)) {
+      return;
+    }
+    armed = next;
+    if (next.isEmpty()) {
+      timers.cancel(RequestCommand.Wake.class);
+      return;
+    }
+    Duration pause = Duration.between(parts.monotonicClock().instant(), next.get());
+    Duration bounded = pause.compareTo(WAKE_MIN) < 0 ? WAKE_MIN : pause;
+    timers.startSingleTimer(
+        RequestCommand.Wake.class,
+        new RequestCommand.Wake(),
+        bounded.compareTo(WAKE_MAX) > 0 ? WAKE_MAX : bounded);
+  }
+}

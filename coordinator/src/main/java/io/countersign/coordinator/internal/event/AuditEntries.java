@@ -1,0 +1,147 @@
+package io.countersign.coordinator.internal.event;
+
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.offline.Release;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * What the log keeps of a request's events (I7): the acts of the coordinator. Approvals and
+ * failures that nobody is blamed for are in the journal alone. A request that is signed at once
+ * makes three records, in as many batches at most. Pure.
+ */
+public final class AuditEntries {
+  /** Kind of record: a request is ours. */
+  static final String ACCEPTED = "request-accepted";
+
+  /** Kind of record: devices are about to be asked to sign. */
+  static final String PLANNED = "attempt-planned";
+
+  /** Kind of record: a device gave a value that the coordinator found wrong. */
+  static final String CULPRIT = "culprit-found";
+
+  /** Kind of record: a verified signature is about to be given out. */
+  static final String RELEASED = Release.KIND;
+
+  /** Kind of record: a request will not be signed. */
+  static final String REFUSED = "request-refused";
+
+  /** Kind of record: a request was not signed within its validity. */
+  static final String EXPIRED = "request-expired";
+
+  /** Kind of record: a person refused, or took his approval back. */
+  static final String DISSENTED = "agent-dissented";
+
+  private AuditEntries() {}
+
+  /**
+   * @param events of one step, none of them stored yet
+   * @param after the state after them
+   * @param ringRecord number of the ring's record in force
+   */
+  public static List<LogEntry> of(List<RequestEvent> events, RequestState after, long ringRecord) {
+    List<LogEntry> entries = new ArrayList<>();
+    for (RequestEvent event : events) {
+      if (event instanceof RequestEvent.Signed e) {
+        entries.add(entry(RELEASED, after.resolved(), released(e, after, ringRecord)));
+      } else {
+        add(entries, event, after.resolved());
+      }
+    }
+    return entries;
+  }
+
+  /**
+   * The events with what the log says of them, where that is evidence for others.
+   *
+   * @param statement signs that a line is in the log
+   */
+  public static List<RequestEvent> logged(
+      List<RequestEvent> events, List<LogRecord> records, UnaryOperator<String> statement) {
+    Optional<String> line =
+        records.stream()
+            .filter(record -> record.kind().equals(RELEASED))
+            .map(LogRecord::line)
+            .findFirst();
+    return events.stream()
+        .map(
+            e ->
+                e instanceof RequestEvent.Signed s
+                    ? s.logged(line.orElseThrow(), statement.apply(line.get()))
+                    : e)
+        .toList();
+  }
+
+  private static void add(List<LogEntry> entries, RequestEvent event, ResolvedRequest resolved) {
+    if (event instanceof RequestEvent.Accepted) {
+      entries.add(entry(ACCEPTED, resolved, accepted(resolved)));
+    } else if (event instanceof RequestEvent.Dissented e) {
+      entries.add(entry(DISSENTED, resolved, dissented(e)));
+    } else if (event instanceof RequestEvent.AttemptPlanned e) {
+      entries.add(entry(PLANNED, resolved, planned(e, resolved)));
+    } else if (event instanceof RequestEvent.AttemptFailed e) {
+      e.excluded().stream()
+          .filter(RequestEvent.Exclusion::culprit)
+          .forEach(x -> entries.add(entry(CULPRIT, resolved, culprit(e.attempt(), x, resolved))));
+    } else if (event instanceof RequestEvent.Failed e) {
+      entries.add(entry(REFUSED, resolved, Map.of("reason", e.reason())));
+    } else if (event instanceof RequestEvent.Expired) {
+      entries.add(entry(EXPIRED, resolved, Map.of("notAfter", resolved.request().notAfter())));
+    }
+  }
+
+  private static LogEntry entry(String kind, ResolvedRequest resolved, Map<String, Object> body) {
+    return LogEntry.of(kind, resolved.id().hex(), body);
+  }
+
+  private static Map<String, Object> accepted(ResolvedRequest resolved) {
+    return Map.of(
+        "key", resolved.key().name(),
+        "purpose", resolved.request().purpose(),
+        "requester", resolved.request().requester(),
+        "digest", resolved.request().digest(),
+        "notAfter", resolved.request().notAfter());
+  }
+
+  private static Map<String, Object> dissented(RequestEvent.Dissented event) {
+    Octets evidence = Octets.of(event.evidence().getBytes(StandardCharsets.US_ASCII));
+    return Map.of(
+        "agent", event.agent(),
+        "device", event.device(),
+        "act", event.act(),
+        "reason", event.reason(),
+        "evidence", evidence.sha256().hex());
+  }
+
+  private static Map<String, Object> planned(
+      RequestEvent.AttemptPlanned event, ResolvedRequest resolved) {
+    return Map.of(
+        "attempt", event.attempt(),
+        "mode", event.mode(),
+        "devices", names(event.order(), resolved),
+        "header", event.header().hex());
+  }
+
+  private static Map<String, Object> culprit(
+      int attempt, RequestEvent.Exclusion culprit, ResolvedRequest resolved) {
+    return Map.of(
+        "attempt", attempt, "device", resolved.nameOf(culprit.device()), "check", culprit.check());
+  }
+
+  private static Map<String, Object> released(
+      RequestEvent.Signed event, RequestState after, long ringRecord) {
+    List<Integer> order = after.last().map(RequestEvent.AttemptPlanned::order).orElse(List.of());
+    return Release.body(
+        event.attempt(), names(order, after.resolved()), event.signature(), ringRecord);
+  }
+
+  private static List<String> names(List<Integer> devices, ResolvedRequest resolved) {
+    return devices.stream().map(resolved::nameOf).toList();
+  }
+}

@@ -1,0 +1,123 @@
+package io.countersign.coordinator.internal.event;
+
+import io.countersign.coordinator.CoordinatorSetup;
+import io.countersign.coordinator.ReleasedEvidence;
+import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceFile.Signer;
+import io.countersign.protocol.offline.LineStatement;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.EnvelopeSealer;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Evidence of signed requests from what the journal holds (M18): nothing is made anew, so that any
+ * coordinator gives the same. Thread: safe for concurrent use. Secrets: the identity key, behind
+ * its signer.
+ */
+public final class EvidenceWriter {
+  private final String node;
+  private final Ring ring;
+  private final EnvelopeSealer.Signer identity;
+
+  public EvidenceWriter(CoordinatorSetup setup) {
+    this.node = setup.name();
+    this.ring = setup.ring();
+    this.identity = setup.identity();
+  }
+
+  /** Of a request that is signed. */
+  public ReleasedEvidence of(RequestState stored) {
+    return of(stored, ring, this::statement);
+  }
+
+  /**
+   * @param statement signs for a line of the log where the journal does not have that
+   */
+  public static ReleasedEvidence of(
+      RequestState stored, Ring ring, UnaryOperator<String> statement) {
+    RequestEvent.AttemptPlanned plan = stored.last().orElseThrow();
+    RequestEvent.Signed signed = (RequestEvent.Signed) stored.ending().orElseThrow();
+    boolean logged = !signed.line().isEmpty();
+    EvidenceFile file =
+        new EvidenceFile(
+            EvidenceFile.TYPE,
+            EvidenceFile.VERSION,
+            List.of(),
+            stored.resolved().signed().jws().text(),
+            signed.attempt(),
+            plan.mode(),
+            stored.resolved().record().phf().index(plan.row()),
+            signers(stored, plan, signed),
+            logged && signed.statement().isEmpty()
+                ? statement.apply(signed.line())
+                : signed.statement());
+    return new ReleasedEvidence(
+        file, logged ? LogRecord.ofLine(signed.line()).number("record") : ring.sequence());
+  }
+
+  /** This coordinator's word that a line is in its log. */
+  public String statement(String line) {
+    String serial = ring.party(node).orElseThrow().serial();
+    return LineStatement.sign(node, line, serial, identity::sign);
+  }
+
+  private static List<Signer> signers(
+      RequestState stored, RequestEvent.AttemptPlanned plan, RequestEvent.Signed signed) {
+    Map<Integer, Octets> votes =
+        signed.votes().stream()
+            .collect(Collectors.toMap(DeviceProtocol.Vote::device, DeviceProtocol.Vote::signature));
+    Map<Integer, DeviceProtocol.Hop> values =
+        (signed.hops().isEmpty()
+                ? signed.partials().stream()
+                    .map(
+                        p -> new DeviceProtocol.Hop(p.device(), p.y(), Octets.EMPTY, p.signature()))
+                : signed.hops().stream())
+            .collect(Collectors.toMap(DeviceProtocol.Hop::device, Function.identity()));
+    return plan.order().stream()
+        .map(
+            device -> {
+              DeviceProtocol.Hop value = values.get(device);
+              Octets vote = votes.get(device);
+              if (value == null || vote == null) {
+                throw new IllegalStateException(
+                    "the journal has a signature without what device " + device + " gave");
+              }
+              return new Signer(
+                  device,
+                  approvals(stored, device),
+                  vote,
+                  value.y(),
+                  value.proof(),
+                  value.signature());
+            })
+        .toList();
+  }
+
+  /**
+   * All that a device's agents gave and did not take back: who reads it counts those that were
+   * valid then.
+   */
+  private static List<String> approvals(RequestState stored, int device) {
+    return stored
+        .approvals()
+        .getOrDefault(stored.resolved().nameOf(device), Map.of())
+        .values()
+        .stream()
+        .filter(approval -> stands(stored, approval.approval()))
+        .map(approval -> approval.jws().text())
+        .sorted()
+        .toList();
+  }
+
+  private static boolean stands(RequestState stored, Approval approval) {
+    return approval.issued() > stored.withdrawn().getOrDefault(approval.agent(), 0L);
+  }
+}

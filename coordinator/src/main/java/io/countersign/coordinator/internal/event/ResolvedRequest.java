@@ -1,0 +1,284 @@
+package io.countersign.coordinator.internal.event;
+
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request is about: the request, its document, and the key, mode and public record that it
+ * will be signed with. Immutable; it remembers the header that it was asked for last, which every
+ * answer of a device is checked against, and which record of the ring it is, if it is one.
+ */
+public final class ResolvedRequest {
+  private final SignedRequest request;
+  private final Optional<Octets> content;
+  private final Ring.KeySet key;
+  private final SigningMode mode;
+  private final PublicRecord record;
+  private volatile @Nullable Known known;
+  private volatile @Nullable AdminDocument admin;
+  private volatile @Nullable ResolvedRequest revised;
+  private volatile boolean allowedByRevision;
+
+  /** A header and what it was made for. */
+  private record Known(int attempt, int row, List<Integer> signers, SessionHeader header) {}
+
+  private ResolvedRequest(
+      SignedRequest request, Optional<Octets> content, Ring.KeySet key, SigningMode mode) {
+    this.request = request;
+    this.content = content;
+    this.key = key;
+    this.mode = mode;
+    this.record =
+        key.sharing(mode)
+            .orElseThrow(() -> new EvidenceException("header:mode", "no share for that mode"));
+  }
+
+  /**
+   * Resolves the key and mode of a request. It also runs when the journal is replayed, under a
+   * later ring record, so it does not apply the rule for content: see {@link #admitted}.
+   *
+   * @throws EvidenceException {@code request:key}, {@code header:alg} if the key cannot sign it
+   */
+  public static ResolvedRequest of(SignedRequest signed, Optional<Octets> content, Ring ring) {
+    Ring.KeySet key = keyOf(signed.request(), content, ring);
+    return new ResolvedRequest(signed, content, key, modeOf(signed.request(), key));
+  }
+
+  /**
+   * As {@link #of}, for a new request, which {@link SigningRule} must allow.
+   *
+   * @throws EvidenceException also {@code request:purpose}; {@code request:form} if content is
+   *     missing, unexpected or too long, or a digest alone is not allowed; {@code request:digest}
+   *     if it is another document; {@code request:kind} if the key must not sign such content
+   */
+  public static ResolvedRequest admitted(
+      SignedRequest signed, Optional<Octets> content, Ring ring) {
+    ResolvedRequest resolved = of(signed, content, ring);
+    Optional<SigningRule.Violation> violation = resolved.violation();
+    if (violation.isPresent()) {
+      String check =
+          switch (violation.get().reason()) {
+            case PURPOSE -> "request:purpose";
+            case FORM, DIGEST -> "request:form";
+            case KIND -> "request:kind";
+          };
+      throw new EvidenceException(check, violation.get().detail());
+    }
+    return resolved;
+  }
+
+  private Optional<SigningRule.Violation> violation() {
+    return SigningRule.check(key, request, content.orElse(null));
+  }
+
+  /**
+   * The same request under the latest revision of its key; this object if there is no newer one.
+   */
+  public ResolvedRequest revised(Ring ring) {
+    Ring.KeySet latest = ring.key(key.name()).orElse(key);
+    if (latest.recordId().equals(key.recordId()) || !latest.modulus().equals(key.modulus())) {
+      return this;
+    }
+    ResolvedRequest last = revised;
+    if (last == null || !last.key.recordId().equals(latest.recordId())) {
+      last = new ResolvedRequest(request, content, latest, mode);
+      revised = last;
+    }
+    return last;
+  }
+
+  /**
+   * The key of that name; for a ring's record that was signed by a former swa key, that one: its
+   * successor has the same name (M26).
+   */
+  private static Ring.KeySet keyOf(SigningRequest request, Optional<Octets> content, Ring ring) {
+    if (SigningRule.isRingRecord(request) && content.isPresent()) {
+      String signer = AdminDocument.signer(content.get().toByteArray()).orElse("");
+      for (Ring.KeySet former : ring.retiredKeys()) {
+        if (former.name().equals(request.key()) && Ring.serial(former.publicKey()).equals(signer)) {
+          return former;
+        }
+      }
+    }
+    return ring.key(request.key())
+        .orElseThrow(
+            () -> new EvidenceException("request:key", "no key named '" + request.key() + "'"));
+  }
+
+  /** Whether an agent may approve it: he may use its key at his device. */
+  public boolean concerns(String agent, Ring ring) {
+    return concerns(agent, key.name(), ring);
+  }
+
+  /** Whether an agent may approve for a key; others do not even see its requests (M31). */
+  public static boolean concerns(String agent, String key, Ring ring) {
+    return ring.agent(agent).filter(a -> a.keys().contains(key)).isPresent();
+  }
+
+  /** Differs from request to request, so that equal devices and people share the work. */
+  public int spread() {
+    return id().hashCode();
+  }
+
+  /** Parallel where it is allowed and asked or left open; else serial. */
+  private static SigningMode modeOf(SigningRequest request, Ring.KeySet key) {
+    for (SigningMode mode : List.of(SigningMode.PARALLEL, SigningMode.SERIAL)) {
+      boolean asked =
+          request.mode().equals(SigningRequest.MODE_ANY) || request.mode().equals(mode.label());
+      boolean allowed =
+          key.sharing(mode).isPresent()
+              && key.record()
+                  .algorithms()
+                  .getOrDefault(mode.label(), List.of())
+                  .contains(request.alg());
+      if (asked && allowed) {
+        return mode;
+      }
+    }
+    throw new EvidenceException(
+        "header:alg",
+        "key "
+            + key.name()
+            + " does not allow "
+            + request.alg()
+            + " in mode "
+            + request.mode()
+            + "; allowed are "
+            + key.record().algorithms());
+  }
+
+  /**
+   * Why nobody will sign this any more, though it is valid: the requester was revoked, the key was
+   * deleted or no longer has the purpose, or it is a record of the ring whose turn is over (I3).
+   */
+  public Optional<String> whyOver(Ring ring) {
+    SigningRequest asked = request.request();
+    if (ring.revokes(asked.requester())) {
+      return Optional.of("the requester " + asked.requester() + " is revoked");
+    }
+    if (ring.key(key.name()).filter(Ring.KeySet::deleted).isPresent()) {
+      return Optional.of("key " + key.name() + " was deleted"); // M26
+    }
+    if (key.record().version() > 1 && !allowedByRevision) {
+      Optional<SigningRule.Violation> violation = violation();
+      if (violation.isPresent()) {
+        return Optional.of(
+            "the purposes of key " + key.name() + " were changed: " + violation.get().detail());
+      }
+      allowedByRevision = true;
+    }
+    if (!SigningRule.isRingRecord(asked) || content.isEmpty()) {
+      return Optional.empty();
+    }
+    AdminDocument read = admin;
+    if (read != null) {
+      return read.isNext(ring)
+          ? Optional.empty()
+          : Optional.of(
+              "record "
+                  + read.sequence()
+                  + " of the ring is not the next any more, in force is "
+                  + ring.sequence());
+    }
+    try {
+      admin = AdminDocument.read(asked, content.get().toByteArray(), ring);
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The ring's next record with its signature, if it is one (I3). */
+  public Optional<String> ringRecord(Octets signature) {
+    return content
+        .filter(document -> SigningRule.isRingRecord(request()))
+        .map(document -> AdminDocument.signed(document.toByteArray(), signature.toByteArray()));
+  }
+
+  /**
+   * As it is kept after the event that ended the request: without the document, unless that is a
+   * ring's record that was signed, which may have to be brought again.
+   */
+  public ResolvedRequest after(RequestEvent ending) {
+    boolean record = ending instanceof RequestEvent.Signed && SigningRule.isRingRecord(request());
+    return record ? this : new ResolvedRequest(request, Optional.empty(), key, mode);
+  }
+
+  public SignedRequest signed() {
+    return request;
+  }
+
+  public SigningRequest request() {
+    return request.request();
+  }
+
+  /** 32 octets. */
+  public Octets id() {
+    return request.id();
+  }
+
+  public Optional<Octets> content() {
+    return content;
+  }
+
+  public Ring.KeySet key() {
+    return key;
+  }
+
+  public SigningMode mode() {
+    return mode;
+  }
+
+  public PublicRecord record() {
+    return record;
+  }
+
+  public int threshold() {
+    return key.record().threshold();
+  }
+
+  /** {@code name/family}: what a device says that it holds. */
+  public String shareName() {
+    return key.name() + "/" + record.family().label();
+  }
+
+  public String nameOf(int device) {
+    return key.device(device).name();
+  }
+
+  /** The header of an attempt, its session id and salt derived (A1, A7). */
+  public SessionHeader header(int attempt, int row, List<Integer> signers) {
+    Known last = known;
+    if (last == null
+        || last.attempt() != attempt
+        || last.row() != row
+        || !last.signers().equals(signers)) {
+      last = new Known(attempt, row, signers, derived(attempt, row, signers));
+      known = last;
+    }
+    return last.header();
+  }
+
+  private SessionHeader derived(int attempt, int row, List<Integer> signers) {
+    return new AttemptPlan(attempt, mode, record.keyId(), record.epoch(), row, signers)
+        .header(key, request(), id());
+  }
+
+  /** The padded document hash that all devices make for themselves. */
+  public EncodedMessage encoded(SessionHeader header) {
+    return record.encode(header);
+  }
+}

@@ -1,0 +1,233 @@
+package io.countersign.coordinator.internal.health;
+
+import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.ServerProtocol;
+import io.countersign.protocol.wire.WireMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What every party said last of how it is, and when: from that follows its {@link Health}. Who is
+ * silent for too long is not there, unless this process itself was late. Thread: one.
+ */
+public final class ProbeTracker {
+  /** A shorter one of its own is no matter. */
+  private static final Duration DELAY = Duration.ofMillis(100);
+
+  static final int ARMING_ANSWERS = 20;
+
+  private final Ring ring;
+  private final CoordinatorLimits limits;
+  private final InstantSource monotonicClock;
+  private final Map<String, Health.Device> devices = new HashMap<>();
+  private final Map<String, Health.Node> nodes = new HashMap<>();
+  private final Map<String, Health.Server> servers = new HashMap<>();
+  private final Map<String, Health.Halted> halted = new HashMap<>();
+  private final Map<String, Long> answered = new HashMap<>();
+
+  /** By party: how much of its silence since its last answer was this process's own delay. */
+  private final Map<String, Duration> forgiven = new HashMap<>();
+
+  /** By device: answers in a row without a share. */
+  private final Map<String, Long> unarmed = new HashMap<>();
+
+  private Instant ticked;
+
+  /**
+   * @param monotonicClock the {@code MonotonicClock}
+   */
+  public ProbeTracker(Ring ring, CoordinatorLimits limits, InstantSource monotonicClock) {
+    this.ring = ring;
+    this.limits = limits;
+    this.monotonicClock = monotonicClock;
+    this.ticked = monotonicClock.instant();
+  }
+
+  /**
+   * What this process itself was late by is nobody's silence: it was stopped or had too much to do,
+   * and their answers wait for it as the probe did. Who was silent before that stays so. To be
+   * called once in each probe interval.
+   */
+  public void forgiveOwnDelay() {
+    Instant now = monotonicClock.instant();
+    Duration late = Duration.between(ticked, now).minus(limits.probeInterval());
+    ticked = now;
+    if (late.compareTo(DELAY) < 0) {
+      return;
+    }
+    devices.forEach((name, d) -> forgive(d.reachable(), name, d.lastAnswer(), now, late));
+    nodes.forEach((name, n) -> forgive(n.reachable(), name, n.lastAnswer(), now, late));
+  }
+
+  private void forgive(boolean there, String name, Instant answered, Instant now, Duration late) {
+    if (there) {
+      Duration silent = Duration.between(answered, now);
+      forgiven.merge(name, silent.compareTo(late) < 0 ? silent : late, Duration::plus);
+    }
+  }
+
+  /** True if the device or agents' node is reachable and has answered lately. */
+  public boolean isPresent(String party) {
+    Health.Device device = devices.get(party);
+    if (device != null) {
+      return device.reachable() && answeredLately(party, device.lastAnswer());
+    }
+    Health.Node node = nodes.get(party);
+    return node != null && node.reachable() && answeredLately(party, node.lastAnswer());
+  }
+
+  private boolean answeredLately(String party, Instant lastAnswer) {
+    return isWithin(
+        limits.reachableFor(), silentSince(party, lastAnswer), monotonicClock.instant());
+  }
+
+  /** Since when a party's silence counts. */
+  private Instant silentSince(String name, Instant lastAnswer) {
+    return lastAnswer.plus(forgiven.getOrDefault(name, Duration.ZERO));
+  }
+
+  /**
+   * Takes an answer to a probe.
+   *
+   * @param probe the latest that was sent
+   * @return whether the answer counts
+   */
+  public boolean answered(String from, WireMessage answer, long probe) {
+    Instant now = monotonicClock.instant();
+    if (answer instanceof DeviceProtocol.DeviceState state
+        && state.device().equals(from)
+        && isFirst(from, state.id(), probe)) {
+      Health.Device before = devices.get(from);
+      Instant upSince = before != null && before.reachable() ? before.upSince() : now;
+      devices.put(from, new Health.Device(true, false, now, upSince, usable(state)));
+      halted.remove(from);
+      forgiven.remove(from);
+      return true;
+    }
+    if (answer instanceof AgentProtocol.AgentState state
+        && state.node().equals(from)
+        && isFirst(from, state.id(), probe)) {
+      Health.Node before = nodes.get(from);
+      Instant upSince = before != null && before.reachable() ? before.upSince() : now;
+      nodes.put(from, new Health.Node(true, now, upSince, state));
+      halted.remove(from);
+      forgiven.remove(from);
+      return true;
+    }
+    if (answer instanceof DeviceProtocol.Halted stopped && isFirst(from, stopped.id(), probe)) {
+      halted(from, stopped.reason());
+      return true;
+    }
+    if (answer instanceof AgentProtocol.AgentHalted stopped && isFirst(from, stopped.id(), probe)) {
+      halted(from, stopped.reason());
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Whether a device that has just answered has no shares open, and has said so only a few times.
+   * Then its next answer counts, too.
+   */
+  public boolean mayBeArming(String device) {
+    Health.Device known = devices.get(device);
+    if (known == null || !known.reachable() || !known.state().keys().isEmpty()) {
+      unarmed.remove(device);
+      return false;
+    }
+    if (unarmed.merge(device, 1L, Long::sum) > ARMING_ANSWERS) {
+      return false;
+    }
+    answered.merge(device, -1L, Long::sum);
+    return true;
+  }
+
+  /** A device that obeys another record than this coordinator is used for nothing (I3). */
+  private DeviceProtocol.DeviceState usable(DeviceProtocol.DeviceState state) {
+    return state.ring() == ring.sequence() && state.ringHash().equals(ring.hash())
+        ? state
+        : state.withoutKeys();
+  }
+
+  /**
+   * Whether it answers a probe that the party did not answer before: who answers a thousand times
+   * is heard once. An answer that was long on its way says nothing of the present.
+   */
+  private boolean isFirst(String from, long id, long probe) {
+    long probesInTime = limits.reachableFor().dividedBy(limits.probeInterval()) + 1;
+    if (id > probe || id <= probe - probesInTime || id <= answered.getOrDefault(from, 0L)) {
+      return false;
+    }
+    answered.put(from, id);
+    return true;
+  }
+
+  /** It is used for nothing from now on, as if it had been silent for long. */
+  public void halted(String party, String reason) {
+    Instant now = monotonicClock.instant();
+    Instant before = now.minus(limits.reachableFor()).minusMillis(1);
+    halted.put(party, new Health.Halted(now, reason));
+    forgiven.remove(party);
+    devices.computeIfPresent(
+        party, (name, d) -> new Health.Device(false, true, before, d.upSince(), d.state()));
+    nodes.computeIfPresent(party, (name, n) -> n.at(false, before));
+  }
+
+  /** The message server of a device said how it is. */
+  public void serverReported(String device, ServerProtocol.ServerState state) {
+    servers.put(device, new Health.Server(monotonicClock.instant(), state));
+  }
+
+  /** A party sent something else. */
+  public void heard(String from) {
+    Instant now = monotonicClock.instant();
+    forgiven.remove(from);
+    Health.Device device = devices.get(from);
+    if (device != null && device.reachable()) {
+      devices.put(
+          from, new Health.Device(true, device.late(), now, device.upSince(), device.state()));
+    }
+    Health.Node node = nodes.get(from);
+    if (node != null && node.reachable()) {
+      nodes.put(from, node.at(true, now));
+    }
+  }
+
+  /** Looks who is there now. */
+  public Health health() {
+    Instant now = monotonicClock.instant();
+    Duration lateAfter = limits.probeInterval().multipliedBy(2);
+    devices.replaceAll(
+        (name, d) ->
+            new Health.Device(
+                isWithin(limits.reachableFor(), silentSince(name, d.lastAnswer()), now)
+                    && !isRevoked(name),
+                !isWithin(lateAfter, silentSince(name, d.lastAnswer()), now),
+                d.lastAnswer(),
+                d.upSince(),
+                d.state()));
+    nodes.replaceAll(
+        (name, n) ->
+            n.at(
+                isWithin(limits.reachableFor(), silentSince(name, n.lastAnswer()), now)
+                    && !isRevoked(name),
+                n.lastAnswer()));
+    servers.values().removeIf(s -> !isWithin(limits.reachableFor(), s.lastAnswer(), now));
+    halted.values().removeIf(h -> !isWithin(limits.reachableFor(), h.lastAnswer(), now));
+    return new Health(devices, nodes, servers, halted);
+  }
+
+  private boolean isRevoked(String party) {
+    return ring.revokes(party);
+  }
+
+  private static boolean isWithin(Duration time, Instant then, Instant now) {
+    return Duration.between(then, now).compareTo(time) <= 0;
+  }
+}

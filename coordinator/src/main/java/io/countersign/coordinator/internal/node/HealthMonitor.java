@@ -1,0 +1,341 @@
+package io.countersign.coordinator.internal.node;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.CoordinatorSetup;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.health.LogHeads;
+import io.countersign.coordinator.internal.health.ProbeTracker;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.time.NodeClock;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.HeadSpeaker;
+import io.countersign.protocol.wire.HeadStatement;
+import io.countersign.protocol.wire.HeadWitness;
+import io.countersign.protocol.wire.ServerProtocol;
+import io.countersign.protocol.wire.WireMessage;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Asks every device and agents' node how it is, and writes down who answers. Who does not answer is
+ * down, which is never blame. Now and then it tells each where the others' logs stand, as they last
+ * said themselves, and where its own does.
+ *
+ * <p>A node that was away may have been restored from an old copy. It counts as up only after it
+ * has been shown the greatest head that it signed and has answered, which a rolled-back node does
+ * not. A device that has worked is asked for its head at once, so that this head is recent.
+ */
+public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message> {
+  public sealed interface Message {}
+
+  /** Tells the parent that the set of usable devices, keys or approvers changed. */
+  public record Changed() {}
+
+  /**
+   * The parts of the coordinator's audit log that are needed to exchange log heads.
+   *
+   * @param head returns the current head without waiting for the disk
+   * @param speaker signs that head
+   * @param witnessed the heads of other nodes that the log held when it was opened
+   */
+  public record OwnLog(Supplier<LogHead> head, HeadSpeaker speaker, HeadWitness witnessed) {}
+
+  private record Probe() implements Message {}
+
+  /** A device that has just started arms within moments, and requests may wait for it. */
+  private record ProbeAgain(String device) implements Message {}
+
+  /** Requests hang on it from now on: the board says so, and it is to look at once. */
+  public record Serve() implements Message {}
+
+  /** A message of a device or agents' node that says how it is. */
+  public record Answered(String from, WireMessage state) implements Message {}
+
+  /** A party sent something else: it is alive, however late its answers to probes are. */
+  public record Heard(String from) implements Message {}
+
+  /** A node said where its log stands. */
+  public record HeadReported(String from, HeadStatement head) implements Message {}
+
+  /** The message server of a device hands nothing on, for its log cannot be written. */
+  public record ServerHalted(String device, String reason) implements Message {}
+
+  /** The message server of a device said how it is. */
+  public record ServerReported(String device, ServerProtocol.ServerState state)
+      implements Message {}
+
+  /** Heads are told with every so many probes: with the default interval every ten seconds. */
+  private static final int PROBES_PER_HEADS = 20;
+
+  private static final int TICKS_PER_PROBE_OF_STANDBY = 20;
+
+  private static final Duration ARMING = Duration.ofMillis(80);
+
+  /**
+   * A node signs a new head once a second, and the {@link AuditWriter} records one once a second.
+   */
+  private static final Duration HEAD_SETTLES = Duration.ofSeconds(2);
+
+  private final TimerScheduler<Message> timers;
+  private final String self;
+  private final Ring ring;
+  private final Clock clock;
+  private final InstantSource monotonicClock;
+  private final HealthBoard board;
+  private final ActorRef<SecureChannel.Message> channel;
+  private final ActorRef<Changed> parent;
+  private final ProbeTracker answers;
+  private final LogHeads heads;
+  private final OwnLog log;
+
+  /** The latest answer to a probe of each returning node, until it has checked its log. */
+  private final Map<String, Answered> returning = new HashMap<>();
+
+  /** The devices that have worked lately, each with the time at which its head has settled. */
+  private final Map<String, Instant> working = new TreeMap<>();
+
+  private Set<String> usable = Set.of();
+  private long ticks;
+  private long probe;
+
+  private HealthMonitor(
+      ActorContext<Message> context,
+      TimerScheduler<Message> timers,
+      CoordinatorSetup setup,
+      OwnLog log,
+      InstantSource monotonicClock,
+      HealthBoard board,
+      ActorRef<SecureChannel.Message> channel,
+      ActorRef<Changed> parent) {
+    super(context);
+    this.timers = timers;
+    this.self = setup.name();
+    this.ring = setup.ring();
+    this.heads = new LogHeads(ring, log.witnessed().latest());
+    this.log = log;
+    this.clock = setup.clock();
+    this.monotonicClock = monotonicClock;
+    this.answers = new ProbeTracker(ring, setup.limits(), monotonicClock);
+    this.board = board;
+    this.channel = channel;
+    this.parent = parent;
+    timers.startTimerWithFixedDelay(new Probe(), Duration.ZERO, setup.limits().probeInterval());
+  }
+
+  public static Behavior<Message> create(
+      CoordinatorSetup setup,
+      OwnLog log,
+      InstantSource monotonicClock,
+      HealthBoard board,
+      ActorRef<SecureChannel.Message> channel,
+      ActorRef<Changed> parent) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new HealthMonitor(
+                        context, timers, setup, log, monotonicClock, board, channel, parent)));
+  }
+
+  @Override
+  public Receive<Message> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Probe.class, m -> onProbe())
+        .onMessage(ProbeAgain.class, this::onProbeAgain)
+        .onMessage(Serve.class, m -> probe())
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Heard.class, this::onHeard)
+        .onMessage(HeadReported.class, this::onHeadReported)
+        .onMessage(ServerReported.class, this::onServerReported)
+        .onMessage(ServerHalted.class, this::onServerHalted)
+        .build();
+  }
+
+  /** Who stands by asks now and then, so that every line to a party is open when it matters. */
+  private Behavior<Message> onProbe() {
+    answers.forgiveOwnDelay();
+    if (board.isServing() || ticks++ % TICKS_PER_PROBE_OF_STANDBY == 0) {
+      return probe();
+    }
+    return this;
+  }
+
+  private Behavior<Message> probe() {
+    probe++;
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      channel.tell(new SecureChannel.Send(device.name(), new DeviceProtocol.Probe(probe)));
+    }
+    for (Ring.Party node : ring.inForce(Role.AGENTS)) {
+      channel.tell(new SecureChannel.Send(node.name(), new AgentProtocol.AgentProbe(probe)));
+    }
+    if (probe % PROBES_PER_HEADS == 1) {
+      tellHeads();
+    } else {
+      working.keySet().forEach(this::askForHead);
+    }
+    working.values().removeIf(monotonicClock.instant()::isAfter);
+    publish(true);
+    return this;
+  }
+
+  private Behavior<Message> onProbeAgain(ProbeAgain message) {
+    channel.tell(new SecureChannel.Send(message.device(), new DeviceProtocol.Probe(probe)));
+    return this;
+  }
+
+  private void tellHeads() {
+    Duration monotonic = NodeClock.monotonic(clock);
+    heads.reported(self, log.speaker().state(log.head().get(), monotonic));
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      var told = new DeviceProtocol.Heads(heads.forNode(device.name(), probe));
+      channel.tell(new SecureChannel.Send(device.name(), told));
+    }
+    for (Ring.Party node : ring.inForce(Role.AGENTS)) {
+      var told = new AgentProtocol.AgentHeads(heads.forNode(node.name(), probe));
+      channel.tell(new SecureChannel.Send(node.name(), told));
+    }
+  }
+
+  private void askForHead(String node) {
+    List<HeadStatement> own = heads.greatestOf(node);
+    channel.tell(
+        new SecureChannel.Send(
+            node,
+            isDevice(node) ? new DeviceProtocol.Heads(own) : new AgentProtocol.AgentHeads(own)));
+  }
+
+  private boolean isDevice(String party) {
+    return ring.party(party).filter(known -> known.role() == Role.DEVICE).isPresent();
+  }
+
+  private Behavior<Message> onHeadReported(HeadReported message) {
+    heads.reported(message.from(), message.head());
+    board.headReported(message.from(), monotonicClock.instant());
+    Answered held = returning.remove(message.from());
+    if (held != null) {
+      take(held);
+    }
+    return this;
+  }
+
+  private Behavior<Message> onServerReported(ServerReported message) {
+    answers.serverReported(message.device(), message.state());
+    return this;
+  }
+
+  private Behavior<Message> onServerHalted(ServerHalted message) {
+    answers.halted(message.device(), message.reason());
+    publish(false);
+    return this;
+  }
+
+  private Behavior<Message> onAnswered(Answered message) {
+    String from = message.from();
+    boolean ready =
+        message.state() instanceof DeviceProtocol.DeviceState
+            || message.state() instanceof AgentProtocol.AgentState;
+    if (ready && !answers.isPresent(from)) {
+      returning.put(from, message);
+      askForHead(from);
+    } else {
+      returning.remove(from);
+      take(message);
+    }
+    return this;
+  }
+
+  private void take(Answered message) {
+    if (answers.answered(message.from(), message.state(), probe)) {
+      publish(false);
+      if (answers.mayBeArming(message.from())) {
+        timers.startSingleTimer(new ProbeAgain(message.from()), ARMING);
+      }
+    }
+  }
+
+  private Behavior<Message> onHeard(Heard message) {
+    answers.heard(message.from());
+    if (isDevice(message.from())) {
+      working.put(message.from(), monotonicClock.instant().plus(HEAD_SETTLES));
+    }
+    return this;
+  }
+
+  /**
+   * Writes down who is there, and wakes every open request if that matters to it: at once when a
+   * party came or went, else with the next probe.
+   */
+  private void publish(boolean withProbe) {
+    if (!board.isServing()) {
+      return;
+    }
+    Health health = answers.health();
+    board.write(health);
+    Set<String> usableNow = usable(health);
+    if (withProbe ? !usableNow.equals(usable) : !parties(usableNow).equals(parties(usable))) {
+      logChanges(usableNow);
+      usable = usableNow;
+      parent.tell(new Changed());
+    }
+  }
+
+  /** Everything that decides what requests may do next. */
+  private static Set<String> usable(Health health) {
+    Set<String> all = new HashSet<>();
+    health
+        .devices()
+        .forEach(
+            (name, d) -> {
+              if (d.reachable()) {
+                all.add(name);
+                d.state().keys().forEach(key -> all.add(name + " " + key));
+              }
+            });
+    health
+        .nodes()
+        .forEach(
+            (name, n) -> {
+              if (n.reachable()) {
+                all.add(name);
+                n.state().agents().forEach(agent -> all.add(name + " " + agent));
+              }
+            });
+    return all;
+  }
+
+  /** Those of them that are names of parties. */
+  private static Set<String> parties(Set<String> usable) {
+    return usable.stream().filter(word -> word.indexOf(' ') < 0).collect(Collectors.toSet());
+  }
+
+  private void logChanges(Set<String> now) {
+    for (Ring.Party party : ring.parties()) {
+      boolean was = usable.contains(party.name());
+      boolean is = now.contains(party.name());
+      if (was != is) {
+        String verb = is ? "answers" : "does not answer any more";
+        getContext().getLog().info("{} {}", party.name(), verb);
+      }
+    }
+  }
+}

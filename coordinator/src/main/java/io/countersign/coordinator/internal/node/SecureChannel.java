@@ -1,0 +1,163 @@
+package io.countersign.coordinator.internal.node;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import io.countersign.coordinator.CoordinatorSetup;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.time.NodeClock;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.EnvelopeOpener;
+import io.countersign.protocol.wire.EnvelopeSealer;
+import io.countersign.protocol.wire.Opening;
+import io.countersign.protocol.wire.Outbox;
+import io.countersign.protocol.wire.SealedEnvelope;
+import io.countersign.protocol.wire.ServerProtocol;
+import io.countersign.protocol.wire.WireException;
+import io.countersign.protocol.wire.WireMessage;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The one place where envelopes are opened and sealed, so that sequences have no gaps and no
+ * doubles (M7); what is for a device behind a message server is sealed for the device and, in that,
+ * for the message server (M8). The session keys are erased when it stops. What does not open is
+ * recorded and changes nothing else (I8).
+ */
+public final class SecureChannel extends AbstractBehavior<SecureChannel.Message> {
+  public sealed interface Message {}
+
+  /** An envelope from outside. */
+  public record Open(SealedEnvelope envelope) implements Message {}
+
+  /** A message to a party. */
+  public record Send(String to, WireMessage message) implements Message {}
+
+  /**
+   * A record of the ring to a node, unless that node has not announced that it reads it. A node
+   * that lacks a record is sent it again after its next status report.
+   */
+  record SendRecord(Send send, int formatVersion) implements Message {}
+
+  /** Asks for the format versions that nodes have announced. */
+  public record ShowVersions(ActorRef<Map<String, Integer>> replyTo) implements Message {}
+
+  /** Result of opening an envelope, sent to the parent. */
+  public sealed interface Notice {}
+
+  /** A decrypted and authenticated message. */
+  public record Arrived(String from, WireMessage message) implements Notice {}
+
+  /** An envelope that failed the named check. */
+  public record Unreadable(String check, String detail) implements Notice {}
+
+  private final NodeVersions versions = new NodeVersions();
+  private final Clock clock;
+  private final Ring ring;
+  private final EnvelopeOpener opener;
+  private final EnvelopeSealer sealer;
+  private final Outbox outbox;
+  private final InboundBudget intake;
+  private final ActorRef<Notice> parent;
+
+  private SecureChannel(
+      ActorContext<Message> context,
+      CoordinatorSetup setup,
+      InboundBudget intake,
+      ActorRef<Notice> parent) {
+    super(context);
+    this.ring = setup.ring();
+    this.clock = setup.clock();
+    this.opener =
+        new EnvelopeOpener(
+            setup.name(),
+            setup.ring(),
+            Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
+            setup.agreement(),
+            setup.clock());
+    this.sealer =
+        new EnvelopeSealer(
+            setup.name(),
+            setup.ring(),
+            setup.identity(),
+            setup.agreement(),
+            setup.clock(),
+            setup.random());
+    this.outbox = setup.outbox();
+    this.intake = intake;
+    this.parent = parent;
+  }
+
+  public static Behavior<Message> create(
+      CoordinatorSetup setup, InboundBudget intake, ActorRef<Notice> parent) {
+    return Behaviors.setup(context -> new SecureChannel(context, setup, intake, parent));
+  }
+
+  @Override
+  public Receive<Message> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Open.class, this::onReceived)
+        .onMessage(Send.class, this::onSend)
+        .onMessage(SendRecord.class, this::onSendRecord)
+        .onMessage(ShowVersions.class, this::onShowVersions)
+        .onSignal(PostStop.class, signal -> onStop())
+        .build();
+  }
+
+  private Behavior<Message> onReceived(Open message) {
+    intake.opened(message.envelope());
+    try {
+      EnvelopeOpener.Opened opened = opener.open(message.envelope());
+      if (isStatusReport(opened.message())) {
+        int version = Opening.claimedIn(message.envelope()).formatVersion();
+        versions.announced(opened.from(), version, NodeClock.monotonic(clock));
+      }
+      parent.tell(new Arrived(opened.from(), opened.message()));
+    } catch (WireException e) {
+      parent.tell(new Unreadable(e.check(), String.valueOf(e.getMessage())));
+    }
+    return this;
+  }
+
+  private static boolean isStatusReport(WireMessage message) {
+    return message instanceof DeviceProtocol.DeviceState
+        || message instanceof AgentProtocol.AgentState
+        || message instanceof ServerProtocol.ServerState;
+  }
+
+  private Behavior<Message> onSendRecord(SendRecord message) {
+    Send send = message.send();
+    return versions.reads(send.to(), message.formatVersion()) ? onSend(send) : this;
+  }
+
+  private Behavior<Message> onShowVersions(ShowVersions message) {
+    message.replyTo().tell(versions.known(NodeClock.monotonic(clock)));
+    return this;
+  }
+
+  private Behavior<Message> onSend(Send message) {
+    SealedEnvelope sealed = sealer.seal(message.to(), message.message());
+    Optional<Ring.Party> server = ring.messageServerOf(message.to());
+    if (server.isPresent() && message.message() instanceof DeviceProtocol toDevice) {
+      String name = server.get().name();
+      outbox.send(name, sealer.seal(name, ServerProtocol.Pass.of(toDevice, sealed)));
+    } else {
+      outbox.send(message.to(), sealed);
+    }
+    return this;
+  }
+
+  private Behavior<Message> onStop() {
+    opener.close();
+    sealer.close();
+    return this;
+  }
+}

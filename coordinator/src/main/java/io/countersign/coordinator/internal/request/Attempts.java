@@ -1,0 +1,289 @@
+package io.countersign.coordinator.internal.request;
+
+import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.Vote;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The part of a request that plans attempts, watches their deadlines and gives them up. */
+final class Attempts {
+  private static final int FAILURES_WITHOUT_PAUSE = 2;
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+
+  private static final String KEY_CHANGED = "the key's record changed since it was planned";
+
+  private Attempts() {}
+
+  /**
+   * Plans an attempt if t devices can be had, storing the approvals it rests on with it (one sync);
+   * ends the request if they never can.
+   */
+  static void plan(TransitionBuilder step) {
+    Planner planner = QuorumView.of(step).planner();
+    if (!planner.isPossible()) {
+      step.emit(new RequestEvent.Failed(whyImpossible(step, planner), step.seconds()));
+      return;
+    }
+    if (step.now().isBefore(step.progress().planNotBefore())) {
+      return;
+    }
+    ResolvedRequest resolved = step.resolved();
+    Optional<Planner.Choice> choice =
+        planner.choose(
+            resolved.record().phf(), resolved.spread(), step.limits().scheduling().near());
+    if (choice.isEmpty()) {
+      return;
+    }
+    if (!step.context().slot()) {
+      step.wantSlot();
+      return;
+    }
+    int attempt = step.stored().attempts() + 1 + step.progress().skip();
+    Quorums.store(step);
+    Planner.Choice chosen = choice.get();
+    SessionHeader header = resolved.header(attempt, chosen.row(), chosen.signers());
+    step.emit(
+        new RequestEvent.AttemptPlanned(
+            attempt,
+            resolved.mode().label(),
+            header.keyId().octets(),
+            header.epoch(),
+            chosen.row(),
+            chosen.signers(),
+            AttemptPlan.order(chosen.signers(), resolved.id(), attempt),
+            header.hash().octets(),
+            step.seconds()));
+    step.progress(step.progress().planned());
+    begin(step);
+  }
+
+  private static String whyImpossible(TransitionBuilder step, Planner planner) {
+    List<String> reasons = new ArrayList<>();
+    step.stored().excluded().values().stream()
+        .sorted(Comparator.comparingInt(RequestEvent.Exclusion::device))
+        .forEach(
+            e ->
+                reasons.add(
+                    step.resolved().nameOf(e.device())
+                        + (e.culprit() ? " gave a wrong value (" : " refuses (")
+                        + e.check()
+                        + ")"));
+    step.stored().declined().entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .forEach(e -> reasons.add(e.getKey() + " declined (" + e.getValue() + ")"));
+    return "fewer than "
+        + step.resolved().threshold()
+        + " devices can ever sign it: "
+        + String.join(", ", reasons)
+        + "; "
+        + planner.people(List.of(), List.of()).text();
+  }
+
+  /** Begins the attempt that the journal holds again; the devices answer as before. */
+  static void resume(TransitionBuilder step) {
+    RequestEvent.AttemptPlanned plan = step.stored().last().orElseThrow();
+    if (!header(step).hash().octets().equals(plan.header())) {
+      fail(step, KEY_CHANGED, List.of(), List.of());
+      return;
+    }
+    begin(step);
+  }
+
+  /** Ends an attempt whose header binds an earlier record of the key: no device signs under it. */
+  static void failIfKeyRevised(TransitionBuilder step) {
+    if (step.stored().running()
+        && step.resolved().key().record().version() > 1
+        && !header(step).hash().octets().equals(plan(step.stored()).header())) {
+      fail(step, KEY_CHANGED, List.of(), List.of());
+    }
+  }
+
+  private static void begin(TransitionBuilder step) {
+    List<Integer> signers = plan(step.stored()).signers();
+    Duration deadline =
+        step.limits()
+            .scheduling()
+            .voteDeadlines()
+            .getOrDefault(step.resolved().key().name(), step.limits().voteDeadline());
+    ask(step, new Phase.Voting(all(step, signers, deadline), Map.of()));
+  }
+
+  static RequestEvent.AttemptPlanned plan(RequestState stored) {
+    return stored.last().orElseThrow();
+  }
+
+  /** The running attempt's header. */
+  static SessionHeader header(TransitionBuilder step) {
+    RequestEvent.AttemptPlanned plan = plan(step.stored());
+    return step.resolved().header(plan.attempt(), plan.row(), plan.signers());
+  }
+
+  static Map<Integer, Pending> all(
+      TransitionBuilder step, List<Integer> signers, Duration deadline) {
+    Map<Integer, Pending> waiting = new HashMap<>();
+    signers.forEach(i -> waiting.put(i, Pending.from(step.now(), deadline)));
+    return waiting;
+  }
+
+  /** Enters a phase and asks everybody it waits for. */
+  static void ask(TransitionBuilder step, Phase phase) {
+    step.phase(phase);
+    phase.waiting().keySet().stream().sorted().forEach(i -> send(step, i));
+  }
+
+  private static void send(TransitionBuilder step, int device) {
+    step.effect(new RequestEffect.ToDevice(step.resolved().nameOf(device), question(step, device)));
+  }
+
+  /** What a device is asked in the present phase; the same whenever it is asked again. */
+  private static DeviceProtocol question(TransitionBuilder step, int device) {
+    RequestEvent.AttemptPlanned plan = plan(step.stored());
+    Octets id = step.resolved().id();
+    Phase phase = step.progress().phase();
+    if (phase instanceof Phase.Releasing p) {
+      return new DeviceProtocol.SignPartially(id, plan.attempt(), plan.header(), p.votes());
+    }
+    if (phase instanceof Phase.Chaining p) {
+      return new DeviceProtocol.SignHop(id, plan.attempt(), plan.header(), p.votes(), p.hops());
+    }
+    if (phase instanceof Phase.Proving p) {
+      return p.hops().isEmpty()
+          ? new DeviceProtocol.Prove(id, plan.attempt(), plan.header())
+          : new DeviceProtocol.ProveHop(
+              id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
+    }
+    return prepare(step, plan, device);
+  }
+
+  private static DeviceProtocol prepare(
+      TransitionBuilder step, RequestEvent.AttemptPlanned plan, int device) {
+    ResolvedRequest resolved = step.resolved();
+    List<String> approvals =
+        QuorumView.of(step).approvals(resolved.nameOf(device)).values().stream()
+            .limit(KeyRecord.MAX_QUORUM)
+            .map(approval -> approval.jws().text())
+            .toList();
+    return new DeviceProtocol.Prepare(
+        resolved.id(),
+        resolved.signed().jws().text(),
+        resolved.content().orElse(null),
+        new DeviceProtocol.Plan(
+            plan.attempt(), plan.mode(), plan.keyId(), plan.epoch(), plan.row(), plan.signers()),
+        plan.header(),
+        approvals);
+  }
+
+  /**
+   * Looks at the clock and at who is gone: asks once more half-way, gives the attempt up when a
+   * signer's deadline passed or it stopped answering probes. No answer is no blame (A3).
+   */
+  static void watch(TransitionBuilder step) {
+    Phase phase = step.progress().phase();
+    List<Integer> silent = new ArrayList<>();
+    Map<Integer, Pending> waiting = new HashMap<>(phase.waiting());
+    for (Map.Entry<Integer, Pending> entry : phase.waiting().entrySet()) {
+      Pending pending = entry.getValue();
+      int device = entry.getKey();
+      if (pending.isDue(step.now()) || step.health().lost(step.resolved().nameOf(device))) {
+        silent.add(device);
+      } else if (pending.isToResend(step.now())) {
+        waiting.put(device, pending.resent());
+        send(step, device);
+      }
+    }
+    step.phase(phase.waitingFor(waiting));
+    if (silent.isEmpty()) {
+      return;
+    }
+    if (phase instanceof Phase.Proving) {
+      silent.forEach(waiting::remove);
+      step.phase(phase.waitingFor(waiting));
+      Proofs.blameWhenAllAnswered(step);
+      return;
+    }
+    List<String> names = silent.stream().sorted().map(step.resolved()::nameOf).toList();
+    List<String> busy =
+        silent.stream()
+            .filter(i -> phase.waiting().containsKey(i) && phase.waiting().get(i).busy())
+            .sorted()
+            .map(step.resolved()::nameOf)
+            .toList();
+    fail(
+        step,
+        "no answer in time from "
+            + String.join(", ", names)
+            + (busy.isEmpty() ? "" : " (busy: " + String.join(", ", busy) + ")"),
+        List.of(),
+        names);
+  }
+
+  /**
+   * Gives the running attempt up; the next one is planned in the same step if it can be.
+   *
+   * @param reason one sentence
+   * @param excluded devices that this request does without from now on
+   * @param unresponsive names of devices that are not used for a while
+   */
+  static void fail(
+      TransitionBuilder step,
+      String reason,
+      List<RequestEvent.Exclusion> excluded,
+      List<String> unresponsive) {
+    int attempt = plan(step.stored()).attempt();
+    step.note("attempt " + attempt + " came to nothing: " + reason);
+    step.emit(new RequestEvent.AttemptFailed(attempt, reason, excluded, step.seconds()));
+    unresponsive.forEach(step::strike);
+    int failures = step.progress().failures() + 1;
+    Duration pause = pauseAfter(failures, step.limits());
+    step.progress(step.progress().failed(step.now().plus(pause)));
+  }
+
+  /** Longer and longer, and never for ever: an accepted request ends with its validity (I6). */
+  private static Duration pauseAfter(int failures, CoordinatorLimits limits) {
+    if (failures <= FAILURES_WITHOUT_PAUSE) {
+      return Duration.ZERO;
+    }
+    int more = failures - limits.attemptsBeforeLongPauses();
+    if (more < 0) {
+      return TransitionBuilder.backoff(
+          limits.retryMin(), limits.retryMax(), failures - FAILURES_WITHOUT_PAUSE);
+    }
+    Duration pause = limits.retryMax().multipliedBy(more + 1L);
+    return pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
+  }
+
+  /** A device gave a value that the coordinator itself found wrong. */
+  static void failBecauseOf(TransitionBuilder step, int culprit, String check) {
+    fail(
+        step,
+        step.resolved().nameOf(culprit) + " gave a wrong value (" + check + ")",
+        List.of(new RequestEvent.Exclusion(culprit, check, true)),
+        List.of());
+  }
+
+  /** Votes in the order of the signers. */
+  static List<Vote> inOrder(Map<Integer, Vote> votes) {
+    return votes.values().stream().sorted(Comparator.comparingInt(Vote::device)).toList();
+  }
+
+  /** Whether the device's identity key signed these octets. */
+  static boolean signedBy(TransitionBuilder step, int device, Octets octets, Octets signature) {
+    return step.ring()
+        .party(step.resolved().nameOf(device))
+        .filter(p -> p.verify(octets.toByteArray(), signature.toByteArray()))
+        .isPresent();
+  }
+}

@@ -1,0 +1,234 @@
+package io.countersign.coordinator.internal.request;
+
+import io.countersign.coordinator.internal.combine.CombineOutcome;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.thresholdrsa.Culprit;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignedOctets;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.Vote;
+import io.countersign.protocol.wire.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The part of a request that reads what the signers of the running attempt answer. */
+final class DeviceReplyHandler {
+  /** As many numbers as a device remembers of one request. */
+  private static final int USED_SKIP = 64;
+
+  private static final long BUSY_PAUSE_MIN_MILLIS = 20;
+  private static final long BUSY_PAUSE_MAX_MILLIS = 1000;
+
+  private DeviceReplyHandler() {}
+
+  /** An answer of a device. What does not belong to the running attempt is passed over. */
+  static void on(TransitionBuilder step, String from, DeviceProtocol message) {
+    if (message instanceof DeviceProtocol.Voted m) {
+      signer(step, from, m.attempt(), m.header(), m.device()).ifPresent(i -> onVoted(step, i, m));
+    } else if (message instanceof DeviceProtocol.PartiallySigned m) {
+      signer(step, from, m.attempt(), m.header(), m.device())
+          .ifPresent(i -> ParallelRound.onPartial(step, i, m));
+    } else if (message instanceof DeviceProtocol.HopSigned m) {
+      signer(step, from, m.attempt(), m.header(), m.hop().device())
+          .ifPresent(i -> SerialRound.onHop(step, i, m));
+    } else if (message instanceof DeviceProtocol.Proved m) {
+      signer(step, from, m.attempt(), m.header(), m.device())
+          .ifPresent(i -> Proofs.onProof(step, i, m));
+    } else if (message instanceof DeviceProtocol.Refused m) {
+      waitedFor(step, from, m.attempt()).ifPresent(i -> onRefused(step, i, m.refusal()));
+    }
+  }
+
+  private static Optional<Integer> signer(
+      TransitionBuilder step, String from, int attempt, Octets header, int claimed) {
+    if (step.isIdle()) {
+      return Optional.empty();
+    }
+    RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());
+    if (plan.attempt() != attempt || !plan.header().equals(header)) {
+      return Optional.empty();
+    }
+    Optional<Integer> index = step.resolved().key().indexOf(from).filter(plan.signers()::contains);
+    if (index.isPresent() && index.get() != claimed) {
+      step.note(from + " answered as device " + claimed + ", it is device " + index.get());
+      return Optional.empty();
+    }
+    return index;
+  }
+
+  private static Optional<Integer> waitedFor(TransitionBuilder step, String from, int attempt) {
+    if (step.isIdle() || Attempts.plan(step.stored()).attempt() != attempt) {
+      return Optional.empty();
+    }
+    return step.resolved()
+        .key()
+        .indexOf(from)
+        .filter(step.progress().phase().waiting()::containsKey);
+  }
+
+  private static void onVoted(TransitionBuilder step, int device, DeviceProtocol.Voted message) {
+    if (!(step.progress().phase() instanceof Phase.Voting phase)
+        || !phase.waiting().containsKey(device)) {
+      return;
+    }
+    HeaderHash header = new HeaderHash(message.header());
+    if (!Attempts.signedBy(step, device, SignedOctets.vote(header, device), message.signature())) {
+      Attempts.failBecauseOf(step, device, "vote:signature");
+      return;
+    }
+    Phase.Voting next =
+        new Phase.Voting(
+            With.out(phase.waiting(), device),
+            With.entry(phase.votes(), device, new Vote(device, message.signature())));
+    step.phase(next);
+    if (!next.waiting().isEmpty()) {
+      return;
+    }
+    List<Vote> votes = Attempts.inOrder(next.votes());
+    if (step.resolved().mode() == SigningMode.PARALLEL) {
+      ParallelRound.release(step, votes);
+    } else {
+      SerialRound.next(step, votes, List.of());
+    }
+  }
+
+  /**
+   * A signer will not do its part. It speaks for itself alone: no other device suffers from what it
+   * says, unless the coordinator finds the same.
+   */
+  private static void onRefused(TransitionBuilder step, int device, Refusal refusal) {
+    Phase phase = step.progress().phase();
+    if (refusal.code() == Refusal.Code.BUSY) {
+      onBusy(step, device, refusal);
+      return;
+    }
+    if (phase instanceof Phase.Proving) {
+      Proofs.withoutProof(step, device);
+      return;
+    }
+    String name = step.resolved().nameOf(device);
+    String reason = name + " refused: " + refusal.check() + ": " + refusal.detail();
+    boolean unwilling =
+        refusal.code() == Refusal.Code.BAD_REQUEST
+            || (refusal.code() == Refusal.Code.NOT_AUTHORIZED && refusal.need() == 0);
+    // A device that voted has taken the request; what it dislikes later is the attempt. One that
+    // has
+    // just come back may not know the ring's latest record yet, and dislike what that changed.
+    boolean forGood =
+        unwilling
+            && phase instanceof Phase.Voting
+            && !step.health().isBehind(name, step.ring().sequence());
+    if (forGood) {
+      Attempts.fail(
+          step,
+          reason,
+          List.of(new RequestEvent.Exclusion(device, refusal.check(), false)),
+          List.of());
+    } else if (refusal.code() == Refusal.Code.BAD_CONTRIBUTION
+        && phase instanceof Phase.Chaining chaining
+        && !chaining.hops().isEmpty()) {
+      step.note(reason);
+      SerialRound.onAccusation(step, device, chaining);
+    } else if (refusal.code() == Refusal.Code.ATTEMPT_USED) {
+      onUsed(step, name, reason);
+    } else {
+      Attempts.fail(step, reason, List.of(), List.of(name));
+    }
+  }
+
+  /**
+   * The device has another attempt of that number, left over from another life of a coordinator: a
+   * higher number will do. One device's word moves on by one number and counts as a failure when it
+   * is repeated; what several devices say is believed, and many numbers are passed over at once,
+   * since a coordinator that was not honest may have used them up.
+   */
+  private static void onUsed(TransitionBuilder step, String device, String reason) {
+    TransientState before = step.progress();
+    boolean first = !before.used().contains(device) && !before.strikes().containsKey(device);
+    boolean others = before.used().stream().anyMatch(name -> !name.equals(device));
+    step.progress(before.withUsed(device, others ? USED_SKIP : 0));
+    Attempts.fail(step, reason, List.of(), first ? List.of() : List.of(device));
+  }
+
+  private static void onBusy(TransitionBuilder step, int device, Refusal refusal) {
+    Phase phase = step.progress().phase();
+    Pending pending = phase.waiting().get(device);
+    if (pending == null) {
+      return;
+    }
+    long pause =
+        Math.max(
+            BUSY_PAUSE_MIN_MILLIS, Math.min(refusal.retryAfterMillis(), BUSY_PAUSE_MAX_MILLIS));
+    Pending later = pending.later(step.now(), Duration.ofMillis(pause));
+    step.phase(phase.waitingFor(With.entry(phase.waiting(), device, later)));
+  }
+
+  /** What a computation of the running attempt found. */
+  static void onComputed(TransitionBuilder step, int attempt, CombineOutcome outcome) {
+    if (step.isIdle() || Attempts.plan(step.stored()).attempt() != attempt) {
+      return;
+    }
+    Phase phase = step.progress().phase();
+    if (outcome instanceof CombineOutcome.Combined
+        && step.resolved().whyOver(step.ring()).isPresent()) {
+      // Its key or requester went while it was combined: what comes next ends the request.
+      step.phase(new Phase.Idle());
+    } else if (outcome instanceof CombineOutcome.Combined combined
+        && phase instanceof Phase.Combining values) {
+      step.resolved()
+          .ringRecord(combined.signature().octets())
+          .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));
+      step.emit(
+          new RequestEvent.Signed(
+              attempt,
+              Attempts.plan(step.stored()).header(),
+              combined.signature().octets(),
+              values.votes(),
+              values.partials(),
+              values.hops(),
+              "",
+              "",
+              step.seconds()));
+      step.phase(new Phase.Idle());
+    } else if (outcome instanceof CombineOutcome.NeedsProofs
+        && phase instanceof Phase.Combining values) {
+      ParallelRound.prove(step, values);
+    } else if (outcome instanceof CombineOutcome.Blamed blamed) {
+      onBlamed(step, phase instanceof Phase.Blaming b ? b.accuser() : 0, blamed);
+    } else if (outcome instanceof CombineOutcome.Broken broken) {
+      Attempts.fail(step, broken.detail(), List.of(), List.of());
+    }
+  }
+
+  private static void onBlamed(TransitionBuilder step, int accuser, CombineOutcome.Blamed blamed) {
+    ResolvedRequest resolved = step.resolved();
+    List<RequestEvent.Exclusion> excluded = new ArrayList<>();
+    List<String> reasons = new ArrayList<>();
+    for (Culprit culprit : blamed.culprits()) {
+      excluded.add(new RequestEvent.Exclusion(culprit.device(), culprit.check(), true));
+      reasons.add(
+          resolved.nameOf(culprit.device()) + " gave a wrong value (" + culprit.check() + ")");
+    }
+    List<String> unresponsive =
+        new ArrayList<>(blamed.unproven().stream().map(resolved::nameOf).toList());
+    unresponsive.forEach(name -> reasons.add(name + " gave no proof"));
+    if (reasons.isEmpty() && accuser != 0) {
+      unresponsive.add(resolved.nameOf(accuser));
+      reasons.add(resolved.nameOf(accuser) + " accused others, and their proofs hold");
+    }
+    if (reasons.isEmpty()) {
+      // Nobody is blamed on squares alone (CRYPTO.md A22), and the same devices would fail again.
+      List<Integer> signers = Attempts.plan(step.stored()).signers();
+      String resting = resolved.nameOf(signers.get(step.progress().failures() % signers.size()));
+      unresponsive.add(resting);
+      reasons.add("the signature is wrong and all proofs hold, next without " + resting);
+    }
+    Attempts.fail(step, String.join(", ", reasons), excluded, unresponsive);
+  }
+}

@@ -1,0 +1,97 @@
+package io.countersign.coordinator.internal.request;
+
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.health.LatencyEstimator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The part of a request that does not wait for a device that is much slower than it usually is:
+ * when it is the last of an attempt that is waited for, the people of other devices are asked, and
+ * once other t are ready, a new attempt is planned with them. Until then the slow one may still
+ * answer. Once in a request's life at most; a deadline that passed is {@link Attempts#watch}.
+ */
+final class Hedging {
+  private Hedging() {}
+
+  static void watch(TransitionBuilder step) {
+    Optional<Map.Entry<Integer, Pending>> last = last(step);
+    if (last.isEmpty()) {
+      return;
+    }
+    int device = last.get().getKey();
+    Pending pending = last.get().getValue();
+    if (!pending.slow()) {
+      if (slowAt(step, device, pending).filter(at -> !step.now().isBefore(at)).isEmpty()) {
+        return;
+      }
+      step.saw(seen(step, step.progress().phase(), device, pending, /* late= */ true));
+      step.phase(step.progress().phase().waitingFor(Map.of(device, pending.tooSlow())));
+    }
+    if (step.quorumView().planner().canDoWithout(device)) {
+      String name = step.resolved().nameOf(device);
+      Attempts.fail(step, name + " is much slower than it usually is", List.of(), List.of(name));
+    }
+  }
+
+  /** Whether a device is found to be slow, and others may be needed. */
+  static boolean wantsOthers(TransitionBuilder step) {
+    return step.progress().phase().waiting().values().stream().anyMatch(Pending::slow);
+  }
+
+  /** When the one that is waited for will have taken too long. */
+  static Optional<Instant> next(TransitionBuilder step) {
+    return last(step)
+        .filter(last -> !last.getValue().slow())
+        .flatMap(last -> slowAt(step, last.getKey(), last.getValue()));
+  }
+
+  /**
+   * A device answered: how long that took is remembered for others.
+   *
+   * @param before the phase in which it was asked
+   */
+  static void answered(TransitionBuilder step, Phase before, String from) {
+    Phase after = step.progress().phase();
+    int device = step.resolved().key().indexOf(from).orElse(0);
+    Pending asked = before.waiting().get(device);
+    boolean waited =
+        after.getClass().equals(before.getClass()) && after.waiting().containsKey(device);
+    if (asked != null && !step.isIdle() && !waited) {
+      step.saw(seen(step, before, device, asked, /* late= */ false));
+    }
+  }
+
+  /** The only signer whose answer is missing, where the attempt may be given up for that. */
+  private static Optional<Map.Entry<Integer, Pending>> last(TransitionBuilder step) {
+    Phase phase = step.progress().phase();
+    boolean may = !(phase instanceof Phase.Proving) && step.progress().failures() == 0;
+    return may && phase.waiting().size() == 1
+        ? phase.waiting().entrySet().stream().findFirst()
+        : Optional.empty();
+  }
+
+  private static Optional<Instant> slowAt(TransitionBuilder step, int device, Pending pending) {
+    LatencyEstimator latencies = step.context().latencies();
+    return latencies.mayHedge()
+        ? latencies
+            .slowThreshold(kind(step, step.progress().phase(), device))
+            .map(time -> pending.asked().plus(time))
+        : Optional.empty();
+  }
+
+  private static LatencyEstimator.Sample seen(
+      TransitionBuilder step, Phase phase, int device, Pending pending, boolean late) {
+    Duration took = Duration.between(pending.asked(), step.now());
+    return new LatencyEstimator.Sample(kind(step, phase, device), took, late, step.now());
+  }
+
+  private static LatencyEstimator.Kind kind(TransitionBuilder step, Phase phase, int device) {
+    ResolvedRequest resolved = step.resolved();
+    return new LatencyEstimator.Kind(
+        resolved.nameOf(device), resolved.key().name(), phase.getClass().getSimpleName());
+  }
+}

@@ -1,0 +1,102 @@
+package io.countersign.coordinator.internal.request;
+
+import io.countersign.coordinator.internal.combine.CombineJob;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.PartialSignature;
+import io.countersign.protocol.thresholdrsa.SignedOctets;
+import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
+import io.countersign.protocol.wire.DeviceProtocol.Vote;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** An attempt in parallel mode after its votes (CRYPTO.md 3.2, A3). */
+final class ParallelRound {
+  private ParallelRound() {}
+
+  static void release(TransitionBuilder step, List<Vote> votes) {
+    List<Integer> signers = Attempts.plan(step.stored()).signers();
+    Attempts.ask(
+        step,
+        new Phase.Releasing(
+            votes, Attempts.all(step, signers, step.limits().partialDeadline()), Map.of()));
+  }
+
+  static void onPartial(TransitionBuilder step, int device, PartiallySigned message) {
+    if (!(step.progress().phase() instanceof Phase.Releasing phase)) {
+      return;
+    }
+    RequestEvent.Partial partial =
+        new RequestEvent.Partial(device, message.y(), message.signature());
+    RequestEvent.Partial before = phase.partials().get(device);
+    if (before != null && before.y().equals(partial.y())) {
+      return;
+    }
+    try {
+      PartialSignature value =
+          PartialSignature.decode(step.resolved().record(), device, partial.y());
+      if (!Attempts.signedBy(
+          step,
+          device,
+          SignedOctets.partial(step.resolved().record(), Attempts.header(step).hash(), value),
+          partial.signature())) {
+        Attempts.failBecauseOf(step, device, "partial:signature");
+        return;
+      }
+    } catch (CheckFailed e) {
+      Attempts.failBecauseOf(step, device, e.check());
+      return;
+    }
+    if (before != null) {
+      // Two different signed y for one H prove cheating (A3).
+      Attempts.failBecauseOf(step, device, "partial:two");
+      return;
+    }
+    Phase.Releasing next =
+        new Phase.Releasing(
+            phase.votes(),
+            With.out(phase.waiting(), device),
+            With.entry(phase.partials(), device, partial));
+    step.phase(next);
+    if (next.waiting().isEmpty()) {
+      combine(step, next);
+    }
+  }
+
+  private static void combine(TransitionBuilder step, Phase.Releasing phase) {
+    List<RequestEvent.Partial> partials =
+        phase.partials().values().stream()
+            .sorted(Comparator.comparingInt(RequestEvent.Partial::device))
+            .toList();
+    step.phase(new Phase.Combining(phase.votes(), partials, List.of()));
+    compute(
+        step,
+        new CombineJob.Combine(step.resolved(), Attempts.header(step), values(step, partials)));
+  }
+
+  /** Some partial signature is wrong: only now is anybody asked for a proof. */
+  static void prove(TransitionBuilder step, Phase.Combining phase) {
+    List<Integer> signers = Attempts.plan(step.stored()).signers();
+    Attempts.ask(
+        step,
+        new Phase.Proving(
+            phase.partials(),
+            List.of(),
+            0,
+            Attempts.all(step, signers, step.limits().partialDeadline()),
+            Map.of()));
+  }
+
+  static void compute(TransitionBuilder step, CombineJob job) {
+    step.effect(new RequestEffect.Compute(Attempts.plan(step.stored()).attempt(), job));
+  }
+
+  static List<PartialSignature> values(
+      TransitionBuilder step, List<RequestEvent.Partial> partials) {
+    return partials.stream()
+        .map(p -> PartialSignature.decode(step.resolved().record(), p.device(), p.y()))
+        .toList();
+  }
+}

@@ -1,0 +1,243 @@
+package io.countersign.coordinator.internal.request;
+
+import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.health.LatencyEstimator;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The life of one request, as a pure function: {@code step(state, input) -> (state, events,
+ * effects)}. No effect leaves before the events of its step are stored and synced.
+ *
+ * <p>Transitions. A request is <em>collecting</em> or <em>waiting</em> while no attempt runs; a
+ * running attempt is <em>voting</em>, then <em>releasing</em> (parallel) or <em>chaining</em>
+ * (serial), then <em>combining</em>, and after a failure there <em>proving</em> and
+ * <em>blaming</em>.
+ *
+ * <pre>
+ *  line  from        input                              to            events and effects
+ *   1    (nothing)   submitted                          collecting    Accepted; agents are asked
+ *   2    any         submitted again                    same          nothing
+ *   3    any open    approval, does not verify          same          note
+ *   4    collecting  approval, device's quorum full     collecting    ApprovalsGathered after a while
+ *   5    collecting  approval, t quorums full           voting        ApprovalsGathered, AttemptPlanned; Prepare to t
+ *   6    collecting  decline, for now                   collecting    asked again after a pause
+ *   7    collecting  decline, for good                  collecting    AgentDeclined
+ *   8    collecting  decline, t can no more agree       refused       AgentDeclined, Failed
+ *   9    waiting     tick, t devices are there again    voting        AttemptPlanned; Prepare to t
+ *  10    voting      vote                               voting        nothing
+ *  11    voting      last vote, parallel                releasing     SignPartially to t
+ *  12    voting      last vote, serial                  chaining      SignHop to the first
+ *  13    voting      vote, signature wrong              voting/wait   AttemptFailed (excluded), next plan
+ *  14    asking      tick, half of a deadline           same          the question once more
+ *  15    asking      tick, deadline or device lost      voting/wait   AttemptFailed, next plan without it
+ *  16    asking      refused: busy                      same          asked again after its pause, until its deadline
+ *  17    asking      refused: attempt used              voting        AttemptFailed, next plan, of a higher number;
+ *                    once more, the same device         voting/wait   AttemptFailed, next plan without it
+ *  18    asking      refused: not ready, expired, too   voting/wait   AttemptFailed, next plan without it
+ *                    few approvals; after its vote
+ *                    anything else
+ *  19    voting      refused: bad request, policy       voting/wait   AttemptFailed (excluded), next plan
+ *  20    releasing   partial signature                  releasing     nothing
+ *  21    releasing   last partial signature             combining     combine
+ *  22    releasing   wrong length, wrong signature,     voting/wait   AttemptFailed (excluded), next plan
+ *                    a second value
+ *  23    chaining    hop                                chaining      SignHop to the next
+ *  24    chaining    last hop                           combining     finish
+ *  25    chaining    wrong length, wrong signature      voting/wait   AttemptFailed (excluded), next plan
+ *  26    chaining    refused: bad contribution          blaming       verify all proofs
+ *                    the same by the last device        proving       ProveHop to the one before
+ *  27    combining   signature                          signed        Signed
+ *  28    combining   culprits known at once             voting/wait   AttemptFailed (excluded), next plan
+ *  29    combining   some value is wrong                proving       Prove to t
+ *  30    proving     last proof, refusal or deadline    blaming       blame
+ *  31    blaming     culprits                           voting/wait   AttemptFailed (excluded), next plan
+ *  32    blaming     no proof, or accuser was wrong     voting/wait   AttemptFailed, next plan without it
+ *                    no culprit: all proofs hold        voting/wait   AttemptFailed, next plan without one of them
+ *  33    any open    fewer than t can ever sign         refused       Failed
+ *  34    any idle    tick, pause after failures over    voting        AttemptPlanned, however many failed
+ *  35    any open    validity over                      expired       Expired
+ *  36    any open    resumed, an attempt was running    voting        Prepare to t, same attempt
+ *  37    any open    resumed, none was running          collecting    missing agents are asked
+ *  38    any open    answer of another attempt, phase   same          nothing
+ *                    or device
+ *  39    ended       anything                           same          nothing
+ *  40    any idle    t quorums full, no slot free       same          wants a slot
+ *  41    any open    agents to be sent the document,    same          wants to ask
+ *                    too many copies on their way
+ *  42    any open    requester revoked, or what is to   refused       Failed
+ *                    be signed is no next record
+ *  43    any open    a person approved                  as 4 to 5     ApprovalsGathered at once
+ *  44    any open    a person refused                   as 7 to 8     Dissented
+ *  45    collecting  a person took his yes back         collecting    Dissented; he is not asked again
+ *  46    any open    its requester cancels it           refused       Failed
+ *  47    asking      tick, the last one is much slower  same          people of other devices are asked
+ *                    than usual, no other t are ready
+ *  48    asking      the same, other t are ready        voting        AttemptFailed, next plan without it
+ *  49    (nothing)   submitted with approvals           as 4 to 5     Accepted, ApprovalsGathered; who lacks is asked
+ *  50    any open    its key was revised during an      voting/wait   AttemptFailed, next plan; Failed if the key
+ *                    attempt                                          no longer allows it
+ * </pre>
+ *
+ * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
+ * 30, and there are no lines 47 and 48. Excluded is for ever, other failures rest a device until it
+ * answers probes again and its pause is over.
+ */
+public final class RequestCore {
+  static final String CANCELLED = "its requester cancelled it";
+
+  private final Ring ring;
+  private final CoordinatorLimits limits;
+
+  public RequestCore(Ring ring, CoordinatorLimits limits) {
+    this.ring = ring;
+    this.limits = limits;
+  }
+
+  /**
+   * What came of a step.
+   *
+   * @param stored the state after the events
+   * @param progress the rest of the state
+   * @param quorumView what both mean
+   * @param events to be stored, all or none
+   * @param effects to be carried out after that, in order
+   * @param wantsSlot whether an attempt waits for its turn alone
+   * @param wantsToAsk whether copies of its document for agents wait for their turn
+   * @param seen how long devices took, for other requests to know
+   * @param wake when a {@link RequestInput.Tick} is due at the latest, by the {@code
+   *     MonotonicClock}
+   */
+  public record Step(
+      RequestState stored,
+      TransientState progress,
+      QuorumView quorumView,
+      List<RequestEvent> events,
+      List<RequestEffect> effects,
+      boolean wantsSlot,
+      boolean wantsToAsk,
+      List<LatencyEstimator.Sample> seen,
+      Optional<Instant> wake) {
+    public Step {
+      seen = List.copyOf(seen);
+      events = List.copyOf(events);
+      effects = List.copyOf(effects);
+    }
+  }
+
+  public Ring ring() {
+    return ring;
+  }
+
+  public CoordinatorLimits limits() {
+    return limits;
+  }
+
+  /** Takes one step. */
+  public Step step(
+      RequestState stored, TransientState progress, RequestInput input, StepContext context) {
+    TransitionBuilder step =
+        new TransitionBuilder(ring, limits, stored.revised(ring), progress, context);
+    Attempts.failIfKeyRevised(step);
+    if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
+      step.emit(
+          new RequestEvent.Accepted(
+              submitted.request().jws().text(), submitted.content().orElse(null), step.seconds()));
+      Quorums.enclosed(step, submitted.approvals());
+    } else if (step.isOpen()) {
+      take(step, input);
+    }
+    if (step.isOpen()) {
+      settle(step, input);
+    }
+    TransientState left = step.isOpen() ? step.progress() : TransientState.NONE;
+    return new Step(
+        step.stored(),
+        left,
+        step.quorumView().after(step.stored(), left),
+        step.events(),
+        step.effects(),
+        step.wantsSlot(),
+        step.isOpen() && step.wantsToAsk(),
+        step.seen(),
+        step.isOpen() ? Optional.of(wake(step)) : Optional.empty());
+  }
+
+  private static void take(TransitionBuilder step, RequestInput input) {
+    if (input instanceof RequestInput.FromDevice m) {
+      Phase before = step.progress().phase();
+      DeviceReplyHandler.on(step, m.device(), m.message());
+      Hedging.answered(step, before, m.device());
+    } else if (input instanceof RequestInput.FromAgents m) {
+      ApprovalCollector.on(step, m.node(), m.message());
+    } else if (input instanceof RequestInput.Decided m) {
+      Decisions.take(step, m.event());
+    } else if (input instanceof RequestInput.Cancelled) {
+      step.emit(new RequestEvent.Failed(CANCELLED, step.seconds()));
+    } else if (input instanceof RequestInput.Computed m) {
+      DeviceReplyHandler.onComputed(step, m.attempt(), m.outcome());
+    } else if (input instanceof RequestInput.Resumed && step.stored().running()) {
+      Attempts.resume(step);
+    }
+  }
+
+  /** What follows from the state and the world. */
+  private static void settle(TransitionBuilder step, RequestInput input) {
+    if (step.expiryClock().getEpochSecond() > step.resolved().request().notAfter()) {
+      step.emit(new RequestEvent.Expired(step.seconds()));
+      return;
+    }
+    Optional<String> over = step.resolved().whyOver(step.ring());
+    if (over.isPresent()) {
+      step.emit(new RequestEvent.Failed(over.get(), step.seconds()));
+      return;
+    }
+    if (ApprovalCollector.awaitsMore(step, input)) {
+      Quorums.flush(step);
+      return;
+    }
+    Attempts.watch(step);
+    Hedging.watch(step);
+    if (step.isIdle()) {
+      Attempts.plan(step);
+    }
+    if (step.isOpen()) {
+      Quorums.flush(step);
+      ApprovalCollector.ask(step);
+    }
+  }
+
+  private static Instant wake(TransitionBuilder step) {
+    TransientState progress = step.progress();
+    List<Instant> times = new ArrayList<>();
+    Instant validityOver = Instant.ofEpochSecond(step.resolved().request().notAfter() + 1);
+    times.add(step.now().plus(Duration.between(step.expiryClock(), validityOver)));
+    progress.flushAt().ifPresent(times::add);
+    QuorumView quorumView = QuorumView.of(step);
+    if (!step.wantsToAsk()) {
+      times.addAll(ApprovalCollector.nextAsks(step));
+    }
+    if (!progress.copies().isEmpty()) {
+      times.add(progress.copiesUntil());
+    }
+    if (step.isIdle()) {
+      if (step.now().isBefore(progress.planNotBefore())) {
+        times.add(progress.planNotBefore());
+      }
+      Instant nextProbe = step.now().plus(step.limits().probeInterval());
+      quorumView
+          .restEnds()
+          .ifPresent(ends -> times.add(ends.isAfter(nextProbe) ? ends : nextProbe));
+    }
+    progress.phase().waiting().values().forEach(pending -> times.add(pending.next()));
+    Hedging.next(step).ifPresent(times::add);
+    return Collections.min(times);
+  }
+}

@@ -1,0 +1,141 @@
+package io.countersign.coordinator.internal.request;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/** Makes a request's view from its state. Pure. */
+public final class RequestViews {
+  private final Ring ring;
+
+  public RequestViews(Ring ring) {
+    this.ring = ring;
+  }
+
+  /** The view of a request that was accepted, in its situation. */
+  public RequestView of(RequestState stored, TransientState progress, QuorumView quorumView) {
+    ResolvedRequest resolved = stored.resolved();
+    SigningRequest request = resolved.request();
+    Planner planner = quorumView.planner();
+    String state = state(stored, progress, planner, resolved);
+    boolean waits = state.equals(RequestView.COLLECTING) || state.equals(RequestView.WAITING);
+    return new RequestView(
+        resolved.id().hex(),
+        request.name(),
+        request.key(),
+        request.alg(),
+        resolved.mode().label(),
+        request.digest(),
+        request.size(),
+        request.requester(),
+        state,
+        planner.people(approved(stored, quorumView), declined(stored, progress)),
+        planner.devices(),
+        waits ? missing(quorumView) : "",
+        stored.isOpen() ? planner.canSucceed() : state.equals(RequestView.SIGNED),
+        stored.attempts(),
+        stored.running() || state.equals(RequestView.SIGNED) ? stored.signerNames() : List.of(),
+        culprits(stored, resolved),
+        reason(stored),
+        stored.accepted(),
+        request.notAfter(),
+        ended(stored),
+        "");
+  }
+
+  private static String missing(QuorumView quorumView) {
+    String missing = quorumView.planner().missing();
+    List<String> people = quorumView.waitsFor();
+    return people.isEmpty() ? missing : missing + "; waits for " + String.join(", ", people);
+  }
+
+  private static String state(
+      RequestState stored, TransientState progress, Planner planner, ResolvedRequest resolved) {
+    if (stored.ending().isPresent()) {
+      RequestEvent ending = stored.ending().get();
+      if (ending instanceof RequestEvent.Signed) {
+        return RequestView.SIGNED;
+      }
+      return ending instanceof RequestEvent.Expired ? RequestView.EXPIRED : RequestView.REFUSED;
+    }
+    PerfectHashFamily family = resolved.record().phf();
+    if (!(progress.phase() instanceof Phase.Idle)
+        || stored.running()
+        || planner.choose(family, 0, Set.of()).isPresent()) {
+      return RequestView.SIGNING;
+    }
+    return planner.approvalsComplete() ? RequestView.WAITING : RequestView.COLLECTING;
+  }
+
+  private static List<String> approved(RequestState stored, QuorumView quorumView) {
+    List<String> names = new ArrayList<>();
+    for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
+      names.addAll(quorumView.approvals(device.name()).keySet());
+    }
+    return names;
+  }
+
+  private List<RequestView.DeclinedView> declined(RequestState stored, TransientState progress) {
+    List<RequestView.DeclinedView> all = new ArrayList<>();
+    stored.declined().forEach((agent, reason) -> all.add(declined(agent, true, reason)));
+    progress
+        .asks()
+        .forEach(
+            (agent, ask) ->
+                ask.declined()
+                    .filter(reason -> !stored.declined().containsKey(agent))
+                    .ifPresent(reason -> all.add(declined(agent, false, reason))));
+    all.sort(Comparator.comparing(RequestView.DeclinedView::agent));
+    return all;
+  }
+
+  private RequestView.DeclinedView declined(String agent, boolean lasting, String reason) {
+    String device = ring.agent(agent).map(Ring.Agent::device).orElse("");
+    return new RequestView.DeclinedView(agent, device, lasting, reason);
+  }
+
+  private static List<RequestView.CulpritView> culprits(
+      RequestState stored, ResolvedRequest resolved) {
+    return stored.excluded().values().stream()
+        .filter(RequestEvent.Exclusion::culprit)
+        .sorted(Comparator.comparingInt(RequestEvent.Exclusion::device))
+        .map(e -> new RequestView.CulpritView(resolved.nameOf(e.device()), e.check()))
+        .toList();
+  }
+
+  private static String reason(RequestState stored) {
+    if (stored.ending().isEmpty()) {
+      return "";
+    }
+    RequestEvent ending = stored.ending().get();
+    if (ending instanceof RequestEvent.Failed failed) {
+      return failed.reason();
+    }
+    return ending instanceof RequestEvent.Expired
+        ? "its validity ended before it was signed; submit a new request"
+        : "";
+  }
+
+  private static long ended(RequestState stored) {
+    if (stored.ending().isEmpty()) {
+      return 0;
+    }
+    RequestEvent ending = stored.ending().get();
+    if (ending instanceof RequestEvent.Signed signed) {
+      return signed.at();
+    }
+    if (ending instanceof RequestEvent.Failed failed) {
+      return failed.at();
+    }
+    return ending instanceof RequestEvent.Expired expired ? expired.at() : 0;
+  }
+}

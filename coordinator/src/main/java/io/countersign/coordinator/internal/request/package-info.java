@@ -1,0 +1,20 @@
+/**
+ * The state machine of one signing request: no actors, threads or I/O. Start at the transition
+ * table in {@code RequestCore}.
+ *
+ * <ul>
+ *   <li>A step takes a {@code RequestInput} and a {@code StepContext}, and collects events and
+ *       {@code RequestEffect}s in a {@code TransitionBuilder}. State that is not journaled is in
+ *       {@code TransientState}.
+ *   <li>Approvals: {@code ApprovalCollector}, {@code Decisions}, {@code Quorums}, {@code
+ *       QuorumView}.
+ *   <li>Choosing signers: {@code Planner}, {@code Candidate}, {@code Hedging}.
+ *   <li>Running an attempt: {@code Attempts}, {@code Phase}, {@code DeviceReplyHandler}, then
+ *       {@code ParallelRound} or {@code SerialRound}, and {@code Proofs} after a wrong value.
+ *   <li>{@code RequestViews} renders the state for clients.
+ * </ul>
+ */
+@NullMarked
+package io.countersign.coordinator.internal.request;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package io.countersign.coordinator.internal.status;
+
+import io.countersign.coordinator.CountsView;
+import io.countersign.coordinator.internal.health.Health;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** How fresh is what a coordinator knows of the ring's nodes, for metrics. Pure. */
+final class Ages {
+  private Ages() {}
+
+  /** Of every device and agents' node that is not revoked, by the {@code MonotonicClock}. */
+  static List<CountsView.NodeAges> of(Ring ring, HealthBoard board, Instant now) {
+    return Stream.of(Role.DEVICE, Role.AGENTS)
+        .flatMap(role -> ring.inForce(role).stream())
+        .map(party -> of(party, board, now))
+        .toList();
+  }
+
+  private static CountsView.NodeAges of(Ring.Party party, HealthBoard board, Instant now) {
+    Optional<Health.Device> device = board.latest().device(party.name());
+    Optional<Instant> answer =
+        device
+            .map(Health.Device::lastAnswer)
+            .or(() -> board.latest().node(party.name()).map(Health.Node::lastAnswer));
+    Optional<Instant> head = Optional.ofNullable(board.headsReported().get(party.name()));
+    long beats =
+        device
+            .filter(d -> d.state().silentMillis() >= 0)
+            .map(d -> d.state().silentMillis() + millis(d.lastAnswer(), now))
+            .orElse(-1L);
+    return new CountsView.NodeAges(
+        party.name(),
+        party.role().label(),
+        answer.map(at -> millis(at, now)).orElse(-1L),
+        head.map(at -> millis(at, now)).orElse(-1L),
+        beats);
+  }
+
+  /** Party to when its TLS certificate ends, seconds since 1970; of those that are not revoked. */
+  static Map<String, Long> certificates(Ring ring) {
+    return ring.parties().stream()
+        .filter(party -> !party.revoked())
+        .collect(
+            Collectors.toMap(
+                Ring.Party::name, party -> party.tls().getNotAfter().toInstant().getEpochSecond()));
+  }
+
+  private static long millis(Instant from, Instant to) {
+    return Math.max(0, Duration.between(from, to).toMillis());
+  }
+}

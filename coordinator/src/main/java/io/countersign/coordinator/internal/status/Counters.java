@@ -1,0 +1,118 @@
+package io.countersign.coordinator.internal.status;
+
+import io.countersign.coordinator.CountsView;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What one life of a coordinator counts, for metrics. Bounded: who is refused in a thousand ways
+ * fills no memory. Thread: safe for concurrent use.
+ */
+public final class Counters {
+  private static final int KINDS_MAX = 200;
+  private static final String OTHERS = "others";
+
+  private final Map<String, Long> ended = new TreeMap<>();
+  private final Map<String, Long> refusals = new TreeMap<>();
+
+  /** By device and check, which have no blanks. */
+  private final Map<String, Long> culprits = new TreeMap<>();
+
+  private final long[] signedWithin = new long[CountsView.BOUNDS.size() + 1];
+  private double signedSeconds;
+  private long accepted;
+  private long attempts;
+  private long failedAttempts;
+  private long partials;
+
+  /**
+   * Counts what was stored of a request.
+   *
+   * @param after the state after that
+   * @param took since it was accepted
+   */
+  public synchronized void stored(List<RequestEvent> events, RequestState after, Duration took) {
+    for (RequestEvent event : events) {
+      if (event instanceof RequestEvent.Accepted) {
+        accepted++;
+      } else if (event instanceof RequestEvent.AttemptPlanned) {
+        attempts++;
+      } else if (event instanceof RequestEvent.AttemptFailed failed) {
+        failedAttempts++;
+        failed.excluded().stream()
+            .filter(RequestEvent.Exclusion::culprit)
+            .forEach(e -> add(culprits, after.resolved().nameOf(e.device()) + ' ' + e.check()));
+      } else if (event instanceof RequestEvent.Signed signed) {
+        partials += signed.partials().size() + signed.hops().size();
+        signed(took);
+        add(ended, RequestView.SIGNED);
+      } else if (event instanceof RequestEvent.Failed) {
+        add(ended, RequestView.REFUSED);
+      } else if (event instanceof RequestEvent.Expired) {
+        add(ended, RequestView.EXPIRED);
+      }
+    }
+  }
+
+  private void signed(Duration took) {
+    double seconds = took.toMillis() / 1e3;
+    int at = 0;
+    while (at < CountsView.BOUNDS.size() && seconds > CountsView.BOUNDS.get(at)) {
+      at++;
+    }
+    signedWithin[at]++;
+    signedSeconds += seconds;
+  }
+
+  /** A client or a person was refused. */
+  public synchronized void refused(String check) {
+    add(refusals, check);
+  }
+
+  private static void add(Map<String, Long> counts, String kind) {
+    boolean full = counts.size() >= KINDS_MAX && !counts.containsKey(kind);
+    counts.merge(full ? OTHERS : kind, 1L, Long::sum);
+  }
+
+  /**
+   * The counts as they are now.
+   *
+   * @param attemptsWaiting see {@link CountsView}
+   * @param copiesWaiting see {@link CountsView}
+   * @param ring whose nodes and certificates are looked at
+   * @param board what is known of them
+   * @param now by the {@code MonotonicClock}
+   */
+  public synchronized CountsView view(
+      int attemptsWaiting, int copiesWaiting, Ring ring, HealthBoard board, Instant now) {
+    return new CountsView(
+        accepted,
+        ended,
+        attempts,
+        failedAttempts,
+        partials,
+        refusals,
+        culprits.entrySet().stream().map(Counters::culprit).toList(),
+        Arrays.stream(signedWithin).boxed().toList(),
+        signedSeconds,
+        attemptsWaiting,
+        copiesWaiting,
+        Ages.of(ring, board, now),
+        Ages.certificates(ring),
+        ring.record().cards());
+  }
+
+  private static CountsView.Culprit culprit(Map.Entry<String, Long> entry) {
+    String[] words = entry.getKey().split(" ", 2);
+    return new CountsView.Culprit(words[0], words[words.length - 1], entry.getValue());
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Read-only reports: {@code StatusViews} builds the ring's status, and {@code Counters} and {@code
+ * Ages} supply the metrics.
+ */
+@NullMarked
+package io.countersign.coordinator.internal.status;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,181 @@
+package io.countersign.coordinator.internal.token;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.RecoveryCompleted;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.Effect;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import akka.persistence.typed.javadsl.SignalHandler;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.TokenQuestion;
+import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.log.GroupCommitter;
+import io.countersign.protocol.log.LogEntry;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Writes down which access tokens there are, in the journal beside the requests, so that whichever
+ * coordinator answers knows them. Each change is in the coordinator's log first (I7).
+ */
+public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, TokenEvent, Tokens> {
+  /** Kind of record: a requester has another token. */
+  static final String MADE = "token-made";
+
+  /** Kind of record: a requester ended a token. */
+  static final String ENDED = "token-ended";
+
+  private static final String UNRECORDED =
+      "the coordinator's log cannot be written: nothing is changed. Free space or repair the disk;"
+          + " it goes on by itself";
+
+  private static final Duration RESTART_MIN = Duration.ofMillis(200);
+  private static final Duration RESTART_MAX = Duration.ofSeconds(10);
+
+  public sealed interface Message {}
+
+  /** A question that asks for a change. */
+  record Change(CoordinatorCommand.AskTokens asked) implements Message {}
+
+  /** Tells the parent that the audit log could not be written. */
+  public record LogFailed(Throwable cause) {}
+
+  private record Recorded(Change change) implements Message {}
+
+  private record LogLost(Change change, Throwable cause) implements Message {}
+
+  /** What it is given; {@code seen} is told the tokens whenever they are others. */
+  public record Parts(
+      Clock clock, GroupCommitter log, Consumer<Tokens> seen, ActorRef<LogFailed> parent) {}
+
+  private final Parts parts;
+  private final ActorContext<Message> context;
+
+  private TokenStore(Parts parts, ActorContext<Message> context) {
+    super(
+        PersistenceId.ofUniqueId("tokens"),
+        SupervisorStrategy.restartWithBackoff(RESTART_MIN, RESTART_MAX, 0.2));
+    this.parts = parts;
+    this.context = context;
+  }
+
+  public static Behavior<Message> create(Parts parts) {
+    return Behaviors.setup(context -> new TokenStore(parts, context));
+  }
+
+  @Override
+  public Tokens emptyState() {
+    return Tokens.NONE;
+  }
+
+  @Override
+  public EventHandler<Tokens, TokenEvent> eventHandler() {
+    return Tokens::apply;
+  }
+
+  @Override
+  public SignalHandler<Tokens> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.class, (tokens, signal) -> parts.seen().accept(tokens))
+        .build();
+  }
+
+  @Override
+  public CommandHandler<Message, TokenEvent, Tokens> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Change.class, this::onChange)
+        .onCommand(Recorded.class, this::onRecorded)
+        .onCommand(LogLost.class, this::onLogLost)
+        .build();
+  }
+
+  private Effect<TokenEvent, Tokens> onChange(Tokens tokens, Change change) {
+    decided(tokens, change)
+        .ifPresent(
+            event ->
+                context.pipeToSelf(
+                    parts.log().submit(List.of(entry(event))),
+                    (records, failure) ->
+                        failure == null ? new Recorded(change) : new LogLost(change, failure)));
+    return Effect().none();
+  }
+
+  /** Another change may have come before it: it is decided once more. */
+  private Effect<TokenEvent, Tokens> onRecorded(Tokens tokens, Recorded recorded) {
+    Change change = recorded.change();
+    Optional<TokenEvent> event = decided(tokens, change);
+    if (event.isEmpty()) {
+      return Effect().none();
+    }
+    return Effect()
+        .persist(event.get())
+        .thenRun(
+            (Tokens after) -> {
+              parts.seen().accept(after);
+              answer(event.get() instanceof TokenEvent.Ended ? tokens : after, change);
+            });
+  }
+
+  /** The event that a change leads to; whoever asks for none or may not has his answer. */
+  private Optional<TokenEvent> decided(Tokens tokens, Change change) {
+    try {
+      Optional<TokenEvent> event =
+          tokens.decide(change.asked().question(), parts.clock().instant());
+      if (event.isEmpty()) {
+        answer(tokens, change);
+      }
+      return event;
+    } catch (EvidenceException e) {
+      change.asked().replyTo().tell(new CoordinatorCommand.NotTaken(e));
+      return Optional.empty();
+    }
+  }
+
+  private void answer(Tokens tokens, Change change) {
+    TokenQuestion question = change.asked().question();
+    Optional<TokenEvent.Made> meant = Optional.empty();
+    if (question instanceof TokenQuestion.Make make) {
+      meant = tokens.named(make.requester(), make.name(), parts.clock().instant());
+    } else if (question instanceof TokenQuestion.End end) {
+      meant = tokens.named(end.requester(), end.name(), parts.clock().instant());
+    }
+    List<TokenView> views = meant.map(TokenEvent.Made::view).stream().toList();
+    change.asked().replyTo().tell(new CoordinatorCommand.TokenList(views));
+  }
+
+  /** Nothing is changed; the coordinator stops (I7). */
+  private Effect<TokenEvent, Tokens> onLogLost(LogLost lost) {
+    var answer = new CoordinatorCommand.Unwritable(UNRECORDED, Replies.RETRY_AFTER);
+    lost.change().asked().replyTo().tell(answer);
+    parts.parent().tell(new LogFailed(lost.cause()));
+    return Effect().none();
+  }
+
+  private static LogEntry entry(TokenEvent event) {
+    if (event instanceof TokenEvent.Made made) {
+      return LogEntry.of(
+          MADE,
+          Map.of(
+              "requester", made.requester(),
+              "name", made.name(),
+              "may", made.may(),
+              "until", made.until(),
+              "hash", made.hash().hex()));
+    }
+    TokenEvent.Ended ended = (TokenEvent.Ended) event;
+    return LogEntry.of(ENDED, Map.of("requester", ended.requester(), "name", ended.name()));
+  }
+}

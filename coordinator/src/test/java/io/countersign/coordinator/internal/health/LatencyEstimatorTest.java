@@ -1,0 +1,55 @@
+package io.countersign.coordinator.internal.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.internal.health.LatencyEstimator.Kind;
+import io.countersign.coordinator.internal.health.LatencyEstimator.Sample;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LatencyEstimatorTest {
+  private static final Instant NOW = Instant.EPOCH;
+
+  private LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
+
+  private void answers(String device, long millis) {
+    Kind kind = new Kind(device, "main", "Voting");
+    for (int i = 0; i < LatencyEstimator.ENOUGH; i++) {
+      latencies = latencies.with(List.of(new Sample(kind, Duration.ofMillis(millis), false, NOW)));
+    }
+  }
+
+  @Test
+  void whoAlwaysAnswersJustBeforeTheDeadlineIsTakenLast() {
+    answers("amber", 20);
+    answers("basalt", 30);
+    answers("cobalt", 1_900);
+
+    assertThat(latencies.isAvoided("cobalt", NOW.plusSeconds(59))).isTrue();
+    assertThat(latencies.isAvoided("cobalt", NOW.plusSeconds(60)))
+        .as("it is tried again")
+        .isFalse();
+    assertThat(latencies.isAvoided("amber", NOW)).isFalse();
+  }
+
+  @Test
+  void aRingThatIsSlowAsAWholeAvoidsNobody() {
+    answers("amber", 900);
+    answers("basalt", 1_500);
+    answers("cobalt", 2_500);
+
+    assertThat(List.of("amber", "basalt", "cobalt"))
+        .noneMatch(device -> latencies.isAvoided(device, NOW));
+  }
+
+  @Test
+  void littleTimesAreNoReason() {
+    answers("amber", 5);
+    answers("basalt", 5);
+    answers("cobalt", 250);
+
+    assertThat(latencies.isAvoided("cobalt", NOW)).isFalse();
+  }
+}

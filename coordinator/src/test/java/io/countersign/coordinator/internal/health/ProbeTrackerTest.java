@@ -1,0 +1,44 @@
+package io.countersign.coordinator.internal.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.CoordinatorLimits;
+import io.countersign.coordinator.FakeDevice;
+import io.countersign.coordinator.Rings;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+
+class ProbeTrackerTest {
+  private static final String DEVICE = "device-1";
+
+  private final ProbeTracker answers =
+      new ProbeTracker(
+          Rings.SMALL.ring(), CoordinatorLimits.defaults(), InstantSource.fixed(Instant.now()));
+  private final DeviceProtocol.DeviceState armed = new FakeDevice(Rings.SMALL, DEVICE).state(1);
+
+  @Test
+  void aDeviceThatArmsIsHeardBeforeTheNextProbe() {
+    assertThat(heard(armed.withoutKeys(), 1)).isOne();
+    assertThat(heard(armed, 100)).isOne();
+
+    assertThat(answers.health().couldUse(DEVICE, "main/add")).isTrue();
+  }
+
+  @Test
+  void oneThatStaysDisarmedIsNotHeardWithoutEnd() {
+    assertThat(heard(armed.withoutKeys(), 100)).isEqualTo(ProbeTracker.ARMING_ANSWERS + 1);
+  }
+
+  private int heard(DeviceProtocol.DeviceState state, int times) {
+    int heard = 0;
+    for (int i = 0; i < times; i++) {
+      if (answers.answered(DEVICE, state, 1)) {
+        heard++;
+        boolean unused = answers.mayBeArming(DEVICE);
+      }
+    }
+    return heard;
+  }
+}
