@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
+import scala.jdk.javaapi.FutureConverters;
 
 /** The HTTP API {@code /v1} of a coordinator (deploy/docs/api.md). */
 public final class HttpApi {
@@ -30,7 +31,12 @@ public final class HttpApi {
   /** The whole API of a coordinator. */
   public static Answers serving(
       ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
-    return new Routes(system, coordinator, setup)::handle;
+    var routes = new Routes(system, coordinator, setup).all().asScala();
+    var handler = akka.http.scaladsl.server.Route.toFunction(routes, system);
+    // Route.handler of the Java DSL does the same, but declares a checked exception.
+    return request ->
+        FutureConverters.asJava(handler.apply((akka.http.scaladsl.model.HttpRequest) request))
+            .thenApply(HttpResponse.class::cast);
   }
 
   /**

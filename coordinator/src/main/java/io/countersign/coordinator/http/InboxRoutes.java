@@ -1,11 +1,19 @@
 package io.countersign.coordinator.http;
 
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.Directives.pathPrefix;
+import static akka.http.javadsl.server.PathMatchers.segment;
+import static io.countersign.coordinator.http.Routes.onGet;
+import static io.countersign.coordinator.http.Routes.onPost;
+
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
@@ -15,7 +23,6 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,33 +56,48 @@ final class InboxRoutes {
     return Routes.ok(new ChallengeView(setup.coordinator(), calls.challenge()));
   }
 
-  /**
-   * @param path from {@code v1} on
-   * @param waitFor how long the caller wants to wait for the end of a request
-   */
-  CompletionStage<HttpResponse> handle(HttpRequest request, List<String> path, Duration waitFor) {
-    if (request.method().equals(HttpMethods.POST)) {
-      String type = path.get(3).equals("approval") ? Approval.TYPE : Dissent.TYPE;
-      return bodies
-          .read(request, EvidenceBody.class)
-          .thenCompose(body -> decide(request, path.get(2), type, body.evidence()));
-    }
-    String agent = calls.caller(request, Optional.empty());
-    if (path.size() == 2) {
-      return asker
-          .ask(
-              (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
-                  new CoordinatorCommand.ListForAgent(agent, replyTo))
-          .thenApply(
-              list ->
-                  Routes.ok(
-                      new RequestRoutes.RequestsBody(
-                          list.requests().stream().filter(view -> maySee(agent, view)).toList())));
-    }
-    if (path.size() == 3) {
-      return found(path.get(2), agent, waitFor).thenApply(InboxRoutes::shown);
-    }
-    return found(path.get(2), agent, Duration.ZERO).thenApply(InboxRoutes::content);
+  Route routes(HttpRequest request) {
+    return concat(
+        pathEnd(() -> onGet(() -> list(reader(request)))),
+        pathPrefix(segment(), id -> oneRequest(request, id)));
+  }
+
+  private Route oneRequest(HttpRequest request, String id) {
+    return concat(
+        pathEnd(() -> onGet(() -> show(id, reader(request), Routes.waitOf(request, setup)))),
+        path("content", () -> onGet(() -> content(id, reader(request)))),
+        path("approval", () -> onPost(() -> readDecision(request, id, Approval.TYPE))),
+        path("dissent", () -> onPost(() -> readDecision(request, id, Dissent.TYPE))));
+  }
+
+  /** Authenticates a GET. A malformed {@code wait} is rejected before the call's nonce is spent. */
+  private String reader(HttpRequest request) {
+    Duration unused = Routes.waitOf(request, setup);
+    return calls.caller(request, Optional.empty());
+  }
+
+  private CompletionStage<HttpResponse> list(String agent) {
+    return asker
+        .ask(
+            (ActorRef<CoordinatorCommand.RequestList> replyTo) ->
+                new CoordinatorCommand.ListForAgent(agent, replyTo))
+        .thenApply(list -> list.requests().stream().filter(view -> maySee(agent, view)).toList())
+        .thenApply(visible -> Routes.ok(new RequestRoutes.RequestsBody(visible)));
+  }
+
+  private CompletionStage<HttpResponse> show(String id, String agent, Duration waitFor) {
+    return found(id, agent, waitFor).thenApply(InboxRoutes::shown);
+  }
+
+  private CompletionStage<HttpResponse> content(String id, String agent) {
+    return found(id, agent, Duration.ZERO).thenApply(InboxRoutes::document);
+  }
+
+  private CompletionStage<HttpResponse> readDecision(HttpRequest request, String id, String type) {
+    Duration unused = Routes.waitOf(request, setup);
+    return bodies
+        .read(request, EvidenceBody.class)
+        .thenCompose(body -> decide(request, id, type, body.evidence()));
   }
 
   private CompletionStage<HttpResponse> decide(
@@ -161,7 +183,7 @@ final class InboxRoutes {
         new InboxView(found.view(), found.request().jws().text(), found.content().isPresent()));
   }
 
-  private static HttpResponse content(CoordinatorCommand.Found found) {
+  private static HttpResponse document(CoordinatorCommand.Found found) {
     Octets content =
         found
             .content()

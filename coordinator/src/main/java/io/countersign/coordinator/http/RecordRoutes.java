@@ -1,8 +1,16 @@
 package io.countersign.coordinator.http;
 
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.PathMatchers.segment;
+import static io.countersign.coordinator.http.Routes.onGet;
+import static io.countersign.coordinator.http.Routes.onPost;
+
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.RecordReply;
 import io.countersign.protocol.evidence.internal.Versions;
@@ -45,8 +53,14 @@ final class RecordRoutes {
     this.disk = disk;
   }
 
+  Route routes(HttpRequest request) {
+    return concat(
+        pathEnd(() -> onPost(() -> take(request))),
+        path(segment(), sequence -> onGet(() -> show(sequence))));
+  }
+
   /** A record that a requester brings; the swa key's signature alone counts. */
-  CompletionStage<HttpResponse> take(HttpRequest request) {
+  private CompletionStage<HttpResponse> take(HttpRequest request) {
     return bodies
         .read(request, RecordBody.class)
         .thenCompose(
@@ -75,7 +89,7 @@ final class RecordRoutes {
   }
 
   /** A record after number 0, which whoever asks has already: its hash is pinned. */
-  CompletionStage<HttpResponse> show(String sequence) {
+  private CompletionStage<HttpResponse> show(String sequence) {
     if (!sequence.matches("[1-9][0-9]{0,8}")) {
       throw Problem.notFound("records after number 0 are numbered from 1");
     }

@@ -1,14 +1,22 @@
 package io.countersign.coordinator.http;
 
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.Directives.pathPrefix;
+import static akka.http.javadsl.server.PathMatchers.segment;
+import static io.countersign.coordinator.http.Routes.onGet;
+import static io.countersign.coordinator.http.Routes.onPost;
+
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.http.javadsl.server.Route;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import io.countersign.coordinator.Admission;
@@ -27,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** What is under {@code /v1/requests}: a requester's own requests. */
 final class RequestRoutes {
@@ -57,44 +66,51 @@ final class RequestRoutes {
   /** The body of {@code GET /v1/requests/ID/request}. */
   record SignedRequestBody(String request) {}
 
-  /**
-   * @param path beginning with {@code v1, requests}
-   */
-  CompletionStage<HttpResponse> handle(
-      HttpRequest request, List<String> path, String requester, Duration waitFor) {
-    if (path.size() == 2) {
-      return request.method().equals(HttpMethods.POST)
-          ? submit(request, requester, waitFor)
-          : list(request, requester);
-    }
-    String what = path.size() == 3 ? "" : path.get(3);
-    return RequestIds.resolve(
-            asker,
-            path.get(2),
-            view -> true,
-            (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo))
-        .thenCompose(id -> one(request, id, what, requester, waitFor));
+  Route routes(HttpRequest request, String requester) {
+    return concat(
+        pathEnd(() -> onGet(() -> list(request, requester))),
+        pathEnd(() -> onPost(() -> submit(request, requester, Routes.waitOf(request, setup)))),
+        pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));
   }
 
-  private CompletionStage<HttpResponse> one(
-      HttpRequest request, Octets id, String what, String requester, Duration waitFor) {
-    return switch (what) {
-      case "cancel" -> cancel(request, id, requester);
-      case "request" ->
-          found(id, requester, Duration.ZERO)
-              .thenApply(found -> Routes.ok(new SignedRequestBody(found.request().jws().text())));
-      case "" -> found(id, requester, waitFor).thenApply(found -> Routes.ok(whole(found)));
-      case "signature" -> found(id, requester, Duration.ZERO).thenApply(RequestRoutes::signature);
-      case "evidence" -> found(id, requester, Duration.ZERO).thenCompose(evidence::show);
-      case "events" ->
-          found(id, requester, Duration.ZERO)
-              .thenApply(
-                  now ->
-                      isAfterLastEvent(request, now.view())
-                          ? HttpResponse.create().withStatus(StatusCodes.NO_CONTENT)
-                          : events(id, requester));
-      default -> throw Routes.noSuchPath(request);
-    };
+  private Route oneRequest(HttpRequest request, String prefix, String requester) {
+    Supplier<CompletionStage<Octets>> id = () -> resolve(request, prefix, requester);
+    Supplier<CompletionStage<CoordinatorCommand.Found>> now =
+        () -> id.get().thenCompose(full -> found(full, requester, Duration.ZERO));
+    return concat(
+        pathEnd(() -> onGet(() -> id.get().thenCompose(full -> show(request, full, requester)))),
+        path("request", () -> onGet(() -> now.get().thenApply(RequestRoutes::signedRequest))),
+        path("signature", () -> onGet(() -> now.get().thenApply(RequestRoutes::signature))),
+        path("evidence", () -> onGet(() -> now.get().thenCompose(evidence::show))),
+        path(
+            "events",
+            () -> onGet(() -> now.get().thenApply(found -> events(request, found, requester)))),
+        path(
+            "cancel",
+            () -> onPost(() -> id.get().thenCompose(full -> cancel(request, full, requester)))));
+  }
+
+  private CompletionStage<Octets> resolve(HttpRequest request, String prefix, String requester) {
+    requireValidWait(request);
+    return RequestIds.resolve(
+        asker,
+        prefix,
+        view -> true,
+        (id, replyTo) -> new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));
+  }
+
+  /** Rejects a malformed {@code wait} first, even if the operation does not wait. */
+  private void requireValidWait(HttpRequest request) {
+    Duration unused = Routes.waitOf(request, setup);
+  }
+
+  private CompletionStage<HttpResponse> show(HttpRequest request, Octets id, String requester) {
+    return found(id, requester, Routes.waitOf(request, setup))
+        .thenApply(found -> Routes.ok(whole(found)));
+  }
+
+  private static HttpResponse signedRequest(CoordinatorCommand.Found found) {
+    return Routes.ok(new SignedRequestBody(found.request().jws().text()));
   }
 
   private CompletionStage<HttpResponse> submit(
@@ -196,6 +212,7 @@ final class RequestRoutes {
   }
 
   private CompletionStage<HttpResponse> list(HttpRequest request, String requester) {
+    requireValidWait(request);
     String limit = request.getUri().query().get("limit").orElse("100");
     if (!limit.matches("[1-9][0-9]?|100")) {
       throw Problem.badRequest("limit must be 1 to 100, got '" + Name.printable(limit) + "'");
@@ -245,9 +262,12 @@ final class RequestRoutes {
   }
 
   /** Each state of the request as a server-sent event {@code request}, until it has ended. */
-  private HttpResponse events(Octets id, String requester) {
+  private HttpResponse events(HttpRequest request, CoordinatorCommand.Found now, String requester) {
+    if (isAfterLastEvent(request, now.view())) {
+      return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
+    }
     Source<ByteString, ?> events =
-        Source.tick(Duration.ZERO, LOOK, id)
+        Source.tick(Duration.ZERO, LOOK, now.request().id())
             .mapAsync(1, tick -> found(tick, requester, Duration.ZERO))
             .map(CoordinatorCommand.Found::view)
             .statefulMapConcat(Changes::new)

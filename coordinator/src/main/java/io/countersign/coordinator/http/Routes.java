@@ -1,17 +1,37 @@
 package io.countersign.coordinator.http;
 
+import static akka.http.javadsl.server.Directives.complete;
+import static akka.http.javadsl.server.Directives.completeWithFuture;
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.extractRequest;
+import static akka.http.javadsl.server.Directives.failWith;
+import static akka.http.javadsl.server.Directives.get;
+import static akka.http.javadsl.server.Directives.handleExceptions;
+import static akka.http.javadsl.server.Directives.handleRejections;
+import static akka.http.javadsl.server.Directives.mapResponse;
+import static akka.http.javadsl.server.Directives.mapUnmatchedPath;
+import static akka.http.javadsl.server.Directives.onSuccess;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.Directives.pathPrefix;
+import static akka.http.javadsl.server.Directives.post;
+import static akka.http.javadsl.server.PathMatchers.segment;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.Connection;
+import akka.http.javadsl.server.ExceptionHandler;
+import akka.http.javadsl.server.MethodRejection;
+import akka.http.javadsl.server.RejectionHandler;
+import akka.http.javadsl.server.Route;
 import akka.http.scaladsl.model.EntityStreamException;
 import akka.http.scaladsl.model.EntityStreamSizeException;
 import io.countersign.coordinator.CoordinatorCommand;
@@ -21,21 +41,29 @@ import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operations of {@code /v1}. Whatever goes wrong becomes a {@link Problem}. */
+/**
+ * The route tree of {@code /v1}. A call is checked in this order: credentials, path, method,
+ * parameters, body. Every failure is answered with a {@link Problem}.
+ */
 final class Routes {
   private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
   private static final ContentType PEM =
@@ -51,7 +79,6 @@ final class Routes {
 
   private final ActorSystem<?> system;
   private final ActorRef<CoordinatorCommand> coordinator;
-  private final HttpSetup setup;
   private final Ring ring;
   private final Asker asker;
   private final Bodies bodies;
@@ -60,12 +87,11 @@ final class Routes {
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
   private final TokenRoutes tokens;
-  private final ApiDescription description = new ApiDescription();
+  private final HttpResponse description = readDescription();
 
   Routes(ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
     this.system = system;
     this.coordinator = coordinator;
-    this.setup = setup;
     this.ring = setup.ring();
     this.asker = new Asker(coordinator, setup.limits().answer(), system);
     this.bodies = new Bodies(system, setup);
@@ -78,23 +104,83 @@ final class Routes {
     this.tokens = new TokenRoutes(setup, asker, bodies);
   }
 
-  CompletionStage<HttpResponse> handle(HttpRequest request) {
-    CompletionStage<HttpResponse> answer;
-    try {
-      Optional<String> token = TokenRoutes.shown(request);
-      answer =
-          token.isPresent()
-              ? tokens.requester(request, token.get()).thenCompose(who -> bounded(request, who))
-              : bounded(request, Client.requester(request, ring));
-    } catch (Problem problem) {
-      answer = CompletableFuture.failedFuture(problem);
-    }
-    return answer.exceptionally(
-        failure -> {
-          Problem problem = problemOf(failure);
-          problem.refusal(Client.name(request, ring)).ifPresent(coordinator::tell);
-          return early(request, problem.response(), !problem.isUnauthenticated(), system);
-        });
+  Route all() {
+    return extractRequest(
+        request ->
+            handleExceptions(
+                problems(request),
+                () -> authenticate(request, requester -> authenticated(request, requester))));
+  }
+
+  /** Identifies the requester by the access token if there is one, else by the certificate. */
+  private Route authenticate(HttpRequest request, Function<String, Route> inner) {
+    return TokenRoutes.shown(request)
+        .<Route>map(token -> onSuccess(tokens.requester(request, token), inner))
+        .orElseGet(() -> inner.apply(Client.requester(request, ring)));
+  }
+
+  private Route authenticated(HttpRequest request, String requester) {
+    Route api =
+        mapUnmatchedPath(
+            Routes::withoutEmptySegments, () -> pathPrefix("v1", () -> v1(request, requester)));
+    return mapResponse(
+        response -> answers.bounded(response, requester),
+        () -> handleRejections(unmatched(request), () -> api));
+  }
+
+  private Route v1(HttpRequest request, String requester) {
+    return concat(
+        pathPrefix("requests", () -> requests.routes(request, requester)),
+        pathPrefix("inbox", () -> inbox.routes(request)),
+        pathPrefix("records", () -> records.routes(request)),
+        pathPrefix("tokens", () -> tokens.routes(request, requester)),
+        pathPrefix("keys", () -> pathPrefix(segment(), this::keyRoutes)),
+        path("challenge", () -> get(() -> complete(inbox.challenge()))),
+        path("formats", () -> onGet(this::formats)),
+        path("status", () -> onGet(() -> ask(requester).thenApply(Routes::ok))),
+        path("metrics", () -> onGet(() -> metrics(requester))),
+        path("health", () -> onGet(() -> health(requester))),
+        path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
+        path("openapi.json", () -> get(() -> complete(description))));
+  }
+
+  private Route keyRoutes(String name) {
+    return concat(
+        pathEnd(() -> get(() -> complete(ok(KeyView.of(key(name)))))),
+        path("public.pem", () -> get(() -> complete(pem(key(name))))));
+  }
+
+  /** Runs the operation for a GET. The server turns HEAD into GET before routing. */
+  static Route onGet(Supplier<CompletionStage<HttpResponse>> operation) {
+    return get(() -> completeWithFuture(operation.get()));
+  }
+
+  static Route onPost(Supplier<CompletionStage<HttpResponse>> operation) {
+    return post(() -> completeWithFuture(operation.get()));
+  }
+
+  /** Drops doubled and trailing slashes, which the API ignores. */
+  private static String withoutEmptySegments(String path) {
+    return path.replaceAll("/(?=/|$)", "");
+  }
+
+  private ExceptionHandler problems(HttpRequest request) {
+    return ExceptionHandler.newBuilder()
+        .matchAny(
+            failure -> {
+              Problem problem = problemOf(failure);
+              problem.refusal(Client.name(request, ring)).ifPresent(coordinator::tell);
+              return complete(
+                  early(request, problem.response(), !problem.isUnauthenticated(), system));
+            })
+        .build();
+  }
+
+  private static RejectionHandler unmatched(HttpRequest request) {
+    return RejectionHandler.newBuilder()
+        .handleAll(MethodRejection.class, others -> failWith(wrongMethod(request, others)))
+        .handleNotFound(extractRequest(same -> failWith(noSuchPath(same))))
+        .build();
   }
 
   /**
@@ -119,54 +205,12 @@ final class Routes {
     return path;
   }
 
-  private CompletionStage<HttpResponse> bounded(HttpRequest request, String requester) {
-    return route(request, requester).thenApply(answer -> answers.bounded(answer, requester));
+  private CompletionStage<HttpResponse> formats() {
+    return asker.ask(CoordinatorCommand.GetFormatVersions::new).thenApply(RecordRoutes::formats);
   }
 
-  private CompletionStage<HttpResponse> route(HttpRequest request, String requester) {
-    List<String> path = segments(request);
-    requireDescribed(request, path);
-    String what = path.get(1);
-    if (what.equals("requests")) {
-      return requests.handle(request, path, requester, waitOf(request));
-    }
-    if (path.size() == 2 && what.equals("records") && request.method().equals(HttpMethods.POST)) {
-      return records.take(request);
-    }
-    if (what.equals("tokens")) {
-      return tokens.handle(request, path, requester);
-    }
-    if (what.equals("inbox")) {
-      return inbox.handle(request, path, waitOf(request));
-    }
-    if (path.size() == 2 && what.equals("challenge")) {
-      return done(inbox.challenge());
-    }
-    if (path.size() == 3 && what.equals("records")) {
-      return records.show(path.get(2));
-    }
-    if (path.size() == 2 && what.equals("formats")) {
-      return asker.ask(CoordinatorCommand.GetFormatVersions::new).thenApply(RecordRoutes::formats);
-    }
-    if (path.size() == 2 && what.equals("status")) {
-      return ask(requester).thenApply(view -> ok(view));
-    }
-    if (path.size() == 2 && what.equals("metrics")) {
-      return metrics(requester);
-    }
-    if (path.size() == 2 && what.equals("health")) {
-      return ask(requester).thenApply(view -> HealthView.of(view).response());
-    }
-    if (path.size() == 2 && what.equals("certificates")) {
-      return done(ok(CertificateView.of(ring)));
-    }
-    if (path.size() == 2 && what.equals("openapi.json")) {
-      return done(description.response());
-    }
-    if (path.size() >= 3 && what.equals("keys")) {
-      return done(key(request, path));
-    }
-    throw noSuchPath(request);
+  private CompletionStage<HttpResponse> health(String requester) {
+    return ask(requester).thenApply(view -> HealthView.of(view).response());
   }
 
   private CompletionStage<StatusView> ask(String requester) {
@@ -189,23 +233,18 @@ final class Routes {
     return id;
   }
 
-  private HttpResponse key(HttpRequest request, List<String> path) {
-    Ring.KeySet key =
-        ring.key(path.get(2))
-            .orElseThrow(
-                () -> Problem.notFound("no key named '" + Name.printable(path.get(2)) + "'"));
-    if (path.size() == 3) {
-      return ok(KeyView.of(key));
-    }
-    if (path.get(3).equals("public.pem")) {
-      return HttpResponse.create()
-          .withEntity(
-              HttpEntities.create(PEM, KeyView.pem(key).getBytes(StandardCharsets.US_ASCII)));
-    }
-    throw noSuchPath(request);
+  private Ring.KeySet key(String name) {
+    return ring.key(name)
+        .orElseThrow(() -> Problem.notFound("no key named '" + Name.printable(name) + "'"));
   }
 
-  private Duration waitOf(HttpRequest request) {
+  private static HttpResponse pem(Ring.KeySet key) {
+    return HttpResponse.create()
+        .withEntity(HttpEntities.create(PEM, KeyView.pem(key).getBytes(StandardCharsets.US_ASCII)));
+  }
+
+  /** Parses the query parameter {@code wait}, in seconds. */
+  static Duration waitOf(HttpRequest request, HttpSetup setup) {
     String text = request.getUri().query().get("wait").orElse("0");
     long max = setup.limits().waitMax().toSeconds();
     if (!SECONDS.matcher(text).matches() || Long.parseLong(text) > max) {
@@ -215,19 +254,19 @@ final class Routes {
     return Duration.ofSeconds(Long.parseLong(text));
   }
 
-  private void requireDescribed(HttpRequest request, List<String> path) {
-    List<String> allowed = description.methods(path);
-    if (allowed.isEmpty()) {
-      throw noSuchPath(request);
-    }
-    String method = request.method().value();
-    if (!allowed.contains(method)) {
-      throw Problem.methodNotAllowed(
-          method + " is not for " + Name.printable(request.getUri().path()), allowed);
-    }
+  private static Problem wrongMethod(HttpRequest request, List<MethodRejection> others) {
+    List<String> allowed =
+        others.stream()
+            .map(other -> other.supported().value())
+            .flatMap(method -> method.equals("GET") ? Stream.of("GET", "HEAD") : Stream.of(method))
+            .sorted()
+            .toList();
+    return Problem.methodNotAllowed(
+        request.method().value() + " is not for " + Name.printable(request.getUri().path()),
+        allowed);
   }
 
-  static Problem noSuchPath(HttpRequest request) {
+  private static Problem noSuchPath(HttpRequest request) {
     return Problem.notFound("no such path: " + Name.printable(request.getUri().path()));
   }
 
@@ -241,8 +280,13 @@ final class Routes {
         .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, Json.write(value)));
   }
 
-  private static CompletionStage<HttpResponse> done(HttpResponse response) {
-    return CompletableFuture.completedFuture(response);
+  private static HttpResponse readDescription() {
+    try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
+      byte[] json = Objects.requireNonNull(in, "openapi.json").readAllBytes();
+      return HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Problem problemOf(Throwable failure) {

@@ -1,11 +1,19 @@
 package io.countersign.coordinator.http;
 
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.PathMatchers.segment;
+import static io.countersign.coordinator.http.Routes.onGet;
+import static io.countersign.coordinator.http.Routes.onPost;
+
 import akka.actor.typed.ActorRef;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.Authorization;
 import akka.http.javadsl.model.headers.OAuth2BearerToken;
+import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.TokenQuestion;
 import io.countersign.coordinator.TokenView;
@@ -122,32 +130,35 @@ final class TokenRoutes {
             && token.may().equals(TokenView.SUBMIT));
   }
 
-  /**
-   * @param path beginning with {@code v1, tokens}
-   * @param requester by his certificate
-   */
-  CompletionStage<HttpResponse> handle(HttpRequest request, List<String> path, String requester) {
-    boolean posts = request.method().equals(HttpMethods.POST);
-    if (path.size() == 2 && posts) {
-      return bodies
-          .read(request, TokenBody.class)
-          .thenCompose(body -> ask(wish(requester, Client.certificate(request), body)))
-          .thenApply(made -> Routes.ok(made.get(0)));
-    }
-    if (posts) {
-      bodies.ignore(request);
-      return ask(new TokenQuestion.End(requester, path.get(2)))
-          .thenApply(
-              ended -> {
-                if (ended.isEmpty()) {
-                  throw Problem.notFound(
-                      "no token '" + Name.printable(path.get(2)) + "' of " + requester);
-                }
-                return Routes.ok(ended.get(0));
-              });
-    }
+  Route routes(HttpRequest request, String requester) {
+    return concat(
+        pathEnd(() -> onGet(() -> list(requester))),
+        pathEnd(() -> onPost(() -> create(request, requester))),
+        path(segment().slash("end"), name -> onPost(() -> end(request, requester, name))));
+  }
+
+  private CompletionStage<HttpResponse> list(String requester) {
     return ask(new TokenQuestion.All(requester))
         .thenApply(tokens -> Routes.ok(new TokensBody(tokens)));
+  }
+
+  private CompletionStage<HttpResponse> create(HttpRequest request, String requester) {
+    return bodies
+        .read(request, TokenBody.class)
+        .thenCompose(body -> ask(wish(requester, Client.certificate(request), body)))
+        .thenApply(made -> Routes.ok(made.get(0)));
+  }
+
+  private CompletionStage<HttpResponse> end(HttpRequest request, String requester, String name) {
+    bodies.ignore(request);
+    return ask(new TokenQuestion.End(requester, name))
+        .thenApply(
+            ended -> {
+              if (ended.isEmpty()) {
+                throw Problem.notFound("no token '" + Name.printable(name) + "' of " + requester);
+              }
+              return Routes.ok(ended.get(0));
+            });
   }
 
   private TokenQuestion wish(String requester, Octets certificate, TokenBody body) {
