@@ -4,14 +4,13 @@ import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 
 /**
- * What people are told at once (M29): a rule was met, or the device was erased or cannot log.
- *
- * @param device its name
- * @param event what happened
- * @param severity how serious that and what was done are
- * @param count how often it happened
- * @param within in what time
- * @param action what the device did: {@code alarm}, {@code disarm}, {@code erase} or {@code halt}
+ * An alert for operators: a threat rule fired, or the device was erased or cannot write its audit log.
+ * @param device name of the device
+ * @param event the event that caused the alarm
+ * @param severity severity of the event and of the action taken
+ * @param count number of events that fired the rule
+ * @param within time window in which they occurred
+ * @param action the device's response: {@code alarm}, {@code disarm}, {@code erase} or {@code halt}
  */
 public record Alarm(
     String device,
@@ -21,7 +20,9 @@ public record Alarm(
     Duration within,
     String action) {
 
-  /** A rule was met. */
+  /**
+   * Creates the alarm for a threat rule that fired.
+   */
   static Alarm of(String device, ThreatRule rule) {
     Severity severity =
         switch (rule.action()) {
@@ -32,12 +33,16 @@ public record Alarm(
         device, rule.event(), severity, rule.count(), rule.within(), rule.action().label());
   }
 
-  /** It happened once, and no rule is needed for it. */
+  /**
+   * Creates a critical alarm for a single event, independent of any rule.
+   */
   static Alarm of(String device, ThreatEvent event, String action) {
     return new Alarm(device, event, Severity.CRITICAL, 1, Duration.ZERO, action);
   }
 
-  /** One line for the node's log. */
+  /**
+   * Formats the alarm as one line for the operator log.
+   */
   String text() {
     return within.isZero()
         ? "%s: %s: %s (%s)".formatted(device, event.label(), action, severity.label())

@@ -9,8 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises alarms (M29): a line in the node's log, a count for status and metrics, and whoever else
- * is to be told. Thread: safe for concurrent use.
+ * Raises alarms: counts them for status and metrics, passes them to the {@link AlarmSink} and writes them to the operator log. Thread-safe.
  */
 final class AlarmBoard {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmBoard.class);
@@ -34,7 +33,9 @@ final class AlarmBoard {
     LOG.error("ALARM: {}", alarm.text());
   }
 
-  /** Those that were raised in this life of the process. */
+  /**
+   * Returns the number of alarms per event since this process started.
+   */
   List<AlarmCount> counts() {
     return counts.entrySet().stream()
         .filter(entry -> entry.getValue().get() > 0)

@@ -1,11 +1,17 @@
 package io.countersign.device;
 
-/** Whom alarms are told besides the logs (M29). */
+/**
+ * A receiver of alarms in addition to the logs.
+ */
 @FunctionalInterface
 public interface AlarmSink {
-  /** Nobody. */
+  /**
+   * A sink that discards all alarms.
+   */
   AlarmSink NONE = alarm -> {};
 
-  /** Tells it, later if need be: it never waits and never throws. */
+  /**
+   * Delivers the alarm, asynchronously if necessary. Must not block or throw.
+   */
   void raise(Alarm alarm);
 }

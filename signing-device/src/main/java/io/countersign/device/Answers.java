@@ -7,7 +7,9 @@ import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Proved;
 import io.countersign.protocol.wire.DeviceProtocol.Voted;
 
-/** What a device answers about an attempt; each is a function of what it remembers. */
+/**
+ * Builds a device's replies about an attempt from the ledger, so that a repeated request gets the same reply.
+ */
 final class Answers {
   private Answers() {}
 

@@ -12,18 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a device remembers of one attempt that it voted for. It only grows:
- *
+ * The ledger's state of one attempt that this device voted for. The state only moves forward:
  * <pre>
  *   voted -> released -> proved                      parallel
  *   voted -> hop begun -> hop answered (-> proved)   serial
  * </pre>
- *
- * @param basis what its vote said and stood on
- * @param released whether the partial signature may be computed and sent
- * @param place the place in the chain that was begun
- * @param hop the hop that was answered
- * @param proof the proof that was given
+ * @param basis the vote and the facts it was based on
+ * @param released true once the partial signature may be computed and sent
+ * @param place this device's position in the serial chain, once it has started its hop
+ * @param hop the hop that was sent
+ * @param proof the proof that was sent
  */
 record Attempt(
     Basis basis,
@@ -33,16 +31,15 @@ record Attempt(
     Optional<Octets> proof) {
 
   /**
-   * What never changes of an attempt.
-   *
-   * @param plan the plan it voted for
-   * @param header H
-   * @param index of this device in the key
+   * The facts of an attempt that are fixed by the vote.
+   * @param plan the plan voted for
+   * @param header H, the hash of the session header
+   * @param index this device's index in the key
    * @param vote the vote's signature
-   * @param approvers names of the agents whose approvals made the quorum
-   * @param approvedUntil seconds since 1970: when the first of these approvals expires
-   * @param ringRecord number of the ring's record that is to be signed, 0 if it is none
-   * @param votedAt when it voted
+   * @param approvers names of the approvers who formed the quorum
+   * @param approvedUntil earliest expiry of their approvals, in epoch seconds
+   * @param ringRecord number of the configuration record being signed; 0 for any other document
+   * @param votedAt time of the vote
    */
   record Basis(
       Plan plan,
@@ -55,10 +52,9 @@ record Attempt(
       Instant votedAt) {}
 
   /**
-   * A place in a serial chain.
-   *
-   * @param position q, from 1
-   * @param earlier digest of the hops before
+   * A position in a serial chain.
+   * @param position q, counted from 1
+   * @param earlier digest of the preceding hops
    */
   record Place(int position, Octets earlier) {}
 
@@ -117,12 +113,16 @@ record Attempt(
     return basis.votedAt();
   }
 
-  /** Whether nothing but the vote was given. */
+  /**
+   * Returns true if the device has only voted.
+   */
   boolean isIdle() {
     return !released && place.isEmpty();
   }
 
-  /** Whether the device's contribution to the signature was let go. */
+  /**
+   * Returns true if the device has released its partial signature or hop.
+   */
   boolean isReleased() {
     return released || hop.isPresent();
   }

@@ -13,8 +13,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What holds before a device does more for an attempt than vote: it voted for exactly this header,
- * the mode is the plan's, the request is still valid and the share can be used.
+ * Checks the preconditions of every use of a share: the device voted for exactly this header and mode, the request and its approvals are still valid, and the share is usable.
  */
 final class AttemptCheck {
   private final Ring ring;
@@ -27,7 +26,9 @@ final class AttemptCheck {
     this.holdings = holdings;
   }
 
-  /** An attempt that this device voted for, with what it derives from ring and request. */
+  /**
+   * An attempt that passed the checks, with its key and the recomputed session header.
+   */
   record Known(
       Octets request, Attempt attempt, Ring.KeySet key, PublicRecord record, SessionHeader header) {
     int number() {
@@ -36,12 +37,9 @@ final class AttemptCheck {
   }
 
   /**
-   * Finds the attempt.
-   *
-   * @param header H as the message names it
-   * @throws Refusing {@code attempt:unknown}, {@code header:hash}, {@code header:mode}, {@code
-   *     request:expired}, {@code request:revoked}, {@code approval:revoked}, {@code
-   *     approval:expired}, {@code record:other}, {@code share}, {@code header:revoked}
+   * Looks up the attempt and checks it.
+   * @param header H, as given in the message
+   * @throws Refusing {@code attempt:unknown}, {@code header:hash}, {@code header:mode}, {@code request:expired}, {@code request:revoked}, {@code approval:revoked}, {@code approval:expired}, {@code record:other}, {@code share}, {@code header:revoked}
    */
   Known require(
       AttemptLedger ledger,
@@ -89,7 +87,9 @@ final class AttemptCheck {
     }
   }
 
-  /** Why what was computed meanwhile is not let go: somebody of it was revoked (I3). */
+  /**
+   * Returns a refusal if a finished result must be withheld because the configuration changed during the computation, for example by a revocation (I3).
+   */
   Optional<Refusal> over(AttemptLedger ledger, Octets request, Attempt attempt) {
     try {
       SigningRequest asked = ledger.request(request).orElseThrow().request();
@@ -102,7 +102,9 @@ final class AttemptCheck {
     }
   }
 
-  /** Who was revoked since the vote is one fewer, also in the middle of an attempt. */
+  /**
+   * Rejects the attempt if its requester or an approver was revoked after the vote, or if the configuration record being signed is no longer the next one.
+   */
   private void requireInForce(Attempt attempt, SigningRequest asked) {
     long record = attempt.ringRecord();
     if (record != 0 && record != ring.sequence() + 1) {
@@ -126,7 +128,9 @@ final class AttemptCheck {
     }
   }
 
-  /** What people said for a time does not count for longer because a device voted in it (I2). */
+  /**
+   * Rejects the attempt once an approval or card has expired. A vote does not extend them (I2).
+   */
   private void requireApproved(Attempt attempt, SigningRequest asked, Instant now) {
     long until = attempt.basis().approvedUntil();
     for (String name : attempt.basis().approvers()) {

@@ -13,25 +13,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A device's memory: the fold over the acts in its log, and with it the guard against replay (A1: a
- * number of an attempt never comes with another H). The same fold runs when an act is decided and
- * when the log is replayed. Immutable.
+ * A device's durable state: the fold over the signing actions in its audit log. It prevents replay: an attempt number is never accepted with a second session header. The same fold runs for live decisions and for log replay. Immutable.
  *
- * <p>A request is forgotten once its validity is over, for nobody votes or signs later. Should the
- * clock go back after that, requests that ended no later than a forgotten one stay refused.
+ * <p>A request is forgotten once it has expired, because no device votes or signs for it after that. If the clock then goes back, requests that expire no later than a forgotten one are still refused.
  *
- * <p>Before that, attempts are retired where {@link LedgerRoom} needs it: only their numbers are
- * kept, so that they stay refused, and of a request that leaves with all of them the highest, with
- * which all below are refused.
+ * <p>Before expiry, attempts are <em>retired</em> when {@link LedgerRoom} needs space: only their numbers are kept, so that they are still refused. Of a <em>finished</em> request only the highest attempt number is kept, and all numbers up to it are refused.
  */
 final class AttemptLedger {
   static final AttemptLedger EMPTY =
       new AttemptLedger(IdMap.empty(), 0, FinishedRequests.NONE, 0, RecordPromise.NONE);
 
-  /** An honest coordinator's numbers of attempts hardly go further. */
+  /**
+   * Attempt numbers of an honest coordinator rarely exceed this.
+   */
   private static final int FEW_ATTEMPTS = 256;
 
-  /** So many attempts of one request are retired; after that its quota gets no more room. */
+  /**
+   * Maximum of retired attempts per request. Beyond it, no more space is freed for that request.
+   */
   static final int RETIRED_OF_ONE = 1_024;
 
   private final IdMap<OpenRequest> requests;
@@ -74,8 +73,7 @@ final class AttemptLedger {
   }
 
   /**
-   * This ledger as if all attempts were retired, and every request finished: but where somebody
-   * took a number far ahead, for that would take the lower ones from others.
+   * Returns this ledger with all attempts retired and all requests finished. A request with an unusually high attempt number stays open, because finishing it would block all lower numbers.
    */
   AttemptLedger retired() {
     IdMap<OpenRequest> apart = IdMap.empty();
@@ -92,7 +90,9 @@ final class AttemptLedger {
     return new AttemptLedger(apart, 0, all, forgottenUntil, promise);
   }
 
-  /** Requests of which more is remembered than that they are finished. */
+  /**
+   * Returns the requests that are kept in full.
+   */
   Collection<OpenRequest> open() {
     return requests.values();
   }
@@ -101,7 +101,9 @@ final class AttemptLedger {
     return finished;
   }
 
-  /** Requests that ended no later, in seconds since 1970, are refused. */
+  /**
+   * Returns the time, in epoch seconds, up to which expired requests have been forgotten.
+   */
   long forgottenUntil() {
     return forgottenUntil;
   }
@@ -110,7 +112,9 @@ final class AttemptLedger {
     return promise;
   }
 
-  /** With a request of which no attempt is remembered but its number. */
+  /**
+   * Adds a request whose attempts are all retired.
+   */
   AttemptLedger with(OpenRequest retired) {
     return put(retired, 0);
   }
@@ -123,7 +127,9 @@ final class AttemptLedger {
     return new AttemptLedger(requests, attempts, finished, until, promise);
   }
 
-  /** This ledger after an act. An act on a request that was forgotten changes nothing. */
+  /**
+   * Applies a signing action. An action on a forgotten request adds no attempt.
+   */
   AttemptLedger with(Act act) {
     if (act instanceof Voted voted) {
       OpenRequest open =
@@ -170,7 +176,9 @@ final class AttemptLedger {
         : new AttemptLedger(requests, attempts, finished, forgottenUntil, bound);
   }
 
-  /** With a request of which attempts were retired. */
+  /**
+   * Replaces a request after some of its attempts were retired.
+   */
   AttemptLedger put(OpenRequest before, OpenRequest after) {
     return put(after, after.attempts().size() - before.attempts().size());
   }
@@ -185,9 +193,8 @@ final class AttemptLedger {
   }
 
   /**
-   * This ledger without a request that is needed no more.
-   *
-   * @param highest number of its attempts, all that is kept of it
+   * Moves a request to the finished ones.
+   * @param highest its highest attempt number, which is all that is kept
    */
   AttemptLedger finish(OpenRequest open, int highest) {
     return new AttemptLedger(
@@ -199,14 +206,17 @@ final class AttemptLedger {
   }
 
   /**
-   * @param ringRecord number of the ring's record that is to be signed, 0 if it is none
-   * @throws Refusing {@code record:other} if this device bound itself to another record of the ring
+   * Checks that the device has not committed to a conflicting configuration record.
+   * @param ringRecord number of the configuration record being signed; 0 for any other document
+   * @throws Refusing {@code record:other} if it has
    */
   void requirePromised(long ringRecord, SigningRequest request, Instant now) {
     promise.require(ringRecord, request.dochash(), now);
   }
 
-  /** This ledger without the requests whose validity, and the skew of clocks, is over. */
+  /**
+   * Drops the requests that expired longer ago than the allowed clock skew.
+   */
   AttemptLedger forget(Instant now) {
     long over = now.getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
     IdMap<OpenRequest> kept = requests.keep(open -> open.request().notAfter() >= over);
@@ -225,18 +235,15 @@ final class AttemptLedger {
   }
 
   /**
-   * Whether it has forgotten requests that are valid yet, because a clock was ahead that has been
-   * set right since: the log still has them.
+   * Returns true if requests that are still valid were dropped while the clock was ahead. The audit log still has them.
    */
   boolean hasForgottenTooMuch(Instant now) {
     return forgottenUntil > now.getEpochSecond() + SignedRequest.CLOCK_SKEW_SECONDS;
   }
 
   /**
-   * The attempt itself if the same vote was given already.
-   *
-   * @throws Refusing {@code header:session-reuse} if the number was voted for with another header,
-   *     {@code attempt:retired} if it was retired
+   * Returns the existing attempt if the device has already given this vote.
+   * @throws Refusing {@code header:session-reuse} if it voted for this attempt number with another header, {@code attempt:retired} if the attempt was retired
    */
   Optional<Attempt> known(PrepareChecks.Checked checked) {
     Octets id = checked.request().id();

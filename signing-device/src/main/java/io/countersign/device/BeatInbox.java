@@ -5,8 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Datagrams of one port that wait for a guard, bounded: what comes faster than it is read is lost,
- * as datagrams are (I8). Thread: safe for concurrent use.
+ * Bounds the datagrams of one port that wait in the guard's mailbox, and drops the excess (I8). Thread-safe.
  */
 final class BeatInbox {
   private static final int MOST = 1000;
@@ -18,7 +17,9 @@ final class BeatInbox {
     this.reader = reader;
   }
 
-  /** On the listener's thread. */
+  /**
+   * Passes a datagram to the guard unless too many wait. Runs on the listener's thread.
+   */
   void take(byte[] datagram) {
     if (waiting.incrementAndGet() > MOST) {
       waiting.decrementAndGet();
@@ -27,7 +28,9 @@ final class BeatInbox {
     reader.accept(new GuardMessage.Arrived(Octets.of(datagram), this));
   }
 
-  /** One of them is read. */
+  /**
+   * Frees the slot of a datagram that the guard has read.
+   */
   void taken() {
     waiting.decrementAndGet();
   }

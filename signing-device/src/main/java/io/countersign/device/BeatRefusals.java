@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Beats that were refused, counted for one record a minute. Thread: one. */
+/**
+ * Counts rejected heartbeats and summarizes them in at most one log entry per minute. Not thread-safe.
+ */
 final class BeatRefusals {
   private static final Duration EVERY = Duration.ofMinutes(1);
 
@@ -22,7 +24,9 @@ final class BeatRefusals {
     last.put(refused.check(), Printable.of(String.valueOf(refused.getMessage())));
   }
 
-  /** What was refused since the last record, if there is any and the minute is over. */
+  /**
+   * Returns the summary entry if there were rejections and a minute has passed since the last one.
+   */
   Optional<LogEntry> due(Duration now) {
     if (counts.isEmpty() || now.compareTo(next) < 0) {
       return Optional.empty();

@@ -4,15 +4,16 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Where datagrams of heartbeat sources come in. */
+/**
+ * A listener for heartbeat datagrams.
+ */
 @FunctionalInterface
 public interface Beats {
   /**
-   * Begins to listen.
-   *
-   * @param sink is given each datagram, on a thread of the listener
-   * @return ends it
-   * @throws IOException if the address cannot be had
+   * Starts listening.
+   * @param sink receives each datagram, on the listener's thread
+   * @return a handle that stops the listener
+   * @throws IOException if the address cannot be bound
    */
   Closeable listen(Consumer<byte[]> sink) throws IOException;
 }

@@ -16,16 +16,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A device's part in a serial chain (M1, M15; CRYPTO.md 3.3): for one attempt one place, one input
- * and one answer (A4, A5).
- *
+ * Decides on a device's hop in serial mode, where each signer exponentiates the result of the previous one. Per attempt a device accepts one position and one input, and gives one answer. See docs/cryptography.md.
  * <pre>
- *   not begun       any place                    begin: hop-start logged, computed
- *   begun           the same place, computing    wait for it
- *   begun           the same place, before t     compute again: nothing was sent
- *   begun           the same place, t            hop:lost
- *   answered        the same place               the same octets
- *   begun           another place or input       hop:reuse
+ *   state         request                        result
+ *   not started   any position                   log hop-start, compute
+ *   started       same position, still running   wait for the result
+ *   started       same position, below t         compute again: nothing was sent
+ *   started       same position, t               refuse, hop:lost
+ *   answered      same position                  send the same bytes
+ *   started       other position or input        refuse, hop:reuse
  * </pre>
  */
 final class Chain {
@@ -41,7 +40,9 @@ final class Chain {
     this.computations = computations;
   }
 
-  /** After a vote: of more than two signers all but the last will verify the first hop's proof. */
+  /**
+   * Requests precomputation after a vote if this device will verify the first hop's proof. With more than two signers, all but the last do.
+   */
   static Step expect(Step step, Sessions sessions, PrepareChecks.Checked voted) {
     DeviceProtocol.Plan plan = voted.plan();
     int t = plan.signers().size();
@@ -58,9 +59,8 @@ final class Chain {
   }
 
   /**
-   * Decides on the next hop.
-   *
-   * @throws Refusing or CheckFailed, whichever check fails first
+   * Checks a {@code SignHop} message, then starts the hop or repeats the earlier answer.
+   * @throws Refusing or CheckFailed, for the first check that fails
    */
   Step hop(Step step, String from, SignHop sign, Instant now) {
     Known known =
@@ -83,9 +83,8 @@ final class Chain {
   }
 
   /**
-   * Decides on the proof of the hop before the last: for the very input that it was made of.
-   *
-   * @throws Refusing or CheckFailed, whichever check fails first
+   * Checks a request for the proof of hop t-1, which is given only for the input that hop used.
+   * @throws Refusing or CheckFailed, for the first check that fails
    */
   Step prove(Step step, String from, ProveHop prove, Instant now) {
     Known known =
@@ -130,7 +129,7 @@ final class Chain {
       throw new Refusing(
           Code.ATTEMPT_USED,
           "hop:lost",
-          "the last hop of the attempt was begun and has no answer: plan a new attempt"); // A5
+          "the last hop of the attempt was begun and has no answer: plan a new attempt");
     }
     HopStarted act =
         new HopStarted(

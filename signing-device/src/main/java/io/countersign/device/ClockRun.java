@@ -6,16 +6,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How long the wall clock has kept step with the monotonic one, by the readings of ticks. What is
- * forgotten stays refused, so nothing is forgotten by a wall clock that may just have jumped: only
- * by one that has gone evenly for an hour, in which an operator or a time service puts right what
- * is wrong. Immutable.
- *
- * @param first the reading since which they keep step; empty before the first tick
- * @param steady for how long
+ * Measures how long the wall clock has advanced in step with the monotonic clock. Forgotten requests stay refused, so the device drops expired ones only after an hour without a clock jump. That gives an operator or a time service time to correct a wrong clock. Immutable.
+ * @param first the first reading since the last jump; empty before the first tick
+ * @param steady time elapsed since that reading
  */
 record ClockRun(Optional<Reading> first, Duration steady) {
-  /** The wall clock may be off by so much, as everywhere. */
+  /**
+   * The clock skew that the protocol tolerates everywhere.
+   */
   private static final Duration SKEW = Duration.ofSeconds(SignedRequest.CLOCK_SKEW_SECONDS);
 
   private static final Duration TRUSTED_AFTER = Duration.ofHours(1);
@@ -23,13 +21,14 @@ record ClockRun(Optional<Reading> first, Duration steady) {
   static final ClockRun NONE = new ClockRun(Optional.empty(), Duration.ZERO);
 
   /**
-   * Both clocks at once.
-   *
-   * @param monotonic since some point in this life of the process
+   * A simultaneous reading of both clocks.
+   * @param monotonic time since an arbitrary origin in this process
    */
   record Reading(Instant wall, Duration monotonic) {}
 
-  /** With one more reading, which begins anew if a clock jumped. */
+  /**
+   * Adds a reading. Restarts the measurement if a clock jumped.
+   */
   ClockRun and(Reading reading) {
     return first
         .filter(begun -> inStep(begun, reading))

@@ -5,8 +5,7 @@ import io.countersign.protocol.wire.Refusal;
 import java.util.Optional;
 
 /**
- * How many computations a device takes on, and that each runs once however often it is asked for
- * (CRYPTO.md 7, row 22).
+ * Limits the number of concurrent computations, and merges repeated requests for a running one.
  */
 final class Computations {
   private final String device;
@@ -21,7 +20,9 @@ final class Computations {
     return state.running().containsKey(job.id());
   }
 
-  /** An attempt's one proof: that which was given before, else it is begun. */
+  /**
+   * Sends the attempt's stored proof, or starts computing it if there is none.
+   */
   Step prove(Step step, String from, Job job, Attempt attempt) {
     return attempt
         .proof()
@@ -30,9 +31,8 @@ final class Computations {
   }
 
   /**
-   * Begins a computation, or joins it if it runs.
-   *
-   * @param act what has to be in the log before
+   * Starts a computation, or adds the sender to the waiters of the running one.
+   * @param act the action to log before computing
    * @throws Refusing {@code busy}
    */
   Step begin(Step step, String from, Job job, Optional<? extends Act> act) {

@@ -5,45 +5,59 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a {@link SigningDevice} behind its front. */
+/**
+ * Messages of the {@link SigningDevice} core actor.
+ */
 sealed interface CoreMessage {
   /** An input for the core. */
   record Happened(Input input) implements CoreMessage {}
 
   /**
-   * A message for the core, from the front.
-   *
+   * A decrypted request from the front.
    * @param from name of the sender
-   * @param octets what the front counts it as
+   * @param octets bytes that it occupies in the sender's quota
    */
   record Asked(String from, DeviceProtocol message, Instant now, long octets)
       implements CoreMessage {}
 
-  /** The ring's next record, from the front. */
+  /**
+   * The next configuration record, as received by the front and not yet verified.
+   */
   record RecordTold(String from, String record) implements CoreMessage {}
 
-  /** The ring's next record was kept on disk, or not. */
+  /**
+   * The result of storing the next configuration record on disk.
+   */
   record RecordKept(Ring.@Nullable Next next, @Nullable Throwable failure) implements CoreMessage {}
 
   /**
-   * A proof was prepared.
-   *
-   * @param more whether another could be
+   * The end of one proof precomputation.
+   * @param more true if more can be precomputed
    */
   record Prepared(boolean more) implements CoreMessage {}
 
-  /** The shares of another record of the ring were taken over, or not. */
+  /**
+   * The result of reloading the shares after a configuration change.
+   */
   record OpenedAgain(@Nullable Throwable failure) implements CoreMessage {}
 
-  /** What had arrived together was judged: its records can be written together. */
+  /**
+   * A signal to write the log entries queued so far as one batch.
+   */
   record Gathered() implements CoreMessage {}
 
-  /** The batch that was written last is durable. */
+  /**
+   * The last batch of log entries is durable.
+   */
   record Synced() implements CoreMessage {}
 
-  /** The batch that was written last does not count. */
+  /**
+   * The last batch of log entries could not be written.
+   */
   record Unwritable(Throwable cause) implements CoreMessage {}
 
-  /** Time went on. */
+  /**
+   * A periodic timer tick.
+   */
   record Ticked() implements CoreMessage {}
 }

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a device knows: the fold over its log, what is being computed and for whom, and how much it
- * has noted of late, how its clock goes, and where other nodes' logs stand. Immutable; only the
- * ledger and the heads outlive the process.
- *
- * @param running names of those who wait for each computation, in the order in which they asked
+ * The immutable state of a {@link DeviceCore}. Only the ledger and the heads survive a restart.
+ * @param ledger the attempts that the device voted for
+ * @param running the senders waiting for each running computation, in order of arrival
+ * @param notices the rate limits on logging refusals
+ * @param clock the stability of the wall clock
+ * @param heads the latest log checkpoints of other nodes
  */
 record CoreState(
     AttemptLedger ledger,
@@ -42,7 +43,9 @@ record CoreState(
     return new CoreState(ledger, running, notices, clock, other);
   }
 
-  /** With one more who waits for a computation. */
+  /**
+   * Adds a sender to the waiters of a computation.
+   */
   CoreState waiting(Job.Id job, String from) {
     List<String> waiters = new ArrayList<>(running.getOrDefault(job, List.of()));
     waiters.add(from);

@@ -29,26 +29,23 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The whole judgement of a device as a pure state machine: one input gives one {@link Step}. It
- * believes signatures and the ring's record and takes whoever sends for hostile (I2). For one
- * (request, attempt) it never gives two different answers, across crashes (I6).
- *
+ * The decision logic of a signing device, as a pure state machine: one {@link Input} yields one {@link Step}. It trusts only signatures and the configuration record, and treats every sender as hostile (I2). It never gives two different answers for one request and attempt, even across crashes (I6).
  * <pre>
- *   Prepare        all checks hold            vote logged, then Voted
- *   SignPartially  voted, all t votes         release logged, computed, then PartiallySigned
- *   SignHop        voted, all t votes, hops   hop-start logged, computed, hop-answer logged, then HopSigned
- *   Prove          released                   computed, proof logged, then Proved
- *   ProveHop       answered without a proof   the same
- *   any of them    again                      the same answer
- *   any of them    a check fails              a notice logged, then Refused; nothing else changes
- *   any of them    the check itself fails     the same, message:unexpected
- *   any of them    the guard is disarmed      Refused not ready, guard:disarmed
- *   Probe                                     Report
- *   Heads                                     HeadTold; other nodes' heads logged if due;
- *                                             a wrong one is a fault of who passed it on
+ *   message        condition                  result
+ *   Prepare        all checks pass            log the vote, send Voted
+ *   SignPartially  voted, all t votes         log the release, compute, send PartiallySigned
+ *   SignHop        voted, all t votes, hops   log hop-start, compute, log hop-answer, send HopSigned
+ *   Prove          released                   compute, log the proof, send Proved
+ *   ProveHop       hop sent without a proof   as for Prove
+ *   any of these   repeated                   send the same answer
+ *   any of these   a check fails              log a notice, send Refused; no other change
+ *   any of these   a check throws             the same, with message:unexpected
+ *   any of these   the device is disarmed     send Refused, guard:disarmed
+ *   Probe                                     send a status report
+ *   Heads                                     send HeadTold, log other nodes' checkpoints if due;
+ *                                             an invalid one counts against the sender
  * </pre>
- *
- * <p>Secrets: it can sign with the identity key, not read it; shares are {@link ShareWork}'s.
+ * <p>Secrets: it can sign with the identity key but cannot read it. It has no access to shares.
  */
 final class DeviceCore {
   private final Ring ring;
@@ -64,8 +61,8 @@ final class DeviceCore {
   private final Chain chain;
 
   /**
-   * @param holdings the shares that this device has
-   * @param identity signs octets with the device's identity key, deterministically (A3)
+   * @param holdings tells which shares this device has
+   * @param identity signs bytes with the device's identity key; must be deterministic
    */
   DeviceCore(
       Ring ring,
@@ -88,7 +85,9 @@ final class DeviceCore {
     this.chain = new Chain(attempts, votes, new HopGate(sessions), computations);
   }
 
-  /** The state after an input, and what is to be done. */
+  /**
+   * Returns the next state and the effects of one input.
+   */
   Step step(CoreState state, Input input) {
     if (input instanceof Input.Received received) {
       return received(state, received);
@@ -115,7 +114,9 @@ final class DeviceCore {
     return tick(state, (Input.Tick) input);
   }
 
-  /** What is over is forgotten, once the clock by which it is over can be trusted. */
+  /**
+   * Drops expired requests if the wall clock is stable, and logs any summary of omitted notices.
+   */
   private static Step tick(CoreState state, Input.Tick tick) {
     ClockRun clock = state.clock().and(new ClockRun.Reading(tick.now(), tick.monotonic()));
     CoreState ticked = state.with(clock);
@@ -136,9 +137,8 @@ final class DeviceCore {
     } catch (CheckFailed failed) {
       return refuse(state, received, Refusing.of(failed));
     } catch (RuntimeException lastResort) {
-      // A check failed in a way that nobody foresaw. The state is immutable and no effect was
-      // carried out, so nothing is half done; ending the process would let one message end every
-      // device.
+      // A check threw unexpectedly. The state is immutable and no effect has run, so nothing is
+      // half done. Crashing here would let one message stop every device.
       return refuse(state, received, Refusing.unexpected(self.name(), lastResort));
     }
   }
@@ -175,7 +175,9 @@ final class DeviceCore {
         Code.BAD_REQUEST, "message:type", Wire.typeOf(message) + " is not for a device");
   }
 
-  /** The answer does not wait for what is recorded of others. */
+  /**
+   * Logs other nodes' checkpoints. The reply comes first and does not wait for these entries.
+   */
   private Step heads(Step step, String from, Heads told, Instant now) {
     HeadWitness.Taken taken =
         step.state().heads().take(told.heads(), ring, self.name(), now, limits.witnessEvery());
@@ -191,14 +193,17 @@ final class DeviceCore {
     return notice(seen, bad, "heads:statement", now).effect(new Effect.Fault(from));
   }
 
-  /** A2: the vote, after all checks and the quorum. */
+  /**
+   * Votes for an attempt if the request, the plan and the quorum pass all checks.
+   */
   private Step vote(Step step, String from, Prepare prepare, Instant now) {
     PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
     Optional<Attempt> known = step.state().ledger().known(checked);
     if (known.isPresent()) {
       return step.send(from, Answers.voted(prepare.request(), known.get()));
     }
-    // First, for to read a record of the ring takes long, and whoever sends it may have made it up.
+    // Check the quorum first: parsing a configuration record is expensive, and this one may be
+    // forged.
     List<String> approvals =
         quorum.require(checked.key(), checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
@@ -225,7 +230,9 @@ final class DeviceCore {
     return Chain.expect(voted, sessions, checked);
   }
 
-  /** A result goes to all who asked for it, after what it needs is in the log. */
+  /**
+   * Logs a finished computation where required, then sends its result to all waiting senders.
+   */
   private Step computed(CoreState state, Input.Computed computed) {
     Job.Id id = computed.job();
     List<String> waiting = state.running().getOrDefault(id, List.of());
@@ -261,7 +268,9 @@ final class DeviceCore {
     return step;
   }
 
-  /** Blame names a device (A3). */
+  /**
+   * Adds the name of the device at fault to a refusal, if the computation identified one.
+   */
   private Refusal named(AttemptLedger ledger, Job.Id id, Job.NotMade notMade) {
     Refusal refusal = notMade.refusal();
     return ledger
@@ -293,7 +302,9 @@ final class DeviceCore {
         received.now());
   }
 
-  /** I8: a record, an answer, and nothing else changes. */
+  /**
+   * Logs and sends a refusal, and changes nothing else (I8).
+   */
   private Step refused(
       Step step,
       Octets request,

@@ -1,9 +1,7 @@
 package io.countersign.device;
 
 /**
- * The device's guard destroyed its shares, because too few heartbeat sources were heard for too
- * long (M27) or because it was threatened (M29). It stays dead: whoever runs it ends the process
- * and does not start it again.
+ * Signals that the guard destroyed the device's shares, after prolonged heartbeat loss, a satellite switch-off or a threat rule. This is permanent: the caller must end the process and not restart it.
  */
 public final class DeviceErased extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -23,34 +23,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The door of a device, and what a message server becomes (DESIGN.md "Decided now" 6): admits the
- * messages of coordinators that the ring's record lists, opens their envelopes, seals the answers,
- * and keeps what waits for the core bounded. It has no memory worth keeping.
- *
+ * The network-facing actor of a device. It decrypts envelopes from the coordinators listed in the configuration record, bounds the work queued for the core, and encrypts the replies. It has no durable state.
  * <pre>
- *   outside   too many octets wait      dropped, counted
- *   FromNet   opens                     waits, one more in work; the next to the core
- *   FromNet   opens, too much in work   Refused busy; also if too much of its sender's is
- *   FromNet   opens, sender locked out  Refused busy, until the lock-out is over; probes are answered
- *   FromNet   does not open             told to the core as unreadable
- *   FromNet   the ring's next record    to the core, if it has none and its sender is not locked out
- *   RecordJudged                        the core has none; a wrong one counts against its sender
- *   Faulted                             counts against the sender
- *   Taken                               its octets wait for the core no more; the next to the core
- *   Answer                              sealed and sent, one less in work
- *   the core failed                     fails for the same reason
- *   stopped                             its session keys are erased
+ *   envelope      too many bytes queued     drop and count it
+ *   FromNet       valid                     queue it; pass the next request to the core
+ *   FromNet       total or sender quota hit refuse as busy
+ *   FromNet       sender locked out         refuse as busy; probes are still answered
+ *   FromNet       cannot be opened          report it to the core as unreadable
+ *   FromNet       next configuration record pass it on, unless one is pending or sender is locked out
+ *   RecordJudged                            accept another; an invalid one counts against its sender
+ *   Faulted                                 count a failure against the sender
+ *   Taken                                   free its bytes; pass the next request to the core
+ *   Answer                                  encrypt and send it; free its slot
+ *   the core fails                          fail with the same cause
+ *   stopped                                 erase the session keys
  * </pre>
- *
- * <p>What waits is bounded twice, in octets, for a message may have a document in it: in front of
- * this actor by a {@link Door}, and in front of the core by {@link Places}, of which one of several
- * senders gets but a share. The {@link WaitingLine} says who is next.
+ * <p>A message may contain a document, so both queues are bounded in bytes: this actor's mailbox by a {@link Door}, and the core's queue by {@link Places}, which also caps each sender. A {@link WaitingLine} picks the next request.
  */
 final class DeviceFront {
-  /** Who may speak to a device. */
+  /**
+   * Roles that may send messages to a device.
+   */
   private static final Set<Role> ADMITTED = Set.of(Role.COORDINATOR);
 
-  /** Messages that the core was given and has not taken; the others wait by urgency. */
+  /**
+   * Maximum of requests in the core's mailbox. The others wait here, ordered by urgency.
+   */
   static final int WITH_CORE = 4;
 
   private final DeviceSetup setup;
@@ -66,26 +64,35 @@ final class DeviceFront {
 
   sealed interface Message {}
 
-  /** What the core says. */
+  /**
+   * Messages from the core actor.
+   */
   sealed interface FromCore extends Message {}
 
-  /** Something came from outside. */
+  /**
+   * An envelope from the network.
+   */
   record FromNet(SealedEnvelope sealed) implements Message {}
 
-  /** The core answers one message. */
+  /**
+   * The core's reply to one request.
+   */
   record Answer(String to, DeviceProtocol message) implements FromCore {}
 
-  /** The core has judged a message that was so long and keeps nothing of its document. */
+  /**
+   * The core has dequeued a request, so its bytes no longer count against the quota.
+   */
   record Taken(String from, long octets) implements FromCore {}
 
   /**
-   * The core has judged a record of the ring that a sender told.
-   *
-   * @param wrong the check that failed, if nobody could have meant it
+   * The core has verified or rejected a configuration record.
+   * @param wrong code of the failed check, if the record is invalid
    */
   record RecordJudged(String from, Optional<String> wrong) implements FromCore {}
 
-  /** A sender failed at what he is refused nothing for. */
+  /**
+   * A protocol violation that gets no refusal but counts towards lock-out.
+   */
   record Faulted(String sender) implements FromCore {}
 
   private DeviceFront(
@@ -107,7 +114,9 @@ final class DeviceFront {
             setup.random());
   }
 
-  /** Its life begins with this call and not with its actor: what is sealed from now on is read. */
+  /**
+   * Creates the device's behavior. Envelopes sealed after this call are accepted, even if the actor starts later.
+   */
   static Behavior<SealedEnvelope> create(DeviceSetup setup) {
     EnvelopeOpener opener = opener(setup);
     return Door.<Message>before(
@@ -133,7 +142,9 @@ final class DeviceFront {
         setup.name(), setup.ring(), ADMITTED, setup.agreement(), setup.clock());
   }
 
-  /** The front alone, with the core that it is given. */
+  /**
+   * Creates only the front, connected to the given core. For tests.
+   */
   static Behavior<Message> behindTheDoor(
       DeviceSetup setup, Intake intake, ActorRef<CoreMessage> core) {
     return new DeviceFront(setup, opener(setup), intake, core).open();
@@ -171,7 +182,9 @@ final class DeviceFront {
     return Behaviors.same();
   }
 
-  /** M29: what is counted was sent under the sender's own key. */
+  /**
+   * Counts a failure towards lock-out. The sender must have been authenticated by its key.
+   */
   private void failed(String sender, Instant now) {
     lockOuts
         .failed(sender, monotonic())
@@ -226,7 +239,9 @@ final class DeviceFront {
     handOn();
   }
 
-  /** A few at a time, so that what is urgent and came late does not wait behind all others. */
+  /**
+   * Feeds the core a few requests at a time, so that an urgent one can overtake the queue.
+   */
   private void handOn() {
     while (withCore < WITH_CORE) {
       Optional<CoreMessage.Asked> next = waiting.next();
@@ -239,8 +254,7 @@ final class DeviceFront {
   }
 
   /**
-   * Has no answer: how the device is shows which record it obeys. One at a time, so that nothing
-   * gathers in front of the core; who told another is asked again.
+   * Passes a configuration record to the core, one at a time so that no queue builds up. There is no reply: the coordinator sees the current record in the status report and resends if needed.
    */
   private void tellRecord(String from, DeviceProtocol.NextRecord next) {
     if (!recordWithCore && lockOuts.left(from, monotonic()).isEmpty()) {

@@ -24,17 +24,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The guard above the share vault as an actor (M27, I5): hears heartbeat sources, satellites and
- * threats, and has the {@link VaultKeeper} carry out what follows.
- *
+ * The actor that decides when a device may use its shares (I5). It monitors heartbeats, satellites and threat events, and has the {@link VaultKeeper} carry out its decisions.
  * <pre>
- *   HEARTBEAT  by what the {@link HeartbeatKeeper} says: ARM, DISARM or ERASE
- *   SATELLITES that do not let it go on: as DISARM, until enough of them do (M28)
- *   THREAT     record and alarm; by its rule disarmed for a time, which outlives restarts, or ERASE
+ *   heartbeats   arm, disarm or erase, as the {@link HeartbeatKeeper} decides
+ *   satellites   disarm while too few permit operation
+ *   threat rule  log and raise an alarm; optionally erase, or disarm for a time that survives restarts
  * </pre>
- *
- * <p>It has threads of its own, for itself, its ticks and its mark, so that no load, no clock that
- * is set and no disk makes it late.
+ * <p>The actor, its timer and its state file each have a dedicated thread, so that load, clock changes and a slow disk cannot delay it.
  */
 final class DeviceGuard {
   private static final Duration TICK = Duration.ofMillis(500);
@@ -52,7 +48,9 @@ final class DeviceGuard {
   private final VaultKeeper vault;
   private final Running running;
 
-  /** What it needs to hear; empty until it looked, and where the record says nothing. */
+  /**
+   * The policy applied last; empty before the first tick or if the configuration has none.
+   */
   private Optional<GuardPolicy> obeyed = Optional.empty();
 
   private DeviceGuard(
@@ -64,7 +62,7 @@ final class DeviceGuard {
     this.context = context;
     this.setup = setup;
     this.gate = gate;
-    // Akka names the log after the class that asks for it first.
+    // Akka names the logger after the first class that asks for it.
     this.running = new Running(context.getLog());
     this.heartbeat = heartbeat;
     this.threats = new ThreatWatch(setup.threats());
@@ -92,11 +90,11 @@ final class DeviceGuard {
     if (heartbeat.isErased()) {
       vault.erase("it was erased before");
     } else {
-      // What the mark says needs no port: one that is taken must not keep it from being erased.
+      // Evaluate the saved state before binding ports: a port in use must not prevent erasure.
       carryOut(heartbeat.tick(setup.clock().get()));
     }
     if (!heartbeat.isErased()) {
-      // One inbox each: a flood of the one port costs nothing at the other.
+      // One inbox per port, so that a flood on one does not starve the other.
       running.add(setup.beats().listen(new BeatInbox(context.getSelf()::tell)::take));
       running.add(satellites.listen(new BeatInbox(context.getSelf()::tell)::take));
       onTicked();
@@ -144,7 +142,9 @@ final class DeviceGuard {
     return Behaviors.same();
   }
 
-  /** So that nobody cuts the log of a satellite or a source unseen (I7). */
+  /**
+   * Logs a checkpoint of a satellite or heartbeat source, so that truncating its log is detectable.
+   */
   private void witness(HeadStatement head, Reading now) {
     outer.take(head, now.wall()).forEach(this::append);
   }
@@ -174,7 +174,9 @@ final class DeviceGuard {
     return Behaviors.same();
   }
 
-  /** Another of the ring's records may be in force, which wants something else of the device. */
+  /**
+   * Applies the guard policy of the current configuration record.
+   */
   private void obey(GuardPolicy policy, Reading now) {
     if (heartbeat.obey(policy.heartbeat(), now)) {
       marks.follow(policy.heartbeat());
@@ -186,7 +188,9 @@ final class DeviceGuard {
     }
   }
 
-  /** M28. Without enough of them it is disarmed as without beats; nobody's silence erases. */
+  /**
+   * Erases or disarms the device as the satellites demand. Their silence disarms but never erases.
+   */
   private void obeySatellites(Duration now) {
     if (!heartbeat.isErased() && satellites.erase(now)) {
       heartbeat.erased();
@@ -210,7 +214,9 @@ final class DeviceGuard {
     threats.seen(event, now).forEach(rule -> respond(rule, now));
   }
 
-  /** M29. To act is never held up by the record of it. */
+  /**
+   * Carries out a threat rule. It acts first and logs afterwards, so that logging cannot delay it.
+   */
   private void respond(ThreatRule rule, Duration now) {
     switch (rule.action()) {
       case RECORD, ALARM -> {}
@@ -231,7 +237,9 @@ final class DeviceGuard {
     append(rule.entry());
   }
 
-  /** Whatever the rules say: nothing is worse. */
+  /**
+   * Raises the alarm for an erasure, whatever the threat rules say.
+   */
   private void alarmErased(ThreatEvent event) {
     gate.alarms().raise(Alarm.of(setup.device(), event, "erase"));
   }
@@ -264,7 +272,9 @@ final class DeviceGuard {
     vault.setGate();
   }
 
-  /** People should know: the device may have been in other hands, or be an old copy. */
+  /**
+   * Reports a long gap in heartbeats: the device may have been in other hands, or be an old copy.
+   */
   private void reportAbsence(Duration absence) {
     if (setup.threats().stream().anyMatch(rule -> rule.event() == ThreatEvent.LONG_ABSENCE)) {
       threatened(ThreatEvent.LONG_ABSENCE);

@@ -1,10 +1,7 @@
 package io.countersign.device;
 
 /**
- * A device, or its message server, ends because its log could not be written (I7): what it had
- * decided is void, and its next life begins with what the log says. It leaves {@link
- * SigningDevice#create} as the cause of the actor's failure: who watches it sees {@code
- * akka.actor.typed.ChildFailed} with this cause and ends the process.
+ * Signals that a device or message server stopped because it could not write its audit log (I7). Decisions that were not logged are void, and after a restart the state is rebuilt from the log. The actor of {@link SigningDevice#create} fails with this cause; its watcher receives {@code akka.actor.typed.ChildFailed} and ends the process.
  */
 public final class DeviceHalted extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -17,7 +14,9 @@ public final class DeviceHalted extends RuntimeException {
     super(message, cause);
   }
 
-  /** Of a log that waiting does not mend. */
+  /**
+   * Creates the exception for a log failure that retrying cannot fix.
+   */
   static DeviceHalted by(String name, Throwable cause) {
     return new DeviceHalted(name + " stops: " + cause.getMessage(), cause);
   }

@@ -4,30 +4,23 @@ import io.countersign.protocol.evidence.KeyRecord;
 import java.time.Duration;
 
 /**
- * Bounds on what a device takes on (CRYPTO.md 7, row 22; I8).
- *
- * @param messagesInWork messages that wait for the core at once; more are answered Busy by the
- *     front
- * @param octetsInWork octets of messages that wait for the core at once, and as many that wait for
- *     the front; more are answered Busy, or dropped
- * @param computations computations that run or wait at once; more are answered Busy
- * @param retryAfter what a Busy answer tells the sender to wait
- * @param openRequests requests remembered with all about them, until their validity is over; those
- *     with a release make room for others, and those for the ring's records need none
- * @param openAttempts attempts remembered, of all those requests together
- * @param finishedRequests requests that were signed or given up, of which a device remembers until
- *     the end of their validity only how far their attempts went: 16 octets each
- * @param attemptsPerRequest attempts of one request that are remembered with all about them; votes
- *     that nothing came of make room for others
- * @param largestAttempt largest number of an attempt
- * @param approvals approvals that come with one request
- * @param noticesPerMinute records of refusals and bad messages written in one minute; the rest is
- *     counted
- * @param noticesPerDay the same in 24 hours
- * @param tick how often what is over is forgotten
- * @param witnessEvery how often at most a head of one other node's log is recorded
- * @param lockOut when a sender is locked out
- * @param preparesProofs whether it computes halves of proofs while it is idle
+ * Resource limits of a device (I8).
+ * @param messagesInWork requests that may be queued or in progress; more are refused as busy
+ * @param octetsInWork bytes that may wait for the core, above which requests are refused as busy; the same number may wait for the front, above which they are dropped
+ * @param computations computations that may run or wait at once; more are refused as busy
+ * @param retryAfter the delay that a busy refusal recommends
+ * @param openRequests requests kept in full until they expire; signed ones make room for others, and requests to sign a configuration record are exempt
+ * @param openAttempts attempts kept in full, over all requests
+ * @param finishedRequests signed or abandoned requests of which only the highest attempt number is kept until they expire, at 16 bytes each
+ * @param attemptsPerRequest attempts kept in full per request; unused votes make room for others
+ * @param largestAttempt highest attempt number accepted
+ * @param approvals approvals accepted with one request
+ * @param noticesPerMinute refusals and bad messages logged per minute; the rest are only counted
+ * @param noticesPerDay the same limit per 24 hours
+ * @param tick interval at which expired requests are dropped
+ * @param witnessEvery minimum interval between logged checkpoints of one other node
+ * @param lockOut the rule for locking out a sender
+ * @param preparesProofs true to precompute parts of proofs while idle
  */
 public record DeviceLimits(
     int messagesInWork,
@@ -46,7 +39,9 @@ public record DeviceLimits(
     Duration witnessEvery,
     LockOutPolicy lockOut,
     boolean preparesProofs) {
-  /** What a node uses unless it is told otherwise. */
+  /**
+   * The default limits.
+   */
   public static final DeviceLimits DEFAULT =
       new DeviceLimits(
           256,
@@ -67,8 +62,7 @@ public record DeviceLimits(
           /* preparesProofs= */ true);
 
   /**
-   * Checks the bounds.
-   *
+   * Validates the limits.
    * @throws IllegalArgumentException naming the first that is not positive
    */
   public DeviceLimits {
@@ -88,12 +82,16 @@ public record DeviceLimits(
     positive("witnessEvery in milliseconds", witnessEvery.toMillis());
   }
 
-  /** The same with another rule for lock-outs. */
+  /**
+   * Returns a copy with another lock-out policy.
+   */
   public DeviceLimits with(LockOutPolicy policy) {
     return with(policy, preparesProofs);
   }
 
-  /** The same for a device that makes each proof whole when it is asked for. */
+  /**
+   * Returns a copy that disables precomputation of proofs.
+   */
   public DeviceLimits unprepared() {
     return with(lockOut, /* prepares= */ false);
   }

@@ -4,29 +4,35 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.Subject;
 import java.util.concurrent.CompletionStage;
 
-/** The connection of a message server with its device (M8). */
+/**
+ * The connection from a message server to its device.
+ */
 public interface DeviceLink extends AutoCloseable {
 
-  /** Who is told what comes; called by any thread, one at a time. */
+  /**
+   * A receiver of link events. It is called from any thread, but never concurrently.
+   */
   interface Listener {
     /**
-     * The device says something to a party.
-     *
-     * @param about what it says it is about
+     * Receives a message that the device sends to a party.
+     * @param about the request and attempt that the device says it concerns
      */
     void answered(String to, SealedEnvelope message, Subject about);
 
-    /** Whether there is a connection now. */
+    /**
+     * Reports that the connection was established (true) or lost (false).
+     */
     void linked(boolean now);
   }
 
-  /** Connects, and does so again whenever the connection is lost, until it is closed. */
+  /**
+   * Connects, and reconnects after every loss until the link is closed.
+   */
   void open(Listener listener);
 
   /**
-   * Sends; one at a time, the next when the one before is on its way.
-   *
-   * @return completes with whether there was a connection to send it by
+   * Sends a message. The caller waits for completion before sending the next.
+   * @return completes with false if there was no connection
    */
   CompletionStage<Boolean> send(SealedEnvelope message);
 

@@ -27,16 +27,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's log: the node's log and the memory that was folded from it (I7; DESIGN.md "Decided
- * now" 4). It keeps no records. Writing happens on a thread of its own.
+ * A device's audit log, together with the state rebuilt from it at startup (I7). Entries are not kept in memory, and are written on a dedicated thread.
  *
- * <p>Thread: {@link #append} and {@link #head} are the device actor's; it has at most one append
- * outstanding, so that asking for the head never waits for the disk.
+ * <p>Threading: the device actor has at most one {@link #append} outstanding, so its calls to {@link #head} never wait for the disk.
  */
 public final class DeviceLog implements AutoCloseable {
   /**
-   * The device has one append outstanding at a time, what it gathers meanwhile goes together; its
-   * guard has few.
+   * Queue bound of the writer. The device has one append outstanding and its guard a few.
    */
   private static final int APPENDS_WAITING = 16;
 
@@ -60,12 +57,9 @@ public final class DeviceLog implements AutoCloseable {
   }
 
   /**
-   * Creates the log of a new device. A separate act from {@link #open}, done once when the device
-   * is installed, so that a device whose log was lost does not begin a new one and forget its
-   * votes.
-   *
-   * @param folder its parent must exist
-   * @throws java.nio.file.FileAlreadyExistsException if there is a log already
+   * Creates the log of a new device, once, at installation. This is separate from {@link #open} so that a device that lost its log cannot start an empty one and forget its votes.
+   * @param folder the log directory; its parent must exist
+   * @throws java.nio.file.FileAlreadyExistsException if a log exists already
    */
   public static void create(Path folder, String device, IdentitySigner identity, Clock clock)
       throws IOException {
@@ -83,15 +77,17 @@ public final class DeviceLog implements AutoCloseable {
     return open(FileLogStore.open(folder), device, identity, clock);
   }
 
-  /** As {@link #open(Path, String, IdentitySigner, Clock)} from a store, closed if that fails. */
+  /**
+   * Opens a log like {@link #open(Path, String, IdentitySigner, Clock)}, but from a store. Closes the store on failure.
+   */
   public static DeviceLog open(LogStore store, String device, IdentitySigner identity, Clock clock)
       throws IOException {
     return open(store, device, identity, clock, LogLimits.SEGMENT_OCTETS);
   }
 
   /**
-   * @param segmentOctets size from which a new segment is begun; {@link LogLimits#SEGMENT_OCTETS}
-   *     but for a simulator
+   * Opens a log from a store, with a custom segment size.
+   * @param segmentOctets size in bytes at which a new segment starts; {@link LogLimits#SEGMENT_OCTETS} except in a simulator
    */
   public static DeviceLog open(
       LogStore store, String device, IdentitySigner identity, Clock clock, long segmentOctets)
@@ -101,7 +97,9 @@ public final class DeviceLog implements AutoCloseable {
     return new DeviceLog(log, replay);
   }
 
-  /** Takes over a log that is open and holds no act. */
+  /**
+   * Wraps an open log that contains no signing action, and takes ownership of it.
+   */
   static DeviceLog ofNew(NodeLog log, Clock clock) {
     return new DeviceLog(log, new LedgerReplay(DeviceLimits.DEFAULT, clock));
   }
@@ -113,27 +111,30 @@ public final class DeviceLog implements AutoCloseable {
         (message, signature) -> IdentityVerifier.verify(identity.publicKey(), message, signature));
   }
 
-  /** What an interrupted write had left and opening set aside; it was never acknowledged. */
+  /**
+   * Returns the remains of an interrupted write that were set aside on opening. They were never acknowledged.
+   */
   public Optional<TornEnd> torn() {
     return log.torn();
   }
 
-  /** The last seal: where the log stands. */
+  /**
+   * Returns the log's latest signed checkpoint.
+   */
   public LogHead head() {
     return log.head();
   }
 
-  /** As {@link OwnHead#require(String, List, Ring.Party, NodeLog)}. */
+  /**
+   * Detects a rollback of this log; see {@link OwnHead#require(String, List, Ring.Party, NodeLog)}.
+   */
   void requireOwnHead(String from, List<HeadStatement> told, Ring.Party self) {
     OwnHead.require(from, told, self, log);
   }
 
   /**
-   * The device's memory as the log tells it. Handed over once, so that what the device forgets
-   * later is not held here.
-   *
-   * @throws IllegalStateException if a record cannot be read by this program, or if it was handed
-   *     over before
+   * Returns the replayed ledger, once. The reference is dropped so that the ledger can shrink later.
+   * @throws IllegalStateException if this version cannot read a log entry, or on a second call
    */
   AttemptLedger handOverLedger() {
     LedgerReplay ready = replay;
@@ -144,14 +145,15 @@ public final class DeviceLog implements AutoCloseable {
     return ready.ledger();
   }
 
-  /** What the device knows with all that it appends next. */
+  /**
+   * Sets the ledger to snapshot at the next segment. It must include the entries appended next.
+   */
   void know(AttemptLedger ledger) {
     memory.ifPresent(known -> known.know(ledger));
   }
 
   /**
-   * Holds it against the ring's records in force; before the device acts.
-   *
+   * Reconciles the log with the current configuration record. Call it before the device acts.
    * @throws IllegalArgumentException as {@link RecordMark#agree}
    * @throws IOException if it cannot be written
    */
@@ -159,22 +161,30 @@ public final class DeviceLog implements AutoCloseable {
     records.agree(ring, log);
   }
 
-  /** Whom it says that the device has locked out before this life. */
+  /**
+   * Returns the lock-outs logged before this start.
+   */
   LockOutMemory lockOuts() {
     return lockOuts;
   }
 
-  /** What was recorded of other nodes' logs before this life. */
+  /**
+   * Returns the checkpoints of other nodes logged before this start.
+   */
   HeadWitness heads() {
     return heads;
   }
 
-  /** Completes when the entries are durable; fails when they do not count. */
+  /**
+   * Appends entries. The result completes when they are durable, and fails if the write failed.
+   */
   CompletionStage<List<LogRecord>> append(List<LogEntry> entries) {
     return committer.submit(entries);
   }
 
-  /** Waits for what was appended, then closes the log. */
+  /**
+   * Waits for pending appends, then closes the log.
+   */
   @Override
   public void close() throws IOException {
     committer.close();

@@ -21,19 +21,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What a device writes of its ledger at the beginning of each segment of its log: 16 octets for
- * each request that is valid still, from which it learns which attempts it must refuse. Of an
- * attempt that is under way as the segment begins, a device that starts later knows no more than
- * that, as if it had been retired; the coordinator plans another.
- *
+ * The snapshot of the ledger that starts each log segment, so that a restart need not replay older segments. It takes 16 bytes per unexpired request, enough to know which attempts to refuse. After a restart, an attempt that was in progress at the snapshot counts as retired, and the coordinator plans another.
  * <pre>
  *   device-memory   forgottenUntil
- *   device-memory   finished                                   of many requests
- *   device-memory   signed upTo retired                        of one whose attempts went far
- *   device-memory   record digest until given requests[]
+ *   device-memory   finished                                a batch of finished requests
+ *   device-memory   signed upTo retired                     a request with a high attempt number
+ *   device-memory   record digest until given requests[]    the commitment to a configuration record
  * </pre>
- *
- * <p>Thread: {@link #know} is the device's, all else the log's.
+ * <p>Threading: the device actor calls {@link #know}; the log's thread calls everything else.
  */
 final class DeviceMemory implements LogMemory {
   static final String KIND = "device-memory";
@@ -43,7 +38,9 @@ final class DeviceMemory implements LogMemory {
   private static final String SIGNED = "signed";
   private static final String RECORD = "record";
 
-  /** In base64 within the longest text of a record, and that within another one. */
+  /**
+   * Requests per entry, chosen so that their base64 fits a text field even when nested in another entry.
+   */
   private static final int REQUESTS = 2_000;
 
   private static final int IDS = 200;
@@ -52,20 +49,24 @@ final class DeviceMemory implements LogMemory {
   private volatile AttemptLedger ledger;
 
   /**
-   * @param ledger what the device knows as it begins
-   * @param notices the latest of each {@link #topic}
+   * @param ledger the ledger at startup
+   * @param notices the latest notice of each {@link #topic}
    */
   DeviceMemory(AttemptLedger ledger, LatestRecords notices) {
     this.ledger = ledger;
     this.notices = notices;
   }
 
-  /** What a notice is the latest word on. */
+  /**
+   * Returns the topic of a notice. A snapshot keeps only the latest notice per topic.
+   */
   static Optional<String> topic(LogRecord record) {
     return LockOutMemory.sender(record).or(() -> NodeNotices.topic(record));
   }
 
-  /** From here on this is what the device knows: at least what it has asked its log to record. */
+  /**
+   * Sets the ledger for the next snapshot. It covers at least all entries submitted to the log.
+   */
   void know(AttemptLedger known) {
     ledger = known;
   }
@@ -75,7 +76,9 @@ final class DeviceMemory implements LogMemory {
     notices.accept(record);
   }
 
-  /** Nothing while it has forgotten too much: the log before has it. */
+  /**
+   * Returns no snapshot while the ledger lacks valid requests, so that older segments are replayed.
+   */
   @Override
   public Optional<Stream<LogRecord>> records(Instant now) {
     AttemptLedger known = ledger;
@@ -86,7 +89,9 @@ final class DeviceMemory implements LogMemory {
     return Optional.of(Stream.concat(notices.stream(), own));
   }
 
-  /** One after another, for those of a busy device fill a quarter of its heap. */
+  /**
+   * Produces the entries lazily: those of a busy device would fill a quarter of its heap.
+   */
   static Stream<LogEntry> entries(AttemptLedger known) {
     AttemptLedger retired = known.retired();
     List<Supplier<LogEntry>> entries = new ArrayList<>();
@@ -132,10 +137,9 @@ final class DeviceMemory implements LogMemory {
   }
 
   /**
-   * A ledger after one of these records, which come before all others.
-   *
-   * @throws IllegalArgumentException if it is none
-   * @throws io.countersign.protocol.evidence.EvidenceException if it has a request that is none
+   * Applies one snapshot entry to a ledger. Snapshot entries precede all others.
+   * @throws IllegalArgumentException if the entry is malformed
+   * @throws io.countersign.protocol.evidence.EvidenceException if it contains a malformed request
    */
   static AttemptLedger recalled(AttemptLedger before, LogRecord record) {
     if (record.has(FORGOTTEN_UNTIL)) {

@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a device writes into its log; {@link DeviceRecords} gives each its form there. The acts
- * among them are the device's memory, the notices are for people.
+ * An event in a device's audit log: either a signing action ({@link Act}), from which the ledger is rebuilt, or a notice for operators and auditors.
  */
 sealed interface DeviceRecord {
 
   /**
-   * Something that binds this device from now on; the {@link AttemptLedger} is the fold of these.
+   * A signing action that binds the device from then on. The {@link AttemptLedger} is their fold.
    */
   sealed interface Act extends DeviceRecord {
     Octets request();
@@ -29,13 +28,12 @@ sealed interface DeviceRecord {
   }
 
   /**
-   * The device votes (A2), and remembers what for.
-   *
-   * @param index of this device in the key
-   * @param approvals those of the quorum, as evidence
+   * The device's vote for an attempt.
+   * @param index this device's index in the key
+   * @param approvals the approvals that formed the quorum, kept as evidence
    * @param signature the vote
-   * @param ringRecord number of the ring's record that is to be signed, 0 if it is none
-   * @param at when; in the log it is the time of the record
+   * @param ringRecord number of the configuration record being signed; 0 for any other document
+   * @param at time of the vote, stored as the time of the log entry
    */
   record Voted(
       SignedRequest signed,
@@ -63,9 +61,8 @@ sealed interface DeviceRecord {
   }
 
   /**
-   * The device lets its partial signature go.
-   *
-   * @param votes of all t signers, as evidence
+   * The decision to release the partial signature.
+   * @param votes the votes of all t signers, kept as evidence
    */
   record Released(Octets request, int attempt, HeaderHash header, List<Vote> votes) implements Act {
     public Released {
@@ -74,11 +71,9 @@ sealed interface DeviceRecord {
   }
 
   /**
-   * The device takes its place in a serial chain; from here on it answers this attempt for this
-   * place and these earlier hops only (A5).
-   *
-   * @param position q, from 1
-   * @param earlier digest of the hops before, {@link HopGate#digest}
+   * The start of the device's hop in serial mode. From then on it serves this attempt only at this position and with these preceding hops.
+   * @param position q, counted from 1
+   * @param earlier digest of the preceding hops
    */
   record HopStarted(
       Octets request,
@@ -93,13 +88,19 @@ sealed interface DeviceRecord {
     }
   }
 
-  /** The device's hop, kept octet for octet: a repeat gets the same. */
+  /**
+   * The device's hop, stored verbatim so that a repeated request gets the same bytes.
+   */
   record HopAnswered(Octets request, int attempt, Hop hop) implements Act {}
 
-  /** The proof of a released partial signature, kept octet for octet. */
+  /**
+   * The proof of a released partial signature, stored verbatim.
+   */
   record Proved(Octets request, int attempt, Octets proof) implements Act {}
 
-  /** A notice: the device began to run. */
+  /**
+   * Notice that the device started.
+   */
   record Started(
       String engine, boolean eraseGuarantee, List<String> keys, List<String> problems, Octets ring)
       implements DeviceRecord {
@@ -110,34 +111,37 @@ sealed interface DeviceRecord {
   }
 
   /**
-   * A notice: it refused.
-   *
-   * @param request as it came, which may be anything
-   * @param type of the message
+   * Notice of a refusal.
+   * @param request the request id as received, not validated
+   * @param type type of the refused message
    */
   record Refused(Octets request, int attempt, String from, String type, Refusal refusal)
       implements DeviceRecord {}
 
-  /** A notice: where another node's log stands, or that its statements do not fit one log. */
+  /**
+   * Notice of another node's log checkpoint, or of checkpoints that reveal a forked log.
+   */
   record HeadSeen(HeadWitness.Finding finding) implements DeviceRecord {}
 
-  /** A notice: something came that is no message for this device. */
+  /**
+   * Notice of a message that is unreadable or not meant for this device.
+   */
   record BadMessage(String check, String detail) implements DeviceRecord {}
 
-  /** A notice: a sender is locked out. */
+  /**
+   * Notice that a sender was locked out.
+   */
   record SenderLockedOut(LockedOut lockOut) implements DeviceRecord {}
 
   /**
-   * A notice: the ring's next record comes into force here.
-   *
+   * Notice that the next configuration record takes effect on this node.
    * @param hash SHA-256 of its payload
    */
   record RecordTaken(long sequence, Octets hash) implements DeviceRecord {}
 
   /**
-   * A notice: so many refusals and bad messages were not written one by one.
-   *
-   * @param counts by check
+   * Summary of the refusals and bad messages that the rate limit kept out of the log.
+   * @param counts their number per check code
    */
   record Omitted(Map<String, Long> counts) implements DeviceRecord {
     public Omitted {

@@ -20,8 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A device's records as entries of its log. The acts:
- *
+ * Encodes a {@link DeviceRecord} as a log entry. The signing actions have these fields:
  * <pre>
  *   vote        attempt header device signature  mode key epoch row signers  signed approvals[] [ringRecord]
  *   release     attempt header votes[]
@@ -29,11 +28,7 @@ import java.util.Map;
  *   hop-answer  attempt device y proof signature
  *   proof       attempt proof
  * </pre>
- *
- * and the notices {@code device-started}, {@code refused}, {@code bad-message}, {@code
- * notices-omitted}, {@code sender-locked-out}, {@code node-record-taken}, {@code witness}, {@code
- * fork-seen}. Octets are lower-case hex, votes {@code DEVICE:HEX}, signers numbers, {@code signed}
- * and {@code approvals} compact JWS. {@link RecordReader} reads the acts back.
+ * The notices are {@code device-started}, {@code refused}, {@code bad-message}, {@code notices-omitted}, {@code sender-locked-out}, {@code node-record-taken}, {@code witness} and {@code fork-seen}. Bytes are lower-case hex, votes {@code DEVICE:HEX}, signers numbers, and {@code signed} and {@code approvals} compact JWS. {@link RecordReader} decodes the actions.
  */
 final class DeviceRecords {
   static final String VOTE = "vote";
@@ -51,7 +46,6 @@ final class DeviceRecords {
 
   private DeviceRecords() {}
 
-  /** The entry of a record. */
   static LogEntry entry(DeviceRecord record) {
     if (record instanceof Act act) {
       return actEntry(act);

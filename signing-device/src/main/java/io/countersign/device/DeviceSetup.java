@@ -11,24 +11,22 @@ import java.security.SecureRandom;
 import java.time.Clock;
 
 /**
- * Everything a device node is made of.
+ * The dependencies and settings of a signing device.
  *
- * <p>Secrets: identity, agreement and vault hold them; none prints them. The running device closes
- * vault and log when it stops; the caller closes identity and agreement afterwards.
- *
- * @param name of the device, a party of the ring with role {@code device}
- * @param ring the checked record that the node obeys
- * @param identity the device's own signature key, the one in the ring's record
- * @param agreement the device's own agreement key, the one in the ring's record
- * @param vault its shares, opened
- * @param shares where it finds them again when the ring gets or loses a key
- * @param log its log, opened; the fold over it is the device's memory
- * @param outbox where sealed answers leave
- * @param clock wall clock, for validity
- * @param random for blinding and the name of this life's channel
- * @param limits what it takes on
- * @param gate whether it may act
- * @param records where it keeps the ring's records after number 0
+ * <p>Secrets: identity, agreement and vault hold them, and none prints them. The device closes vault and log when it stops; the caller closes identity and agreement afterwards.
+ * @param name name of a party with role {@code device}
+ * @param ring the ring's verified configuration
+ * @param identity the device's signature key, as listed in the configuration record
+ * @param agreement the device's key-agreement key, as listed in the configuration record
+ * @param vault its opened shares
+ * @param shares reloads the shares when a key is added or deleted
+ * @param log its opened audit log, from which its state is rebuilt
+ * @param outbox sends the encrypted replies
+ * @param clock wall clock, for validity checks
+ * @param random randomness for blinding and for the channel id of this incarnation
+ * @param limits resource limits
+ * @param gate decides if the device may act
+ * @param records stores the configuration records after number 0
  */
 public record DeviceSetup(
     String name,
@@ -45,8 +43,7 @@ public record DeviceSetup(
     Gate gate,
     RecordTaker.Keeper records) {
   /**
-   * Checks that identity and agreement key are those that the ring's record names.
-   *
+   * Checks that the identity and agreement keys match the configuration record.
    * @throws IllegalArgumentException if the ring has no such device, or another key for it
    */
   public DeviceSetup {
@@ -73,7 +70,9 @@ public record DeviceSetup(
     }
   }
 
-  /** The same device under a guard. */
+  /**
+   * Returns a copy that uses the guard's gate.
+   */
   DeviceSetup guardedBy(Gate guard) {
     return new DeviceSetup(
         name, ring, identity, agreement, vault, shares, log, outbox, clock, random, limits, guard,

@@ -8,18 +8,17 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.function.Function;
 
 /**
- * In front of the actor that opens messages (M8): lets no more octets wait for it than its {@link
- * Intake} has room for, and costs nothing to ask. A bounded mailbox would be no help: it counts
- * messages, and it would also drop what is not from outside.
+ * An actor that bounds, in bytes, the mailbox of the actor that decrypts envelopes. It drops what exceeds the {@link Intake}. A bounded Akka mailbox would not do: it counts messages, and would also drop internal ones.
  */
 final class Door {
   private Door() {}
 
   /**
-   * @param octets that may wait
-   * @param name of the actor behind it
-   * @param behind who takes out of the intake what it is told
-   * @param arrived what it is told of a message
+   * Creates the filter, which spawns the protected actor as its child.
+   * @param octets bytes that may wait
+   * @param name name of the child
+   * @param behind creates the child, which must release each envelope from the budget
+   * @param arrived wraps an envelope in the child's message type
    */
   static <T> Behavior<SealedEnvelope> before(
       int octets,
@@ -45,7 +44,9 @@ final class Door {
         });
   }
 
-  /** Who has lost a part of itself fails for the same reason: who watches sees why (I7). */
+  /**
+   * Rethrows a child's failure, so that the parent's watcher sees the original cause.
+   */
   static <T> Behavior<T> failed(ChildFailed failed) {
     if (failed.cause() instanceof RuntimeException cause) {
       throw cause;

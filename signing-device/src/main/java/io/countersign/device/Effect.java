@@ -6,45 +6,54 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
 
 /**
- * What a {@link DeviceCore} wants done. Effects are carried out in their order, and none before
- * every entry appended ahead of it is durable (I7); {@link EffectQueue} sees to it.
+ * An action requested by the {@link DeviceCore}. {@link EffectQueue} runs effects in order, each only after all log entries before it are durable (I7).
  */
 sealed interface Effect {
-  /** Write into the log. */
+  /**
+   * Appends an entry to the audit log.
+   */
   record Append(LogEntry entry) implements Effect {}
 
-  /** Answer. */
+  /**
+   * Sends a reply.
+   */
   record Send(String to, DeviceProtocol message) implements Effect {}
 
-  /** Compute with a share. */
+  /**
+   * Starts a computation with a share.
+   */
   record Compute(Job job) implements Effect {}
 
   /**
-   * A proof will be verified in this attempt: work ahead if there is time, without the share (A2).
+   * Precomputes, if idle and without the share, for a proof that this attempt will have to verify.
    */
   record ExpectProof(SessionHeader header) implements Effect {}
 
   /**
-   * Tell how the device is; what the core cannot know is filled in by who carries it out.
-   *
-   * @param id of the probe
+   * Sends a status report. The actor adds the values that the core does not know.
+   * @param id id of the probe
    * @param inFlight computations running or queued
    */
   record Report(String to, long id, int inFlight) implements Effect {}
 
-  /** Put the ring's next record in force. */
+  /**
+   * Makes the next configuration record the current one.
+   */
   record Obey(Ring.Next next) implements Effect {}
 
-  /** Tell where the log stands. */
+  /**
+   * Sends this device's log checkpoint.
+   */
   record TellHead(String to) implements Effect {}
 
-  /** Count a failure against a sender who is not refused anything. */
+  /**
+   * Counts a failure towards a sender's lock-out, without a refusal.
+   */
   record Fault(String of) implements Effect {}
 
   /**
-   * A line for the operator.
-   *
-   * @param warn whether it needs attention
+   * Writes a line to the operator log.
+   * @param warn true for a warning, false for information
    */
   record Note(boolean warn, String text) implements Effect {}
 }

@@ -8,14 +8,14 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Holds effects back until every entry appended before them is durable (I7): write, sync, act,
- * answer. While one batch is being synced, later entries gather for the next: one sync then serves
- * them all.
+ * Holds effects back until all log entries before them are durable (I7): write, sync, act, answer. Entries that arrive during a sync form the next batch and share one sync.
  *
- * <p>Thread: one, the device actor's.
+ * <p>Confined to the device actor.
  */
 final class EffectQueue {
-  /** A batch as written stays far below what a log takes. */
+  /**
+   * Size limit of a batch, well below the log's own.
+   */
   private static final int BATCH_CHARS = LogLimits.BATCH_OCTETS / 2;
 
   private static final int BATCH_ENTRIES = 256;
@@ -29,12 +29,16 @@ final class EffectQueue {
     waiting.addAll(effects);
   }
 
-  /** After {@link #release}: whether entries wait, and none are being synced. */
+  /**
+   * Returns true if entries wait and no sync is running. Call it after {@link #release}.
+   */
   boolean wantsWriting() {
     return syncing == 0 && !waiting.isEmpty();
   }
 
-  /** The entries to write now; empty while a batch is being synced or when there is none. */
+  /**
+   * Returns the entries to write now; empty if there are none or a sync is running.
+   */
   List<LogEntry> nextBatch() {
     List<LogEntry> batch = new ArrayList<>();
     if (syncing > 0) {
@@ -55,13 +59,17 @@ final class EffectQueue {
     return batch;
   }
 
-  /** The batch that was handed out last is durable. */
+  /**
+   * Marks the last batch as durable.
+   */
   void synced() {
     durable += syncing;
     syncing = 0;
   }
 
-  /** The effects that no unwritten entry holds back any more, in their order. */
+  /**
+   * Removes and returns, in order, the effects that no longer wait for a log entry.
+   */
   List<Effect> release() {
     List<Effect> released = new ArrayList<>();
     while (!waiting.isEmpty()) {
@@ -79,7 +87,9 @@ final class EffectQueue {
     return released;
   }
 
-  /** What waits and will never be carried out, for its record could not be written. */
+  /**
+   * Removes and returns all waiting effects, after a failed write. They must not be carried out.
+   */
   List<Effect> giveUp() {
     List<Effect> rest = List.copyOf(waiting);
     waiting.clear();

@@ -8,11 +8,12 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 
 /**
- * Destroys what must not be left of an erased device, again and again until nothing is: a disk that
- * is full or read-only puts the end off and saves nothing. Thread: one.
+ * Destroys the files of an erased device, retrying until none is left. A full or read-only disk delays the erasure but does not cancel it. Not thread-safe.
  */
 final class Erasure {
-  /** Of 500 ms: how long the record of the erasing is waited for. */
+  /**
+   * Number of 500 ms ticks to wait for the erasure's log entry.
+   */
   private static final int TICKS = 6;
 
   private final String device;
@@ -30,7 +31,9 @@ final class Erasure {
     this.log = log;
   }
 
-  /** Tries once more, unless nothing but a mark that is being saved is missing. */
+  /**
+   * Retries the destruction, unless the files are gone and the mark has not failed to save.
+   */
   void tryAgain(MarkKeeper marks) {
     if (gone && marks.isSaved()) {
       return;
@@ -49,7 +52,9 @@ final class Erasure {
     left = failed;
   }
 
-  /** Whether it is done now and was not before: nothing is left, and the mark says so. */
+  /**
+   * Returns true once: when the files are gone and the saved mark says "erased".
+   */
   boolean becomesDone(MarkKeeper marks) {
     boolean before = done;
     done = before || gone && marks.saysErased();
@@ -61,13 +66,15 @@ final class Erasure {
   }
 
   /**
-   * Asked at each tick: whether nothing is left since so long that the record of it will not come.
+   * Counts a tick, and returns true if the erasure is done and the wait for its log entry timed out.
    */
   boolean hasWaited() {
     return done && ++waited > TICKS;
   }
 
-  /** The guard's record, with what was removed without being overwritten. */
+  /**
+   * Adds to a log entry the files that were deleted without being overwritten.
+   */
   LogEntry described(LogEntry entry) {
     if (onlyRemoved.isEmpty()) {
       return entry;

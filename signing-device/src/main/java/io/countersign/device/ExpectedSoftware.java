@@ -5,29 +5,38 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tells a source that wants the device to run other software (M29) from one that names several, one
- * beat after the other, while devices are updated; some of these may be lost. Thread: one.
+ * Counts consecutive heartbeats that expect other software than the device runs. During a rolling upgrade a source names several builds in turn, and some heartbeats are lost, so only a long run of mismatches is a threat. Not thread-safe.
  */
 final class ExpectedSoftware {
-  /** So many beats running that expect other software are no update. */
+  /**
+   * Number of consecutive mismatches that cannot be explained by an upgrade.
+   */
   static final int ENOUGH = 8;
 
-  /** How many of a source did so since one agreed. */
+  /**
+   * Mismatches per source since its last accepted heartbeat.
+   */
   private final Map<String, Integer> others = new HashMap<>();
 
   private String source = "";
 
-  /** A beat is about to be judged. */
+  /**
+   * Selects the source of the heartbeat that is about to be checked.
+   */
   void judging(Beat beat) {
     source = beat.source();
   }
 
-  /** It counts. */
+  /**
+   * Resets the selected source's count after an accepted heartbeat.
+   */
   void agreed() {
     others.remove(source);
   }
 
-  /** It expects other software: whether enough before it did so too. */
+  /**
+   * Counts a mismatch, and returns true if the selected source has reached {@link #ENOUGH}.
+   */
   boolean differsAgain() {
     return others.merge(source, 1, Integer::sum) >= ENOUGH;
   }

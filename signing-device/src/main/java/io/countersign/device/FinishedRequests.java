@@ -8,22 +8,20 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What a device keeps of requests that it needs no more and that are still valid: how far the
- * numbers of their attempts went, so that none of them comes again with another header (A1). 16
- * octets a request, for a busy ring has a million of them a day.
+ * A compact index of finished but unexpired requests. It keeps each one's highest attempt number, so that no attempt number is reused with another header. An entry takes 16 bytes, because a busy ring signs a million requests a day.
  *
- * <p>Immutable: sorted runs, of which the last ones are merged when they are of one size, so that
- * an addition copies little.
- *
+ * <p>Immutable. Entries are kept in sorted runs, and trailing runs of similar size are merged, so that an insertion copies little.
  * <pre>
- *   id, its first 11 octets | hour in which the validity ends, 20 bits | highest number, 20 bits
+ *   first 11 bytes of the id | hour of expiry, 20 bits | highest attempt number, 20 bits
  * </pre>
  */
 final class FinishedRequests {
   private static final int NUMBER_BITS = 20;
   private static final int HOUR_BITS = 20;
 
-  /** Of an attempt's number; more than {@link DeviceLimits#largestAttempt} usually is. */
+  /**
+   * Largest attempt number that fits; above the default {@link DeviceLimits#largestAttempt}.
+   */
   static final int HIGHEST = (1 << NUMBER_BITS) - 1;
 
   static final FinishedRequests NONE = new FinishedRequests(List.of(), 0);
@@ -41,12 +39,16 @@ final class FinishedRequests {
     this.size = size;
   }
 
-  /** How many; one that came back and finished again may count twice. */
+  /**
+   * Returns the number of entries. A request that finished twice may count twice.
+   */
   int size() {
     return size;
   }
 
-  /** The highest number of an attempt of the request, 0 if it is not here. */
+  /**
+   * Returns the request's highest attempt number, or 0 if the request is unknown.
+   */
   int highest(Octets id) {
     ByteBuffer octets = ByteBuffer.wrap(id.toByteArray());
     long first = octets.getLong();
@@ -60,10 +62,9 @@ final class FinishedRequests {
   }
 
   /**
-   * With one more.
-   *
-   * @param notAfter when it ends, in seconds since 1970
-   * @param highest number of its attempts, 1 to {@link #HIGHEST}
+   * Adds a request.
+   * @param notAfter its expiry, in epoch seconds
+   * @param highest its highest attempt number, 1 to {@link #HIGHEST}
    */
   FinishedRequests with(Octets id, long notAfter, int highest) {
     ByteBuffer octets = ByteBuffer.wrap(id.toByteArray());
@@ -87,7 +88,9 @@ final class FinishedRequests {
     return new FinishedRequests(more, merged);
   }
 
-  /** All of them as octets, in pieces of at most so many requests, each made when it is asked. */
+  /**
+   * Serializes the entries lazily, in chunks of at most {@code most} requests.
+   */
   List<Supplier<Octets>> pieces(int most) {
     List<Supplier<Octets>> pieces = new ArrayList<>();
     int step = 2 * most;
@@ -107,9 +110,8 @@ final class FinishedRequests {
   }
 
   /**
-   * With those of a piece.
-   *
-   * @throws IllegalArgumentException if it is none
+   * Adds the entries of a chunk from {@link #pieces}.
+   * @throws IllegalArgumentException if its length is invalid
    */
   FinishedRequests with(Octets piece) {
     if (piece.length() == 0 || piece.length() % (2 * Long.BYTES) != 0) {
@@ -121,9 +123,8 @@ final class FinishedRequests {
   }
 
   /**
-   * How many end after a time, in seconds since 1970.
-   *
-   * @param few if there are no more in all, they are not looked at
+   * Counts the requests that expire after a time, given in epoch seconds.
+   * @param few returns 0 without counting if there are no more entries than this
    */
   int endingAfter(long time, int few) {
     long hour = time / HOUR;
@@ -138,7 +139,9 @@ final class FinishedRequests {
     return later;
   }
 
-  /** Without those whose validity ended in an hour that is over. */
+  /**
+   * Drops the requests that expired before the current hour.
+   */
   FinishedRequests keep(long now) {
     long hour = now / HOUR;
     if (runs.stream().allMatch(run -> earliest(run) >= hour)) {
@@ -222,7 +225,9 @@ final class FinishedRequests {
     return order == 0 ? Integer.compare(second, otherSecond) : order;
   }
 
-  /** What two say of the same request, or of two whose ids begin alike. */
+  /**
+   * Merges two entries with the same id prefix, keeping the later expiry and the higher number.
+   */
   private static long larger(long one, long other) {
     return second(id(one), Math.max(hour(one), hour(other)), Math.max(number(one), number(other)));
   }

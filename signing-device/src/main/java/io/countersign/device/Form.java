@@ -20,8 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a message has all its parts and their lengths are possible, before any of them is used
- * (I8): an authentic sender can still send null where the message says octets.
+ * Checks that a message has all its fields, with plausible lengths, before any is used (I8). Even an authenticated sender can send null.
  */
 final class Form {
   private static final String CHECK = "message:form";
@@ -30,8 +29,7 @@ final class Form {
   private Form() {}
 
   /**
-   * Checks a message of those that a device answers.
-   *
+   * Validates a signing message. Other message types have no fields to check here.
    * @throws Refusing {@code message:form}
    */
   static void check(DeviceProtocol message) {

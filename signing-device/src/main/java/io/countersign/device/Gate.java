@@ -8,63 +8,76 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a device may act now (M27, I5). Asked at every act: when a message is judged, before and
- * after a share is used, and when an answer leaves. Thread: safe for concurrent use.
+ * The switch that permits or forbids a device to act (I5). It is consulted when a message is checked, before and after a share is used, and when a reply is sent. Thread-safe.
  */
 public interface Gate {
-  /** Of a device without a guard. */
+  /**
+   * The always-open gate of a device without a guard.
+   */
   Gate ALWAYS = () -> true;
 
   /**
-   * Whether the device may act at this moment, by the clock itself and not by what was last told.
+   * Returns true if the device may act now. Reads the clock instead of relying on a cached state.
    */
   boolean isOpen();
 
-  /** What a message is answered with at this moment; empty if the device may act. */
+  /**
+   * Returns the refusal to send while the gate is closed; empty while it is open.
+   */
   default Optional<Refusal> refusal(String device) {
     return isOpen() ? Optional.empty() : Optional.of(shut(device));
   }
 
-  /** An act that was decided while the device might act does not leave when it may no more. */
+  /**
+   * Filters an outgoing message: replaces a vote, signature or proof with a refusal if the gate has closed since it was produced.
+   */
   default DeviceProtocol leaving(String device, DeviceProtocol message) {
     return message instanceof DeviceProtocol.Act act && !isOpen()
         ? new DeviceProtocol.Refused(act.request(), act.attempt(), device, shut(device))
         : message;
   }
 
-  /** Whether a guard opens the vault, and nobody else. */
+  /**
+   * Returns true if a guard controls the vault, so that nothing else may open it.
+   */
   default boolean isOfGuard() {
     return false;
   }
 
-  /** Something happened that may threaten the device (M29); its guard, if it has one, counts it. */
+  /**
+   * Reports a possible threat to the device's guard, if it has one.
+   */
   default void threatened(ThreatEvent event) {}
 
-  /** The device does nothing any more, for its log cannot be written (I7). */
+  /**
+   * Reports that the device halted because it cannot write its audit log (I7).
+   */
   default void halted(String device) {}
 
   /**
-   * Whether a next life of the device would find out how long its sources were silent: its guard's
-   * latest mark is durable.
+   * Returns true if the guard's latest mark (its saved state) is durable, so that a restarted device knows how long its heartbeat sources were silent.
    */
   default boolean isMarked() {
     return true;
   }
 
   /**
-   * Milliseconds since the guard last heard as many heartbeat sources as it needs, or since it
-   * began; -1 without a guard.
+   * Returns the milliseconds since the guard last heard enough heartbeat sources, or since it started; -1 without a guard.
    */
   default long silentMillis() {
     return -1;
   }
 
-  /** The alarms of this life of the process (M29). */
+  /**
+   * Returns the alarms raised since this process started.
+   */
   default List<AlarmCount> raised() {
     return List.of();
   }
 
-  /** What is answered while it may not. */
+  /**
+   * Returns the refusal that explains why the gate is closed.
+   */
   default Refusal shut(String device) {
     return Refusal.of(
         Code.NOT_READY,

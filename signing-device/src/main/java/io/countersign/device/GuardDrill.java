@@ -20,10 +20,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The guard of a throw-away device with a drill in the place of the signing device (M27): the drill
- * acts unasked, through the gate and the {@link ShareWork} that signing uses, and what was computed
- * is dropped here, so that nothing signed ever leaves. Secrets: the shares, in the guard's vault.
- * Thread: safe for concurrent use.
+ * A test harness that runs the guard of a disposable device without the signing device. It uses shares on demand, through the same gate and {@link ShareWork} as real signing, and discards the results, so that no signature leaves.
+ *
+ * <p>Secrets: the shares, in the guard's vault. Thread-safe.
  */
 public final class GuardDrill {
   private static final Octets NOTHING = Octets.of(new byte[32]);
@@ -33,7 +32,9 @@ public final class GuardDrill {
   private final IdentitySigner identity;
   private final Job job;
 
-  /** The device's gate, which also notes when it was last found open. */
+  /**
+   * A view of the gate that records the time of its last check, if that found it open.
+   */
   private final class Asked implements Gate {
     private Optional<Duration> open = Optional.empty();
 
@@ -47,9 +48,10 @@ public final class GuardDrill {
   }
 
   /**
-   * @param ring in which the device holds a share of the swa key
-   * @param identity the device's
-   * @throws IllegalArgumentException if it holds none
+   * Creates a drill.
+   * @param ring a ring in which the device holds a share of the admin key
+   * @param identity the device's identity key
+   * @throws IllegalArgumentException if the device holds no such share
    */
   public GuardDrill(GuardSetup guard, Ring ring, IdentitySigner identity) {
     this.guard = guard;
@@ -58,7 +60,9 @@ public final class GuardDrill {
     this.job = job(ring.swa(), guard.device());
   }
 
-  /** A partial signature of nothing: no device that votes would ever come to it. */
+  /**
+   * Builds a job for an all-zero digest and session id, which no real vote can lead to.
+   */
   private static Job job(Ring.KeySet key, String device) {
     PublicRecord record = key.sharing(SigningMode.PARALLEL).orElseThrow();
     int own =
@@ -80,7 +84,9 @@ public final class GuardDrill {
     return new Job.Partial(NOTHING, 1, record.keyId(), header);
   }
 
-  /** The guard as an actor; it fails with {@link DeviceErased}. */
+  /**
+   * Returns the guard actor, which fails with {@link DeviceErased} after an erasure.
+   */
   public Behavior<Void> behavior() {
     return Behaviors.setup(
         context -> {
@@ -97,9 +103,8 @@ public final class GuardDrill {
   }
 
   /**
-   * Asks as an act does, before and after the share is looked for, and computes nothing.
-   *
-   * @return when the gate was found open last, by the boot clock; empty if the device may not act
+   * Checks the gate before and after looking up the share, as signing does, but computes nothing.
+   * @return the boot-clock time of the last check; empty if the device may not act
    */
   public Optional<Duration> ask() {
     Asked asked = new Asked();
@@ -109,10 +114,9 @@ public final class GuardDrill {
   }
 
   /**
-   * Computes a partial signature as the device does, and drops it.
-   *
-   * @return when the gate was asked after it, by the boot clock; empty if the device may not act
-   * @throws IllegalStateException if the share is there and was not used for another reason
+   * Computes a partial signature as the device does, and discards it.
+   * @return the boot-clock time of the final gate check; empty if the device may not act
+   * @throws IllegalStateException if the share is available but the computation failed
    */
   public Optional<Duration> act() {
     Asked asked = new Asked();
@@ -120,7 +124,7 @@ public final class GuardDrill {
         new ShareWork(guard.device(), guard.vault(), identity, new SecureRandom(), asked);
     Job.Outcome outcome = work.run(job);
     if (outcome instanceof Job.NotMade not) {
-      // A gate that opened between two looks refuses as one that is shut.
+      // A gate that opened between two checks still causes a guard refusal.
       boolean byGuard = not.refusal().check().startsWith("guard:");
       if (!byGuard && asked.open.isPresent() && guard.vault().held(job.keyId()).isPresent()) {
         throw new IllegalStateException("no partial signature was made: " + not.refusal());
@@ -130,7 +134,9 @@ public final class GuardDrill {
     return asked.open;
   }
 
-  /** Whether no share is in memory. */
+  /**
+   * Returns true if no share is in memory.
+   */
   public boolean isEmpty() {
     return guard.vault().ready().isEmpty();
   }

@@ -10,10 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The gate of a guarded device: open until a moment of the boot clock, which only the guard moves
- * on. It looks at the clock itself, so a process that was stopped past the moment finds it shut
- * when it wakes, before its guard has run. Thread: safe for concurrent use; the guard alone sets
- * it.
+ * The gate of a guarded device: open until a boot-clock deadline that only the guard extends. It reads the clock on every check, so a process that was suspended past the deadline finds it closed even before its guard runs. Thread-safe; only the guard changes it.
  */
 final class GuardGate implements Gate {
   static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -21,10 +18,14 @@ final class GuardGate implements Gate {
   private final Supplier<Reading> clock;
   private volatile Duration until = Duration.ZERO;
 
-  /** When enough sources were last heard, by the boot clock. */
+  /**
+   * Boot-clock time at which enough heartbeat sources were last heard.
+   */
   private volatile Duration heard;
 
-  /** How long the word of satellites lasts; for ever where there are none. */
+  /**
+   * Expiry of the satellites' permission; unlimited without satellites.
+   */
   private volatile Duration satellites = FOR_EVER;
 
   private volatile boolean marked = true;
@@ -69,7 +70,9 @@ final class GuardGate implements Gate {
     guard.accept(event);
   }
 
-  /** Alarmed whatever the rules say. */
+  /**
+   * Raises an alarm, whatever the threat rules say.
+   */
   @Override
   public void halted(String device) {
     alarms.raise(Alarm.of(device, ThreatEvent.LOG_UNWRITABLE, "halt"));
@@ -80,12 +83,13 @@ final class GuardGate implements Gate {
     return marked;
   }
 
-  /** Whether the guard's latest mark is durable. */
+  /**
+   * Records whether the guard's latest mark is durable.
+   */
   void marked(boolean durable) {
     marked = durable;
   }
 
-  /** Where alarms are raised. */
   AlarmBoard alarms() {
     return alarms;
   }
@@ -95,7 +99,9 @@ final class GuardGate implements Gate {
     return alarms.counts();
   }
 
-  /** Who counts what threatens the device. */
+  /**
+   * Sets the receiver of threat events.
+   */
   void telling(Consumer<ThreatEvent> listener) {
     guard = listener;
   }
@@ -105,17 +111,23 @@ final class GuardGate implements Gate {
     return Math.max(0, clock.get().boot().minus(heard).toMillis());
   }
 
-  /** Enough sources were heard at that moment. */
+  /**
+   * Records the time at which enough heartbeat sources were heard.
+   */
   void heard(Duration moment) {
     heard = moment;
   }
 
-  /** Shut from then on, whatever else is told, until another moment is. */
+  /**
+   * Sets the expiry of the satellites' permission. After it the gate is closed despite heartbeats.
+   */
   void satellitesUntil(Duration moment) {
     satellites = moment;
   }
 
-  /** Open until then; shut if empty. */
+  /**
+   * Opens the gate until the given time, or closes it if that is empty.
+   */
   void openUntil(Optional<Duration> moment) {
     until = moment.orElse(Duration.ZERO);
   }

@@ -5,42 +5,51 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a {@link DeviceGuard}. */
+/**
+ * Messages of the guard actor.
+ */
 sealed interface GuardMessage {
   /**
-   * A datagram came.
-   *
-   * @param inbox in which it waited
+   * A received datagram.
+   * @param inbox the inbox whose slot it occupies
    */
   record Arrived(Octets datagram, BeatInbox inbox) implements GuardMessage {}
 
-  /** Time went by. */
+  /**
+   * A periodic timer tick.
+   */
   record Ticked() implements GuardMessage {}
 
   /**
-   * A record was written, or not.
-   *
-   * @param arming that waits for it, or {@link #OF_NONE}
+   * The result of writing a log entry.
+   * @param arming number of the arming that waits for it, or {@link #OF_NONE}
    */
   record Logged(long arming, boolean durable) implements GuardMessage {
-    /** Armings are counted from 1. */
+    /**
+     * Value for an entry that no arming waits for. Armings are numbered from 1.
+     */
     static final long OF_NONE = 0;
   }
 
-  /** The shares were opened, or not. */
+  /**
+   * The result of loading the shares.
+   */
   record Opened(long arming, @Nullable ShareVault vault, @Nullable Throwable failure)
       implements GuardMessage {}
 
   /**
-   * It was tried to save a mark.
-   *
-   * @param problem why it is not durable, if it is not
+   * The result of saving a mark.
+   * @param problem the error, if the mark is not durable
    */
   record MarkTried(Mark mark, Optional<String> problem) implements GuardMessage {}
 
-  /** Nothing is left, and that is recorded. */
+  /**
+   * The erasure is complete, and the write of its log entry has ended.
+   */
   record Dead() implements GuardMessage {}
 
-  /** Something happened at the device's front. */
+  /**
+   * A threat event reported by the device's front.
+   */
   record Threatened(ThreatEvent event) implements GuardMessage {}
 }

@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The form of a guard's records of what it did (I7). */
+/**
+ * Repairs the guard's entries in the audit log after an interrupted erasure (I7).
+ */
 public final class GuardRecords {
   static final String ERASED = "node-guard-erased";
 
   private GuardRecords() {}
 
   /**
-   * Adds the record of an erasing whose process ended after it had destroyed everything and before
-   * it had said so.
-   *
-   * @param folder of the device's log, which no other process may have open
-   * @param identity the device's key, which is left of it to sign its log
-   * @return whether it was missing
+   * Adds the missing log entry of an erasure whose process ended after destroying the shares.
+   * @param folder the device's log directory, which no other process may have open
+   * @param identity the device's identity key, which survives erasure in order to sign the log
+   * @return true if the entry was missing
    * @throws IOException if the log cannot be read or written
    */
   public static boolean completeErasing(

@@ -9,23 +9,24 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Everything a guard is made of (M27). Secrets: the opener's; the guard closes it.
+ * The dependencies and settings of a device's guard.
  *
+ * <p>Secrets: the opener's keys; the guard closes the opener.
  * @param device name of the device
- * @param ring whose heartbeat sources and satellites it hears
- * @param heartbeat the judgement, with the policy
- * @param opener reads datagrams
- * @param clock the clocks, read at each call
- * @param marks what outlives the process
- * @param vault closed; the guard opens and erases it
- * @param opening opens the shares anew, with the same engine; takes a second or so
- * @param log of the device
- * @param destroy destroys on disk what must not be left of an erased device; may be called again
- * @param beats where datagrams come in
- * @param threats what it does when something happens too often
- * @param satellites whom else it asks (M28), if anybody
- * @param alarms whom it tells of alarms
- * @param ticks what makes it look at the time
+ * @param ring the configuration that lists its heartbeat sources and satellites
+ * @param heartbeat the heartbeat state machine, with its policy
+ * @param opener decrypts and verifies heartbeat datagrams
+ * @param clock reads the wall and boot clocks
+ * @param marks stores the guard's state across restarts
+ * @param vault the device's vault, initially empty; the guard fills and erases it
+ * @param opening loads the shares into the same engine; takes about a second
+ * @param log the device's audit log
+ * @param destroy destroys the device's secret files; may be called repeatedly
+ * @param beats listens for heartbeat datagrams
+ * @param threats the threat rules
+ * @param satellites the setup for polling satellites, if any
+ * @param alarms receives alarms
+ * @param ticks the guard's timer
  */
 public record GuardSetup(
     String device,
@@ -44,7 +45,9 @@ public record GuardSetup(
     AlarmSink alarms,
     Ticks ticks) {
 
-  /** A guard with a thread that ticks. */
+  /**
+   * Creates a setup whose timer has a dedicated thread.
+   */
   public GuardSetup(
       String device,
       Ring ring,
@@ -78,12 +81,15 @@ public record GuardSetup(
         Ticks.OWN_THREAD);
   }
 
-  /** Destroys files. */
+  /**
+   * The destruction of an erased device's files.
+   */
   @FunctionalInterface
   public interface Destruction {
     /**
-     * @return what was removed without being overwritten, now or before, and why
-     * @throws java.io.IOException naming what is left
+     * Overwrites and deletes the files.
+     * @return the files deleted without being overwritten, in this or an earlier call, with reasons
+     * @throws java.io.IOException naming the files that remain
      */
     List<String> run() throws java.io.IOException;
   }

@@ -8,8 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.protocol.wire.SealedEnvelope;
 
 /**
- * A signing device under its guard (M27): no guard, no vault. The guard decides when the vault is
- * open, and its {@link Gate} is asked at every act.
+ * A signing device combined with its guard. Only the guard opens the vault, and its {@link Gate} is checked before every action.
  */
 public final class GuardedDevice {
   static final String GUARD_DISPATCHER = "countersign.device.guard-dispatcher";
@@ -17,11 +16,8 @@ public final class GuardedDevice {
   private GuardedDevice() {}
 
   /**
-   * The device and its guard as one behavior. It fails with {@link DeviceErased} when the guard has
-   * destroyed its secrets, and as {@link SigningDevice#create} does.
-   *
-   * @param device made with the same vault and log as the guard, the vault not yet open; its gate
-   *     is replaced by the guard's
+   * Creates the device and its guard as one behavior. It fails with {@link DeviceErased} after the guard has destroyed the shares, and otherwise as {@link SigningDevice#create} does.
+   * @param device a setup with the same log and the same, still empty, vault as the guard's; its gate is replaced by the guard's
    */
   public static Behavior<SealedEnvelope> create(GuardSetup guard, DeviceSetup device) {
     return Behaviors.setup(

@@ -19,24 +19,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A device whose log could not be written (I7): it holds no share, does nothing, says why, and
- * tries its log until that takes a record. What it had decided and could not record is void, so it
- * does not go on from there: it fails with {@link DeviceHalted}, and its next life begins with what
- * the log says.
- *
+ * The state of a device that cannot write its audit log (I7). It erases its shares from memory, refuses all work and retries the log. Its unlogged decisions are void, so it does not resume: once the log is writable it fails with {@link DeviceHalted}, and restarts from the log.
  * <pre>
- *   Asked a probe          Halted, with the reason
- *   Asked for its head     where its log stands
- *   Asked anything else    Refused, log:unwritable
- *   Ticked                 tries to record its standstill
- *   Unwritable             waits on, for what is the reason now
- *   Synced                 fails, as soon as its guard's mark is durable: an old mark counts the time
- *                          of the standstill as silence, and could erase the device
- *   anything else          nothing
+ *   Asked, a probe      reply Halted, with the reason
+ *   Asked, Heads        reply with the log checkpoint
+ *   Asked, other        refuse, log:unwritable
+ *   Ticked              try to log the halt
+ *   Unwritable          update the reason, keep waiting
+ *   Synced              fail, once the guard's mark is durable: with a stale mark the halt
+ *                       would count as heartbeat silence and could erase the device
+ *   other messages      ignore
  * </pre>
  */
 final class HaltedDevice {
-  /** Between two tries. */
+  /**
+   * Interval between attempts to write the log.
+   */
   static final Duration RETRY = Duration.ofSeconds(1);
 
   private final ActorContext<CoreMessage> context;
@@ -61,8 +59,9 @@ final class HaltedDevice {
   }
 
   /**
-   * @param undone what rested on records that could not be written: who waits for it is refused
-   * @param stopped closes what the device has
+   * Enters the halted state.
+   * @param undone effects whose log entries were not written; their recipients get refusals
+   * @param stopped releases the device's resources
    */
   Behavior<CoreMessage> begin(List<Effect> undone, Runnable stopped) {
     context.getLog().error("{} does nothing: {}", setup.name(), halt.reason());

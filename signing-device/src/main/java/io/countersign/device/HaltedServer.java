@@ -21,9 +21,7 @@ import io.countersign.protocol.wire.WireException;
 import java.util.Optional;
 
 /**
- * A message server whose log could not be written (I7): nothing goes in or out. It answers probes
- * with the reason and all else with busy, tries its log until that takes a record, and then fails
- * with {@link DeviceHalted}, to begin anew.
+ * The state of a message server that cannot write its audit log (I7). It forwards nothing, answers probes with the reason and other messages with busy, and retries the log. Once that succeeds it fails with {@link DeviceHalted}, to be restarted.
  */
 final class HaltedServer {
   private final ActorContext<Message> context;
@@ -49,9 +47,10 @@ final class HaltedServer {
   }
 
   /**
-   * @param failure of the log
-   * @param stopped closes what the message server has
-   * @throws DeviceHalted if waiting does not mend that failure
+   * Enters the halted state.
+   * @param failure the log's failure
+   * @param stopped releases the server's resources
+   * @throws DeviceHalted if retrying cannot fix the failure
    */
   Behavior<Message> begin(Throwable failure, Function<PostStop, Behavior<Message>> stopped) {
     Halt halt = halt(failure);
@@ -87,7 +86,9 @@ final class HaltedServer {
     return Behaviors.same();
   }
 
-  /** What cannot be opened cannot be recorded either, and nothing comes of it. */
+  /**
+   * Opens an envelope. An invalid one is dropped, with a line in the operator log only.
+   */
   private Optional<EnvelopeOpener.Opened> open(FromNet net) {
     try {
       return Optional.of(opener.open(net.sealed()));
@@ -107,7 +108,9 @@ final class HaltedServer {
     setup.outbox().send(to, sealer.seal(to, answer));
   }
 
-  /** One more than the log takes at once fails as those before it did. */
+  /**
+   * Tries to log the halt. If the writer's queue is full, that counts as another failed write.
+   */
   private Behavior<Message> onRetry(Halt halt) {
     context.pipeToSelf(
         log.afterFailure(halt.entry()),

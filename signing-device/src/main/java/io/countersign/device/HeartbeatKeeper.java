@@ -14,25 +14,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remembers what a guard heard of its heartbeat sources and what follows from it (M27): feeds the
- * {@link Heartbeat}. Thread: the guard's.
+ * Holds the state of a guard's {@link Heartbeat} state machine, and feeds it heartbeats and ticks. Confined to the guard actor.
  */
 final class HeartbeatKeeper {
   /** An absence this long is reported, even where erase-after is longer. */
   private static final Duration LONG_ABSENCE = Duration.ofDays(1);
 
-  /** The judgement by the policy of the ring's record in force. */
+  /**
+   * The state machine for the current policy.
+   */
   private Heartbeat heartbeat;
 
   private Heartbeat.State state;
 
   /**
-   * The longest silence since the device was last armed. Late beats can shorten the current one.
+   * The longest silence since the device was last armed. Late heartbeats can shorten the current one.
    */
   private Duration absence = Duration.ZERO;
 
   /**
-   * @param mark that the device left
+   * @param mark the state saved by the previous incarnation
    */
   HeartbeatKeeper(Heartbeat heartbeat, Mark mark, Reading now) {
     this.heartbeat = heartbeat;
@@ -47,21 +48,24 @@ final class HeartbeatKeeper {
     return state.phase() == Phase.ERASED;
   }
 
-  /** Last counter accepted, by source. */
+  /**
+   * Returns the last accepted counter of each source.
+   */
   Map<String, Long> counters() {
     return state.counters();
   }
 
-  /** Time went by: what has to be done because of it. */
+  /**
+   * Advances the time, and returns the resulting state change, if any.
+   */
   Optional<Change> tick(Reading now) {
     noteAbsence(now);
     return after(heartbeat.tick(state, now));
   }
 
   /**
-   * An authentic beat came: what has to be done because of it.
-   *
-   * @throws BeatRefused if it does not count
+   * Processes an authenticated heartbeat, and returns the resulting state change, if any.
+   * @throws BeatRefused if the heartbeat is rejected
    */
   Optional<Change> take(Beat beat, Reading now) throws BeatRefused {
     noteAbsence(now);
@@ -95,9 +99,8 @@ final class HeartbeatKeeper {
   }
 
   /**
-   * Judges as the ring's record in force says.
-   *
-   * @return whether that is another policy than before
+   * Applies a heartbeat policy.
+   * @return true if it differs from the previous one
    */
   boolean obey(HeartbeatPolicy policy, Reading now) {
     if (policy.equals(heartbeat.policy())) {
@@ -108,27 +111,37 @@ final class HeartbeatKeeper {
     return true;
   }
 
-  /** The device is erased for another reason than silence. */
+  /**
+   * Marks the device as erased for a reason other than heartbeat loss.
+   */
   void erased() {
     state = heartbeat.erased(state);
   }
 
-  /** Until when, by the boot clock, the device may act; empty if it may not. */
+  /**
+   * Returns the boot-clock time until which the device may act; empty unless it is armed.
+   */
   Optional<Duration> armedUntil() {
     return heartbeat.armedUntil(state);
   }
 
-  /** When, by the boot clock, enough sources were heard; empty if the device may not act. */
+  /**
+   * Returns the boot-clock time at which enough sources were heard; empty unless armed.
+   */
   Optional<Duration> heardAt() {
     return armedUntil().map(end -> end.minus(heartbeat.policy().disarmAfter()));
   }
 
-  /** What the device leaves. */
+  /**
+   * Returns the state to save for the next incarnation.
+   */
   Mark mark(Reading now) {
     return heartbeat.mark(state, now);
   }
 
-  /** A guard's record: see {@link GuardRecords}. */
+  /**
+   * Builds the log entry for arming, disarming or erasure, with the silence and the policy.
+   */
   LogEntry entry(String kind, Reading now) {
     return GuardRecords.entry(kind, heartbeat, state, now);
   }

@@ -3,7 +3,9 @@ package io.countersign.device;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 
-/** What a device has of the ring's keys, as its checks ask for it. */
+/**
+ * Tells the checks which shares a device has, without giving access to them.
+ */
 @FunctionalInterface
 interface Holdings {
   /** Of a device with this vault that finds its shares there. */
@@ -21,13 +23,13 @@ interface Holdings {
     };
   }
 
-  /** Whether it holds a checked share, ready to sign with. */
+  /**
+   * Returns true if a verified share of the key is loaded and ready for signing.
+   */
   boolean isUsable(KeyId keyId);
 
   /**
-   * Whether its share of a key that the ring is about to get lies in its folder, where the ceremony
-   * that checked it put it (M26).
-   *
+   * Returns true if the device's share of a key that is about to be added is on disk, where the ceremony stored it after verifying it.
    * @param key name of the key set
    */
   default boolean isAtRest(String key, PublicRecord record) {

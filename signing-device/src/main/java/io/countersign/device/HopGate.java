@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What every device, the last included, makes sure of before the arithmetic of a hop: each earlier
- * hop carries the signature of a signer's identity key over exactly what it says (A4). The proofs
- * and the release check are the {@link io.countersign.protocol.thresholdrsa.SerialSigner}'s.
+ * Verifies, before any serial-mode arithmetic, that each preceding hop is signed by its signer's identity key. Every device does so, including the last. The proofs and the final result are checked by {@link io.countersign.protocol.thresholdrsa.SerialSigner}.
  */
 final class HopGate {
   private final Sessions sessions;
@@ -28,9 +26,7 @@ final class HopGate {
   }
 
   /**
-   * The earlier hops, each with its input, which is never taken from outside: u for the first, what
-   * the one before made for the others.
-   *
+   * Verifies and decodes the preceding hops. Their inputs are never taken from the message: the first is u, and each later one is the previous hop's output.
    * @param u the base, from this device's own encoding of the document
    * @throws Refusing {@code hop:signature}, {@code hop:devices}, {@code hop:length}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code proof:length}
@@ -52,7 +48,7 @@ final class HopGate {
         throw new Refusing(
             Code.BAD_CONTRIBUTION,
             "hop:signature",
-            "hop " + hop.position() + " is not signed by " + maker.name()); // A4
+            "hop " + hop.position() + " is not signed by " + maker.name());
       }
       hops.add(hop);
       yIn = hop.y();
@@ -60,7 +56,9 @@ final class HopGate {
     return hops;
   }
 
-  /** Different signers, not this device, and fewer than t. */
+  /**
+   * Checks that the hops come from distinct signers other than this device, hence fewer than t.
+   */
   private static void checkDevices(Attempt attempt, List<DeviceProtocol.Hop> earlier) {
     List<Integer> left = new ArrayList<>(attempt.plan().signers());
     left.remove(Integer.valueOf(attempt.index()));
@@ -100,8 +98,7 @@ final class HopGate {
   }
 
   /**
-   * Names the earlier hops of a chain: what they made and proved, not how they are signed, for an
-   * ECDSA signature has a twin.
+   * Hashes the values and proofs of the preceding hops. Their signatures are left out because ECDSA signatures are malleable.
    */
   static Octets digest(List<DeviceProtocol.Hop> earlier) {
     Enc enc = new Enc().text("countersign/earlier-hops");

@@ -11,10 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from ids of 32 octets, such as request ids, to values: a trie over the ids' hex
- * digits that shares all but one path with its predecessor, so that each step of the {@link
- * DeviceCore} has a state of its own at the cost of a few small arrays. Ids are SHA-256 values, so
- * it stays shallow whatever is put in.
+ * A persistent map keyed by 32-byte ids: a trie over hex digits in which an update copies only one path. Each step of the core thus gets its own state for the cost of a few small arrays. The ids are SHA-256 hashes, so the trie stays shallow.
  */
 final class IdMap<V> {
   private static final int WIDTH = 16;
@@ -59,13 +56,17 @@ final class IdMap<V> {
         : Optional.empty();
   }
 
-  /** This map with one value put in or replaced. */
+  /**
+   * Returns a map with the value added or replaced.
+   */
   IdMap<V> with(Octets id, V value) {
     int added = get(id).isPresent() ? 0 : 1;
     return new IdMap<>(put(root, new Leaf<>(id, value), 0), size + added);
   }
 
-  /** This map without an id. */
+  /**
+   * Returns a map without the id.
+   */
   IdMap<V> without(Octets id) {
     if (get(id).isEmpty()) {
       return this;
@@ -73,7 +74,9 @@ final class IdMap<V> {
     return new IdMap<>(remove(root, id, 0), size - 1);
   }
 
-  /** The values for which the test holds, in a new map. */
+  /**
+   * Returns a map of the values that match, or this map if all do.
+   */
   IdMap<V> keep(Predicate<V> wanted) {
     List<Leaf<V>> kept = new ArrayList<>();
     forEach(
@@ -113,7 +116,9 @@ final class IdMap<V> {
     return other.id.equals(leaf.id) ? leaf : put(branchOf(other, depth), leaf, depth);
   }
 
-  /** An id that is there is taken away; branches that are empty then go too. */
+  /**
+   * Removes an id that must be present, and prunes empty branches.
+   */
   private static <V> @Nullable Node<V> remove(@Nullable Node<V> node, Octets id, int depth) {
     if (!(node instanceof Branch<V> branch)) {
       return null;

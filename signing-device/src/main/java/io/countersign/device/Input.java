@@ -8,47 +8,53 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What happens to a {@link DeviceCore}. */
+/**
+ * An input of the {@link DeviceCore}.
+ */
 sealed interface Input {
-  /** When it happened. */
+  /**
+   * Returns the wall-clock time of the input.
+   */
   Instant now();
 
-  /** The node runs. */
+  /**
+   * The start of the device.
+   */
   record Began(DeviceRecord.Started notice, Instant now) implements Input {}
 
   /**
-   * A message came whose sender is known by his signature.
-   *
+   * A message from an authenticated sender.
    * @param from name of the sender
-   * @param shut what the {@link Gate} refuses it with, if it was shut when it came
+   * @param shut the refusal to send if the {@link Gate} was closed on arrival
    */
   record Received(String from, DeviceProtocol message, Instant now, Optional<Refusal> shut)
       implements Input {}
 
   /**
-   * Something came that is no message for this device.
-   *
+   * A message that is unreadable or not meant for this device.
    * @param check the failed check, such as {@code envelope:signature}
    */
   record Unreadable(String check, String detail, Instant now) implements Input {}
 
-  /** The front locks a sender out. */
+  /**
+   * A lock-out imposed by the front.
+   */
   record SenderLockedOut(LockedOut lockOut, Instant now) implements Input {}
 
   /**
-   * The ring's next record was found to be that and is kept.
-   *
-   * @param next what is put in force once that is in the log
+   * The next configuration record, verified and stored.
+   * @param next the record to apply once its log entry is durable
    */
   record RecordKept(Ring.Next next, Instant now) implements Input {}
 
-  /** A computation is done. */
+  /**
+   * The result of a computation.
+   */
   record Computed(Job.Id job, Job.Outcome outcome, Instant now) implements Input {}
 
   /**
-   * Time goes by.
-   *
-   * @param monotonic the reading of a clock that never jumps
+   * A periodic timer tick.
+   * @param monotonic the reading of the monotonic clock
    */
   record Tick(Instant now, Duration monotonic) implements Input {}
 }

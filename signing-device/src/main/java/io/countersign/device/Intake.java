@@ -4,11 +4,12 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many octets of sealed messages wait for the front: more are dropped unopened, for who sent
- * them is not known yet. Thread: safe for concurrent use.
+ * Bounds the bytes of the envelopes that wait to be decrypted. The excess is dropped without a reply, because its sender is not known yet. Thread-safe.
  */
 final class Intake {
-  /** What a message costs besides its octets: objects, and its place in the mailbox. */
+  /**
+   * Bytes charged per message for its objects and its mailbox slot.
+   */
   private static final int OVERHEAD = 1024;
 
   private final long most;
@@ -16,7 +17,7 @@ final class Intake {
   private final AtomicLong dropped = new AtomicLong();
 
   /**
-   * @param most octets that may wait
+   * @param most bytes that may wait
    */
   Intake(long most) {
     this.most = most;
@@ -26,7 +27,9 @@ final class Intake {
     return OVERHEAD + (long) sealed.length();
   }
 
-  /** Whether the message may wait; it is counted if it may. */
+  /**
+   * Charges the envelope to the budget and returns true, or counts it as dropped.
+   */
   boolean admit(SealedEnvelope sealed) {
     long cost = cost(sealed);
     if (waiting.addAndGet(cost) <= most) {
@@ -37,12 +40,16 @@ final class Intake {
     return false;
   }
 
-  /** An admitted message waits no more. */
+  /**
+   * Returns an admitted envelope's bytes to the budget.
+   */
   void taken(SealedEnvelope sealed) {
     waiting.addAndGet(-cost(sealed));
   }
 
-  /** How many were dropped since this was asked last. */
+  /**
+   * Returns the number of envelopes dropped since the last call.
+   */
   long dropped() {
     return dropped.getAndSet(0);
   }

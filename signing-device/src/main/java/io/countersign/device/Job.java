@@ -9,11 +9,12 @@ import io.countersign.protocol.wire.Refusal;
 import java.util.List;
 
 /**
- * A computation with a share, decided by the {@link DeviceCore} and done by {@link ShareWork}. Not
- * secret: the share stays in the vault.
+ * A computation with a share, as requested by the {@link DeviceCore}. A job contains no secret: the share stays in the vault.
  */
 sealed interface Job {
-  /** What is being computed for whom; one at a time of each. */
+  /**
+   * The identity of a job. At most one job per id runs at a time.
+   */
   record Id(Octets request, int attempt, Kind kind) {}
 
   /** Kinds of computation. */
@@ -25,13 +26,19 @@ sealed interface Job {
 
   Id id();
 
-  /** The public record whose share is needed. */
+  /**
+   * Returns the id of the sharing whose share is needed.
+   */
   KeyId keyId();
 
-  /** The attempt. */
+  /**
+   * Returns the attempt's session header.
+   */
   SessionHeader header();
 
-  /** The partial signature, signed (A3). */
+  /**
+   * Computes the partial signature and signs it with the identity key.
+   */
   record Partial(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {
     @Override
     public Id id() {
@@ -40,9 +47,8 @@ sealed interface Job {
   }
 
   /**
-   * The next hop, signed (A4).
-   *
-   * @param earlier the hops before; their signatures were verified
+   * Computes the next serial hop and signs it with the identity key.
+   * @param earlier the preceding hops, whose signatures are already verified
    */
   record NextHop(Octets request, int attempt, KeyId keyId, SessionHeader header, List<Hop> earlier)
       implements Job {
@@ -56,7 +62,9 @@ sealed interface Job {
     }
   }
 
-  /** The proof of a partial signature. */
+  /**
+   * Computes the proof of correctness of a partial signature.
+   */
   record Proof(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {
     @Override
     public Id id() {
@@ -64,7 +72,9 @@ sealed interface Job {
     }
   }
 
-  /** The proof of a hop that was given without one. */
+  /**
+   * Computes the proof of a hop that was sent without one.
+   */
   record HopProof(Octets request, int attempt, KeyId keyId, SessionHeader header, List<Hop> earlier)
       implements Job {
     public HopProof {
@@ -77,13 +87,14 @@ sealed interface Job {
     }
   }
 
-  /** What came of a job. */
+  /**
+   * The result of a job.
+   */
   sealed interface Outcome {}
 
   /**
    * A partial signature.
-   *
-   * @param y k octets
+   * @param y its value, as long as the modulus
    */
   record PartialMade(Octets y, Octets signature) implements Outcome {}
 
@@ -91,16 +102,14 @@ sealed interface Job {
   record HopMade(DeviceProtocol.Hop hop) implements Outcome {}
 
   /**
-   * A proof.
-   *
-   * @param proof c || z (A14)
+   * A proof of correctness.
+   * @param proof the challenge and the response, c || z
    */
   record ProofMade(Octets proof) implements Outcome {}
 
   /**
-   * A check of the arithmetic did not hold, or the engine failed; nothing was made.
-   *
-   * @param culprit index of the device whose contribution shows it, or 0
+   * A failed job: a cryptographic check failed, or the engine did.
+   * @param culprit index of the device whose contribution was wrong, or 0
    */
   record NotMade(Refusal refusal, int culprit) implements Outcome {}
 }

@@ -10,9 +10,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the core's jobs done by {@link ShareWork}, apart from the device actor, which is told what
- * came of each. While there is none it has proofs prepared: what they need can be computed before
- * their statement is known. Thread: the device actor's, but for what the executor runs.
+ * Runs the core's jobs through {@link ShareWork} on the compute dispatcher, and sends the results to the device actor. While idle it precomputes the parts of proofs that do not depend on the message. Confined to the device actor, except for the submitted tasks.
  */
 final class JobRunner {
   private final ActorContext<CoreMessage> context;
@@ -20,19 +18,25 @@ final class JobRunner {
   private final ShareWork work;
   private final Executor compute;
 
-  /** Computations under way. */
+  /**
+   * Number of jobs in progress.
+   */
   private int computing;
 
   private boolean preparing;
 
-  /** Whether it worked ahead since the last job or tick: the next would throw that away. */
+  /**
+   * True if it has worked ahead since the last job or tick. Doing so again would discard that work.
+   */
   private boolean workedAhead;
 
-  /** Whether no proof can be prepared, until one was made. */
+  /**
+   * True if nothing is left to precompute until a proof has been used.
+   */
   private boolean prepared;
 
   /**
-   * @param compute runs what takes long
+   * @param compute the executor for exponentiations
    */
   JobRunner(ActorContext<CoreMessage> context, DeviceSetup setup, Executor compute) {
     this.context = context;
@@ -42,7 +46,9 @@ final class JobRunner {
     this.compute = compute;
   }
 
-  /** Begins a job; {@link Input.Computed} tells its end. */
+  /**
+   * Starts a job. Its result arrives as {@link Input.Computed}.
+   */
   void start(Job job) {
     computing++;
     prepared &= job instanceof Job.Partial;
@@ -54,7 +60,9 @@ final class JobRunner {
                     job.id(), outcome(job, outcome, failure), setup.clock().instant())));
   }
 
-  /** Beside the votes and the hops before; not under load, where it would only add to the work. */
+  /**
+   * Precomputes for a proof check while the votes and earlier hops are on their way. Skipped under load.
+   */
   void workAhead(Effect.ExpectProof expected) {
     if (computing == 0 && setup.limits().preparesProofs() && !workedAhead) {
       workedAhead = true;
@@ -78,21 +86,27 @@ final class JobRunner {
         0);
   }
 
-  /** A job is over, and what came of it was dealt with. */
+  /**
+   * Notes that a job's result has been handled.
+   */
   void ended() {
     computing--;
     workedAhead = false;
     prepareWhileIdle();
   }
 
-  /** Time went on. */
+  /**
+   * Resumes precomputation on a timer tick.
+   */
   void tick() {
     workedAhead = false;
-    prepared = false; // There may be another share.
+    prepared = false; // A new share may have been loaded.
     prepareWhileIdle();
   }
 
-  /** A job comes first. */
+  /**
+   * Precomputes one proof, but only while no job runs.
+   */
   private void prepareWhileIdle() {
     if (computing == 0 && !preparing && !prepared && setup.limits().preparesProofs()) {
       preparing = true;
@@ -102,7 +116,9 @@ final class JobRunner {
     }
   }
 
-  /** A proof was prepared, or none could be. */
+  /**
+   * Handles the end of a precomputation, and starts the next if there is one.
+   */
   void prepared(Prepared made) {
     preparing = false;
     prepared = !made.more();

@@ -12,15 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds a device's log into its memory while the log is read, keeping no record. What was over when
- * a record was written is forgotten on the way, and what a device would have no room for is
- * retired, so that a long log needs no more memory than a running device.
+ * Rebuilds a device's state from its audit log in one streaming pass. It drops expired requests and retires attempts on the way, so that a long log needs no more memory than a running device.
  *
- * <p>A request counts as over by the earlier of the record's time and now: a clock that is ahead
- * now, or was ahead once, makes nothing forgotten that is still valid. Thread: one.
+ * <p>Expiry is judged by the earlier of the entry's time and the current time, so that a clock that is or was ahead does not drop valid requests. Not thread-safe.
  */
 final class LedgerReplay implements Consumer<LogRecord> {
-  /** So many records are read between two looks for what is over. */
+  /**
+   * Number of entries between two sweeps for expired requests.
+   */
   static final int STRIDE = 1_000;
 
   private final LedgerRoom room;
@@ -76,10 +75,8 @@ final class LedgerReplay implements Consumer<LogRecord> {
   }
 
   /**
-   * What the device remembers.
-   *
-   * @throws IllegalStateException if a record cannot be read by this program: a device that does
-   *     not know what it did must not act
+   * Returns the rebuilt ledger.
+   * @throws IllegalStateException if this version cannot read an entry: a device that does not know what it did must not act
    */
   AttemptLedger ledger() {
     if (unreadable != null) {
@@ -88,22 +85,30 @@ final class LedgerReplay implements Consumer<LogRecord> {
     return ledger;
   }
 
-  /** What is to be remembered of the log; empty if there is a record that cannot be read. */
+  /**
+   * Returns the source of segment snapshots; empty if an entry was unreadable.
+   */
   Optional<DeviceMemory> memory() {
     return unreadable == null ? Optional.of(new DeviceMemory(ledger, notices)) : Optional.empty();
   }
 
-  /** Whom it has locked out. */
+  /**
+   * Returns the logged lock-outs.
+   */
   LockOutMemory lockOuts() {
     return lockOuts;
   }
 
-  /** The latest of the ring's records that it took. */
+  /**
+   * Returns the latest configuration record that the log mentions.
+   */
   RecordMark records() {
     return ringRecords;
   }
 
-  /** What it recorded of other nodes' logs. */
+  /**
+   * Returns the logged checkpoints of other nodes.
+   */
   HeadWitness heads() {
     return heads;
   }

@@ -11,22 +11,23 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * How much an {@link AttemptLedger} remembers, and what is retired to make room for more (CRYPTO.md
- * 7, row 22; I8). It is bounded by {@link DeviceLimits}: open requests and their attempts, and
- * {@link FinishedRequests}.
- *
+ * Keeps an {@link AttemptLedger} within its {@link DeviceLimits} (I8). When space is needed it retires attempts, as follows:
  * <pre>
- *   voted, nothing released or begun    retired 5 minutes after the vote
- *   of a request with a release         retired 5 minutes after its last vote, the request with it
- *   released or begun, no release yet   only where it is in the way of others of the same request
- *   of a record of the ring             only where it is in the way of another for the same request
+ *   attempt with a vote only              5 minutes after the vote
+ *   request with a released result        whole, 5 minutes after its last vote
+ *   started attempt, nothing released     only to make room for attempts of the same request
+ *   attempt on a configuration record     only to make room for attempts of the same request
  * </pre>
  */
 final class LedgerRoom {
-  /** A vote that nothing came of for so long makes room for others. */
+  /**
+   * Age at which an unused vote may be retired.
+   */
   private static final Duration IDLE = Duration.ofMinutes(5);
 
-  /** While half of its memory is full a device takes no request that would fill it for longer. */
+  /**
+   * Longest validity accepted once long-lived requests fill half of the finished-request index.
+   */
   private static final long LONG_SECONDS = Duration.ofHours(25).toSeconds();
 
   private final DeviceLimits limits;
@@ -36,11 +37,9 @@ final class LedgerRoom {
   }
 
   /**
-   * The ledger with room for one more attempt of a request.
-   *
-   * @param ringRecord number of the ring's record that is to be signed, 0 if it is none
-   * @throws Refusing {@code request:expired}, {@code quota:attempts}, {@code quota:requests},
-   *     {@code quota:long-requests}
+   * Returns the ledger with room for one more attempt of the request.
+   * @param ringRecord number of the configuration record being signed; 0 for any other document
+   * @throws Refusing {@code request:expired}, {@code quota:attempts}, {@code quota:requests}, {@code quota:long-requests}
    */
   AttemptLedger require(
       AttemptLedger ledger, PrepareChecks.Checked checked, long ringRecord, Instant now) {
@@ -58,7 +57,7 @@ final class LedgerRoom {
     }
     AttemptLedger roomy = open.map(known -> withinRequest(ledger, known, now)).orElse(ledger);
     if (ringRecord > 0) {
-      return roomy; // Whoever fills this device could not be revoked otherwise.
+      return roomy; // Exempt, or a party that fills the ledger could never be revoked.
     }
     long tomorrow = now.getEpochSecond() + LONG_SECONDS;
     int half = limits.finishedRequests() / 2;
@@ -82,14 +81,17 @@ final class LedgerRoom {
     return roomy;
   }
 
-  /** The ledger with room among the attempts of the request itself. */
+  /**
+   * Enforces the per-request limit, retiring old attempts of the request if necessary.
+   */
   private AttemptLedger withinRequest(AttemptLedger ledger, OpenRequest request, Instant now) {
     if (request.attempts().size() < limits.attemptsPerRequest()) {
       return ledger;
     }
     OpenRequest left = request;
     if (request.retiredVotes() < AttemptLedger.RETIRED_OF_ONE) {
-      // Also what was released: a device that never does its part would end the request for all.
+      // Released attempts may be retired too, or one device that never signs could block the
+      // request.
       Collection<Attempt> idle = request.idle(now.minus(IDLE));
       left = request.without(idle.isEmpty() ? request.old(now.minus(IDLE)) : idle);
     }
@@ -132,7 +134,9 @@ final class LedgerRoom {
     return new Refusal(Code.BUSY, check, detail, 0, 0, limits.retryAfter().toMillis());
   }
 
-  /** The ledger with all retired that can be, if it holds more than a device takes on. */
+  /**
+   * Retires all eligible attempts if the ledger exceeds its limits.
+   */
   AttemptLedger settledIfOver(AttemptLedger ledger, Instant now) {
     boolean over =
         ledger.requests() > limits.openRequests() || ledger.attempts() > limits.openAttempts();

@@ -13,21 +13,27 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits in a message server for its device, in the order of its coming and bounded, for each
- * sender too (M8): one at a time is on the link. Its places are taken before it is recorded, and
- * free when it has gone. Thread: one.
+ * A message server's FIFO queue to its device, bounded in total and per sender. One message at a time is on the link. A slot is reserved before the message is logged and freed once it is sent. Not thread-safe.
  */
 final class LineToDevice {
-  /** Of the bound of what waits, what is kept for attempts under way, as a divisor. */
+  /**
+   * Divisor for the part of the queue that is reserved for attempts in progress.
+   */
   private static final int KEPT_FOR_ATTEMPTS = 4;
 
-  /** Further places for probes, so that a full line does not look like a dead device. */
+  /**
+   * Extra slots for probes, so that a full queue does not look like a dead device.
+   */
   private static final int KEPT_FOR_PROBES = 8;
 
-  /** Longest that a probe or the most heads in one message are, with some to spare. */
+  /**
+   * Size limit of a probe. It fits the largest message of log checkpoints, with a margin.
+   */
   static final int MOST_PROBE_OCTETS = 12 * 1024;
 
-  /** Probes of one sender that wait at once. */
+  /**
+   * Maximum of queued probes per sender.
+   */
   static final int MOST_PROBES = KEPT_FOR_PROBES / 2;
 
   private final DeviceLink link;
@@ -39,9 +45,8 @@ final class LineToDevice {
 
   /**
    * A message for the device.
-   *
    * @param from its sender
-   * @param about what its sender says that it is about
+   * @param about the request and attempt that the sender says it concerns
    */
   record Waiting(String from, Urgency urgency, Subject about, SealedEnvelope message) {
     private long octets() {
@@ -55,14 +60,15 @@ final class LineToDevice {
     this.places = new Places(ring, "waiting");
   }
 
-  /** Messages that wait or are on the link. */
+  /**
+   * Returns the number of messages that are queued or on the link.
+   */
   int waiting() {
     return places.messages();
   }
 
   /**
-   * How urgent a message is: what its sender says, but a probe is small, and of one sender few wait
-   * at once. What is more than that is the ring's next record, or is made to look urgent.
+   * Returns the urgency that the sender claims, but downgrades a probe that is too large or one too many. Such a message is a configuration record, or an attempt to jump the queue.
    */
   Urgency believed(String from, Urgency claimed, SealedEnvelope message) {
     boolean few = probes.getOrDefault(from, 0) < MOST_PROBES;
@@ -71,7 +77,9 @@ final class LineToDevice {
         : Urgency.ATTEMPT;
   }
 
-  /** Why there is no place for a message, or empty if there is one. */
+  /**
+   * Returns the reason why the message does not fit; empty if it fits.
+   */
   Optional<String> whyFull(Waiting next) {
     int messages = limits.messagesInWork();
     int octets = limits.octetsInWork();
@@ -84,7 +92,9 @@ final class LineToDevice {
     return places.whyFull(next.from(), next.octets(), messages, octets);
   }
 
-  /** Takes a place for a message that is {@link #add added} once it is recorded. */
+  /**
+   * Reserves a slot for a message that will be {@link #add added} once it is logged.
+   */
   void reserve(Waiting next) {
     places.take(next.from(), next.octets());
     if (next.urgency() == Urgency.PROBE) {
@@ -97,10 +107,8 @@ final class LineToDevice {
   }
 
   /**
-   * Begins with the next message.
-   *
-   * @return completes when it is on its way or lost, upon which the caller calls {@link #sent};
-   *     empty if there is none, or one is on the link
+   * Starts sending the next message.
+   * @return completes when the message is sent or lost, after which the caller calls {@link #sent}; empty if the queue is empty or the link is busy
    */
   Optional<CompletionStage<Boolean>> next() {
     if (onLink != null || recorded.isEmpty()) {
@@ -111,7 +119,9 @@ final class LineToDevice {
     return Optional.of(link.send(next.message()));
   }
 
-  /** What there was no connection for is lost; its sender's deadline notices. */
+  /**
+   * Frees the slot of the message on the link. If it was lost, its sender will time out.
+   */
   void sent() {
     if (onLink != null) {
       places.freeOctets(onLink.from(), onLink.octets());

@@ -9,27 +9,29 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Whom a log says that its node has locked out (M8): a restart lets nobody in earlier, and the next
- * lock-out is as long as if there had been none. Thread: one.
+ * The sender lock-outs recovered from an audit log, so that a restart neither shortens a lock-out nor resets its backoff. Not thread-safe.
  */
 public final class LockOutMemory implements Consumer<LogRecord> {
   private final Map<String, Kept> bySender = new TreeMap<>();
 
   /**
-   * The last lock-out of a sender.
-   *
-   * @param times how often he was by then
-   * @param at when it began
+   * A sender's latest lock-out.
+   * @param times number of lock-outs so far
+   * @param at its start
    */
   record Kept(int times, Instant at, Duration length) {
-    /** How much of it is left; all of it at most, should the clock have been set back. */
+    /**
+     * Returns the remaining time, capped at the full length in case the clock was set back.
+     */
     Duration left(Instant now) {
       Duration left = Duration.between(now, at.plus(length));
       return left.compareTo(length) > 0 ? length : left;
     }
   }
 
-  /** Whom a record says to be locked out, if that is what it says. */
+  /**
+   * Returns the snapshot topic of a lock-out entry, which names its sender; empty for other entries.
+   */
   public static Optional<String> sender(LogRecord record) {
     return record.kind().equals(DeviceRecords.LOCKED_OUT)
         ? Optional.of("locked out " + record.text("sender"))
@@ -48,7 +50,9 @@ public final class LockOutMemory implements Consumer<LogRecord> {
     }
   }
 
-  /** By name of the sender. */
+  /**
+   * Returns the latest lock-out of each sender.
+   */
   Map<String, Kept> senders() {
     return Map.copyOf(bySender);
   }

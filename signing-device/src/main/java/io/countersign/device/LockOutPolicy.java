@@ -3,25 +3,26 @@ package io.countersign.device;
 import java.time.Duration;
 
 /**
- * When a sender is locked out of a device (M8, M29): after so many failures of his own within a
- * time, for a while that doubles with each lock-out, up to a longest.
- *
- * @param failures how many; 0 locks nobody out
- * @param within in which they count
- * @param first how long the first lock-out lasts
- * @param most how long the longest lasts; after as long without a failure the next is a first again
+ * The rule for locking a sender out of a device after repeated failures. The duration doubles with each lock-out, up to a maximum.
+ * @param failures number of failures that trigger a lock-out; 0 disables lock-outs
+ * @param within time window in which they are counted
+ * @param first duration of the first lock-out
+ * @param most maximum duration; this long without a failure resets the backoff
  */
 public record LockOutPolicy(int failures, Duration within, Duration first, Duration most) {
-  /** Largest number of failures that can be asked for. */
+  /**
+   * Upper bound of {@link #failures}.
+   */
   public static final int MOST_FAILURES = 10_000;
 
-  /** What a node uses unless it is told otherwise. */
+  /**
+   * The default policy.
+   */
   public static final LockOutPolicy DEFAULT =
       new LockOutPolicy(50, Duration.ofMinutes(10), Duration.ofSeconds(30), Duration.ofHours(1));
 
   /**
-   * Checks it.
-   *
+   * Validates the policy.
    * @throws IllegalArgumentException naming what is out of range
    */
   public LockOutPolicy {
@@ -38,7 +39,7 @@ public record LockOutPolicy(int failures, Duration within, Duration first, Durat
   }
 
   /**
-   * @param times lock-outs before
+   * Returns the duration of a lock-out that follows {@code times} earlier ones.
    */
   Duration length(int times) {
     Duration length = first;

@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Who is locked out of a device (M8, M29). Only failures that a sender himself made are counted,
- * shown by his key on what he sent: otherwise a stranger could lock out whom he likes. Senders are
- * those of the ring's record, so this is bounded. Times are readings of a clock that nobody sets.
- * Thread: one.
+ * Counts each sender's failures and applies the {@link LockOutPolicy}. Only authenticated failures may be counted, or a stranger could get anyone locked out. Senders are parties of the ring, so memory is bounded. Times come from the monotonic clock. Not thread-safe.
  */
 final class LockOuts {
   private final LockOutPolicy policy;
@@ -33,9 +30,8 @@ final class LockOuts {
   }
 
   /**
-   * Takes up what was before this life.
-   *
-   * @param wall the time by the clock that the log goes by
+   * Restores the lock-outs of earlier incarnations.
+   * @param wall the current time on the clock that the log uses
    */
   void recall(LockOutMemory memory, Instant wall, Duration now) {
     if (policy.failures() == 0) {
@@ -53,7 +49,9 @@ final class LockOuts {
             });
   }
 
-  /** One more failure of a sender; the lock-out if it brings one. */
+  /**
+   * Counts a failure, and returns the lock-out if this failure triggers one.
+   */
   Optional<LockedOut> failed(String name, Duration now) {
     if (policy.failures() == 0 || left(name, now).isPresent()) {
       return Optional.empty();
@@ -77,7 +75,9 @@ final class LockOuts {
     return Optional.of(shown(name, sender, now));
   }
 
-  /** How long a sender is locked out yet; empty if he is not. */
+  /**
+   * Returns the remaining time of a sender's lock-out; empty if there is none.
+   */
   Optional<Duration> left(String name, Duration now) {
     Sender sender = senders.get(name);
     return sender == null || now.compareTo(sender.until) >= 0
@@ -86,9 +86,8 @@ final class LockOuts {
   }
 
   /**
-   * What a sender is answered while he is locked out; empty if he is not.
-   *
-   * @param by who has locked him out
+   * Returns the refusal for a locked-out sender; empty for any other.
+   * @param by name of this node
    */
   Optional<Refusal> refusal(String by, String name, Duration now) {
     return left(name, now)
@@ -102,7 +101,9 @@ final class LockOuts {
             });
   }
 
-  /** Those who are locked out now, by name. */
+  /**
+   * Returns the current lock-outs, sorted by sender.
+   */
   List<LockedOut> list(Duration now) {
     return senders.entrySet().stream()
         .filter(entry -> now.compareTo(entry.getValue().until) < 0)

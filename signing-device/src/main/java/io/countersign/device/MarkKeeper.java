@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Saves a guard's mark often enough that a restart hides little silence, on a thread of its own, so
- * that a disk that hangs does not stop the guard. It knows whether the last try succeeded; one that
- * is not over when the next is due did not. Thread: the guard's.
+ * Saves the guard's {@link Mark} (its state across restarts) often enough that a restart hides little heartbeat silence. It writes on a dedicated thread, so that a hung disk cannot block the guard. A write that is still running when the next is due counts as failed. Confined to the guard actor.
  */
 final class MarkKeeper implements Closeable {
   private static final Duration MOST = Duration.ofSeconds(5);
@@ -44,26 +42,31 @@ final class MarkKeeper implements Closeable {
   }
 
   /**
-   * Of a guard: between two marks is a quarter of its first limit, 5 s at most.
-   *
-   * @param guard is told of each try, for {@link #tried}
+   * Creates a writer whose interval is a quarter of the disarm timeout, and at most 5 s.
+   * @param guard receives the result of each write, and must pass it to {@link #tried}
    */
   static MarkKeeper of(GuardSetup setup, Consumer<MarkTried> guard, Logger log) {
     return new MarkKeeper(setup, guard, log);
   }
 
-  /** Saves as often as this policy needs. */
+  /**
+   * Adapts the interval to a new policy.
+   */
   void follow(HeartbeatPolicy policy) {
     Duration part = policy.disarmAfter().dividedBy(PER_LIMIT);
     every = part.compareTo(MOST) < 0 ? part : MOST;
   }
 
-  /** Whether the mark that was to be saved last is durable, or may be yet. */
+  /**
+   * Returns true unless the latest write failed or is overdue.
+   */
   boolean isSaved() {
     return saved;
   }
 
-  /** Whether the last durable mark says that the device is erased. */
+  /**
+   * Returns true if the latest durable mark says that the device is erased.
+   */
   boolean saysErased() {
     return saved && erased;
   }
@@ -72,7 +75,9 @@ final class MarkKeeper implements Closeable {
     return now.compareTo(next) >= 0;
   }
 
-  /** Begins to save a mark; while another is being saved, it is the next. */
+  /**
+   * Starts saving a mark, or queues it behind the running write.
+   */
   void save(Mark mark) {
     Duration now = mark.at().boot();
     next = now.plus(every);
@@ -101,7 +106,9 @@ final class MarkKeeper implements Closeable {
     }
   }
 
-  /** A try is over. */
+  /**
+   * Handles the result of a write, and starts the queued one.
+   */
   void tried(MarkTried over) {
     writing = null;
     if (over.problem().isPresent()) {
@@ -124,7 +131,9 @@ final class MarkKeeper implements Closeable {
     saved = false;
   }
 
-  /** What is being saved yet may be. */
+  /**
+   * Shuts the thread down. A running write may still complete.
+   */
   @Override
   public void close() {
     disk.shutdown();

@@ -5,19 +5,24 @@ import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Where a guard keeps what must outlive the process (I5). Thread: one. */
+/**
+ * Durable storage for a guard's {@link Mark}, the state that must survive a restart (I5). Used by one thread at a time.
+ */
 public interface MarkStore {
   /**
-   * The mark that was saved last.
-   *
-   * @throws IOException if it is missing, damaged or another device's: a lost mark is no fresh one
+   * Reads the latest mark.
+   * @throws IOException if it is missing, damaged or another device's; a lost mark must not count as a fresh start
    */
   Mark read() throws IOException;
 
-  /** Saves a mark in place of the last; it is durable, or the last still is, when this returns. */
+  /**
+   * Replaces the mark atomically and durably. After a failure the previous mark remains.
+   */
   void save(Mark mark) throws IOException;
 
-  /** On what marks are saved, apart from the guard, which ends it: a thread of their own. */
+  /**
+   * Creates the executor on which marks are saved, by default a dedicated thread. The guard shuts it down.
+   */
   default ExecutorService thread() {
     return Executors.newSingleThreadExecutor(
         task -> {

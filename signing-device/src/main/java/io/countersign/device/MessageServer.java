@@ -29,25 +29,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message server of a device as a node of its own (M8; DESIGN.md "Decided now" 6), on the side
- * of the network: the device hears nobody else. It opens the outer envelope with its own keys, so
- * it knows that a listed sender sent it; the inner one is sealed for the device, which opens and
- * judges it by itself, whatever its message server says. So nothing that a message server does can
- * make a device sign.
- *
+ * A separate node that relays messages between the network and one device, which accepts no other connection. It opens the outer envelope with its own keys to authenticate the sender. The inner envelope is encrypted for the device, which checks it independently, so a compromised message server cannot make the device sign.
  * <pre>
- *   outside   too many octets wait       dropped, counted
- *   FromNet   opens, room for it         recorded, then to the device
- *   FromNet   opens, too much waits      TurnedAway busy: new attempts first, probes last
- *   FromNet   opens, sender locked out   TurnedAway busy, until the lock-out is over; probes pass
- *   FromNet   does not open, or is for another device or of another sender: dropped, recorded
- *   Answered  the device's, to a coordinator: recorded, then sent
- *   Synced    what rested on that batch goes on (I7)
- *   the log cannot be written            fails: nothing goes in or out
+ *   envelope    too many bytes queued    drop and count it
+ *   FromNet     valid, fits the queue    log it, then forward it to the device
+ *   FromNet     queue full               reply TurnedAway: to new attempts first, to probes last
+ *   FromNet     sender locked out        reply TurnedAway; probes still pass
+ *   FromNet     invalid or misaddressed  drop and log it
+ *   Answered    reply to a coordinator   log it, then send it
+ *   Synced                               forward the messages that waited for this batch (I7)
+ *   Unwritable                           halt: forward nothing in either direction
  * </pre>
- *
- * <p>What one sender sent keeps its order, for the device refuses what comes late as a replay; so
- * urgency decides here who is turned away, and in the device who is served first.
+ * <p>Each sender's messages stay in order, because the device rejects a late one as a replay. Urgency therefore decides only which messages are refused here; the device reorders them.
  */
 public final class MessageServer {
   private static final Set<Role> ADMITTED = Set.of(Role.COORDINATOR);
@@ -68,7 +61,9 @@ public final class MessageServer {
 
   sealed interface Message {}
 
-  /** Something came from outside. */
+  /**
+   * An envelope from the network.
+   */
   record FromNet(SealedEnvelope sealed) implements Message {}
 
   private record Answered(String to, SealedEnvelope sealed, Subject about) implements Message {}
@@ -82,13 +77,19 @@ public final class MessageServer {
   private record RecordKept(Ring.@Nullable Next next, @Nullable Throwable failure)
       implements Message {}
 
-  /** The batch that was written last is durable. */
+  /**
+   * The last batch of log entries is durable.
+   */
   record Synced() implements Message {}
 
-  /** The batch that was written last does not count. */
+  /**
+   * The last batch of log entries could not be written.
+   */
   record Unwritable(Throwable cause) implements Message {}
 
-  /** While it is halted: it is time to try the log again. */
+  /**
+   * The timer tick on which a halted server retries its log.
+   */
   enum Retry implements Message {
     LOG
   }
@@ -129,9 +130,7 @@ public final class MessageServer {
   }
 
   /**
-   * A message server. While its log cannot be written it hands nothing on and says so, and fails
-   * with {@link DeviceHalted} once it can, to begin anew; it closes link and log when it stops. Its
-   * life begins with this call.
+   * Creates a message server, which accepts envelopes sealed after this call. While its log is unwritable it forwards nothing and reports why; once the log is writable again it fails with {@link DeviceHalted}, to be restarted. It closes link and log when it stops.
    */
   public static Behavior<SealedEnvelope> create(MessageServerSetup setup) {
     EnvelopeOpener opener =
@@ -214,7 +213,9 @@ public final class MessageServer {
     }
   }
 
-  /** Has no answer: how the message server is shows which record it obeys. */
+  /**
+   * Verifies and stores the next configuration record. There is no reply: the coordinator sees the current record in the status report.
+   */
   private void take(String from, ServerProtocol.ServerNextRecord told) {
     if (lockOuts.left(from, monotonic()).isPresent()) {
       return;
@@ -254,7 +255,9 @@ public final class MessageServer {
     setup.outbox().send(to, sealer.seal(to, message));
   }
 
-  /** M29: what is counted was sent under the sender's own key. */
+  /**
+   * Counts a failure towards lock-out. The sender must have been authenticated by its key.
+   */
   private void failed(String sender) {
     lockOuts.failed(sender, monotonic()).ifPresent(log::lockedOut);
   }

@@ -12,23 +12,21 @@ import java.security.SecureRandom;
 import java.time.Clock;
 
 /**
- * Everything a message server is made of (M8). It has its own keys and none of its device's.
+ * The dependencies and settings of a message server. It has its own keys and none of its device's.
  *
- * <p>Secrets: identity and agreement hold them; none prints them. The running server closes link
- * and log when it stops; the caller closes identity and agreement afterwards.
- *
- * @param name of the server, a party of the ring with role {@code message-server}
- * @param ring the checked record that the node obeys
- * @param identity its own signature key, the one in the ring's record
- * @param agreement its own agreement key, the one in the ring's record
- * @param log the system log of what goes in and out, opened
- * @param link to its device
- * @param outbox where what it and its device say leaves
- * @param clock wall clock, for validity
- * @param random for the name of this life's channel
- * @param limits what it takes on, of which it uses those of the front
- * @param records where it keeps the ring's records after number 0
- * @param lockOuts whom its log says that it has locked out
+ * <p>Secrets: identity and agreement hold them, and neither prints them. The server closes link and log when it stops; the caller closes identity and agreement afterwards.
+ * @param name name of a party with role {@code message-server}
+ * @param ring the ring's verified configuration
+ * @param identity its signature key, as listed in the configuration record
+ * @param agreement its key-agreement key, as listed in the configuration record
+ * @param log its opened audit log of forwarded messages
+ * @param link the connection to its device
+ * @param outbox sends its own and its device's messages
+ * @param clock wall clock, for validity checks
+ * @param random randomness for the channel id of this incarnation
+ * @param limits resource limits, of which it uses those on queues, notices and lock-outs
+ * @param records stores the configuration records after number 0
+ * @param lockOuts the lock-outs recovered from its log
  */
 public record MessageServerSetup(
     String name,
@@ -44,8 +42,7 @@ public record MessageServerSetup(
     RecordTaker.Keeper records,
     LockOutMemory lockOuts) {
   /**
-   * Checks that identity and agreement key are those that the ring's record names.
-   *
+   * Checks that the identity and agreement keys match the configuration record.
    * @throws IllegalArgumentException if the ring has no such message server, or another key for it
    */
   public MessageServerSetup {
@@ -63,7 +60,9 @@ public record MessageServerSetup(
     }
   }
 
-  /** Name of its device. */
+  /**
+   * Returns the name of the device that it serves.
+   */
   String device() {
     return ring.servedBy(ring.party(name).orElseThrow()).name();
   }

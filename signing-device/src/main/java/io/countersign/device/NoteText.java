@@ -11,7 +11,9 @@ import io.countersign.device.DeviceRecord.Voted;
 import io.countersign.protocol.wire.DeviceProtocol.LockedOut;
 import java.util.Locale;
 
-/** The line that an operator reads of a record. */
+/**
+ * Formats an audit event as a line for the operator log.
+ */
 final class NoteText {
   private NoteText() {}
 

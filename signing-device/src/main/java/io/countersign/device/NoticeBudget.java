@@ -9,14 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * So many notices a minute, and so many a day, are written one by one; the rest is counted by check
- * and written as one record when the minute is over. Immutable.
- *
- * @param since when the minute began
- * @param written records in it
- * @param omitted counts of the rest, by check
- * @param day when the day began, a span of 24 hours
- * @param writtenInDay records in it
+ * A rate limit on notices in the audit log, per minute and per day. The excess is counted by check code and logged as one summary when the minute ends. Immutable.
+ * @param since start of the current minute
+ * @param written notices logged in that minute
+ * @param omitted number of suppressed notices per check code
+ * @param day start of the current 24-hour window
+ * @param writtenInDay notices logged in that window
  */
 record NoticeBudget(
     Instant since, int written, Map<String, Long> omitted, Instant day, int writtenInDay) {
@@ -29,13 +27,14 @@ record NoticeBudget(
     omitted = Map.copyOf(omitted);
   }
 
-  /** The budget after one more notice, and what to write now. */
+  /**
+   * The updated budget, and the events to log now.
+   */
   record Spent(NoticeBudget budget, List<DeviceRecord> records) {}
 
   /**
-   * Takes a notice.
-   *
-   * @param check what it is counted under
+   * Admits or counts a notice.
+   * @param check the code under which it is counted if suppressed
    */
   Spent note(DeviceRecord notice, String check, Instant now, DeviceLimits limits) {
     Spent turned = turn(now);
@@ -61,7 +60,9 @@ record NoticeBudget(
         records);
   }
 
-  /** Begins a new minute if the last is over; writes what it omitted. */
+  /**
+   * Starts a new minute if the current one has ended, and returns the summary of the old one.
+   */
   Spent turn(Instant now) {
     if (within(since, MINUTE, now)) {
       return new Spent(this, List.of());

@@ -5,23 +5,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keeps refusals from filling the disk (I8). What anybody can send without a listed sender's key
- * has a budget of its own, so that junk does not crowd out the records of what listed senders
- * tried. Immutable.
- *
- * @param strangers for what no listed sender is known to have sent
- * @param senders for what a listed sender sent under his own key
+ * Keeps refusals from filling the disk (I8). Unauthenticated traffic has a separate budget, so that junk cannot crowd out the entries about authenticated senders. Immutable.
+ * @param strangers the budget for unauthenticated traffic
+ * @param senders the budget for authenticated senders
  */
 record Notices(NoticeBudget strangers, NoticeBudget senders) {
   static final Notices NONE = new Notices(NoticeBudget.NONE, NoticeBudget.NONE);
 
-  /** The notices after one more, and what to write now. */
+  /**
+   * The updated limiter, and the events to log now.
+   */
   record Noted(Notices notices, List<DeviceRecord> records) {}
 
   /**
-   * Takes a notice.
-   *
-   * @param check what it is counted under
+   * Admits or counts a notice.
+   * @param check the code under which it is counted if suppressed
    */
   Noted note(DeviceRecord notice, String check, Instant now, DeviceLimits limits) {
     if (isAnybodys(notice)) {
@@ -32,7 +30,9 @@ record Notices(NoticeBudget strangers, NoticeBudget senders) {
     return new Noted(new Notices(strangers, spent.budget()), spent.records());
   }
 
-  /** Begins a new minute if the last is over; writes what it omitted. */
+  /**
+   * Starts a new minute if the current one has ended, and returns the summaries of the old one.
+   */
   Noted turn(Instant now) {
     NoticeBudget.Spent anybodys = strangers.turn(now);
     NoticeBudget.Spent theirs = senders.turn(now);
@@ -41,7 +41,9 @@ record Notices(NoticeBudget strangers, NoticeBudget senders) {
         Stream.concat(anybodys.records().stream(), theirs.records().stream()).toList());
   }
 
-  /** An envelope proves its sender only once it was opened; a repeated one proves nothing. */
+  /**
+   * Returns true for unauthenticated traffic, which includes replayed envelopes.
+   */
   private static boolean isAnybodys(DeviceRecord notice) {
     return notice instanceof DeviceRecord.BadMessage bad
         && (bad.check().startsWith("envelope:") || bad.check().equals("front:full"));

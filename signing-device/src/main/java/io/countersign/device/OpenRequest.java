@@ -13,14 +13,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A request that this device voted for, while it is valid.
- *
+ * An unexpired request that this device voted for.
  * @param id SHA-256 of its payload
- * @param request what it says
- * @param attempts by number
- * @param upTo attempts up to this number are retired: the request was finished before
- * @param retired numbers of other retired attempts, 4 octets each; whoever chooses a high one must
- *     not take the lower ones from others
+ * @param request its parsed content
+ * @param attempts its attempts, by number
+ * @param upTo all attempts up to this number are retired, because the request was finished earlier
+ * @param retired the numbers of other retired attempts, 4 bytes each; listed one by one so that a high number does not block the lower ones
  */
 record OpenRequest(
     Octets id, SigningRequest request, Map<Integer, Attempt> attempts, int upTo, Octets retired) {
@@ -49,7 +47,9 @@ record OpenRequest(
     return new OpenRequest(id, request, fewer, upTo, Octets.of(numbers.array()));
   }
 
-  /** Whether nothing but its number is remembered of an attempt, so that it stays refused. */
+  /**
+   * Returns true if the attempt was retired and must be refused.
+   */
   boolean isRetired(int number) {
     return number <= upTo || retiredNumbers().anyMatch(one -> one == number);
   }
@@ -62,7 +62,9 @@ record OpenRequest(
     return Math.max(upTo, retiredNumbers().max().orElse(0));
   }
 
-  /** With all attempts retired. */
+  /**
+   * Returns a copy with all attempts retired.
+   */
   OpenRequest withAllRetired() {
     return without(attempts.values());
   }
@@ -72,15 +74,15 @@ record OpenRequest(
     return IntStream.range(0, numbers.limit()).map(numbers::get);
   }
 
-  /** Whether this device has released what was asked of it, in one attempt at least. */
+  /**
+   * Returns true if this device released its result in at least one attempt.
+   */
   boolean isFinished() {
     return attempts.values().stream().anyMatch(Attempt::isReleased);
   }
 
   /**
-   * The attempts that may be retired, by a running device or at a replay: see {@link LedgerRoom}.
-   * Never those for a record of the ring: if a release follows in the log, the device has to know
-   * for which record it was (I3).
+   * Returns the attempts that {@link LedgerRoom} may retire, live or during replay. Attempts on a configuration record never qualify: if a release follows in the log, the device must know which record it was for (I3).
    */
   Collection<Attempt> over(Instant before) {
     if (attempts.values().stream().anyMatch(attempt -> attempt.ringRecord() > 0)) {
@@ -93,14 +95,18 @@ record OpenRequest(
     return idle(before);
   }
 
-  /** The attempts that were voted for before that time. */
+  /**
+   * Returns the attempts voted for before the given time.
+   */
   Collection<Attempt> old(Instant before) {
     return attempts.values().stream()
         .filter(attempt -> attempt.votedAt().isBefore(before))
         .toList();
   }
 
-  /** The attempts of which nothing came but a vote, before that time. */
+  /**
+   * Returns the attempts voted for before the given time that never got beyond the vote.
+   */
   Collection<Attempt> idle(Instant before) {
     return attempts.values().stream()
         .filter(attempt -> attempt.isIdle() && attempt.votedAt().isBefore(before))

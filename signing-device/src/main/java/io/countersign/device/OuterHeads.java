@@ -10,8 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * What a device records of the logs of its heartbeat sources and satellites (I7), which speak with
- * their devices alone: as {@link HeadWitness} has it of the cluster's nodes. Thread: the guard's.
+ * Witnesses the log checkpoints of a device's heartbeat sources and satellites with a {@link HeadWitness} (I7). They talk only to their devices, so no cluster node can do this. Confined to the guard actor.
  */
 final class OuterHeads {
   private final String device;
@@ -20,7 +19,7 @@ final class OuterHeads {
   private HeadWitness heads;
 
   /**
-   * @param known what the device's log says of others already
+   * @param known the checkpoints already in the device's log
    */
   OuterHeads(String device, Ring ring, HeadWitness known, Logger log) {
     this.device = device;
@@ -29,7 +28,9 @@ final class OuterHeads {
     this.log = log;
   }
 
-  /** What is to be recorded of a head that its node told this device. */
+  /**
+   * Returns the entries to log for a checkpoint that its node sent to this device.
+   */
   List<LogEntry> take(HeadStatement head, Instant now) {
     if (head.equals(HeadStatement.NONE)) {
       return List.of();

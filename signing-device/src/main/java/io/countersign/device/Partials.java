@@ -9,7 +9,9 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A device's part in a parallel attempt after its vote, as {@link Chain} is in a serial one. */
+/**
+ * Decides on a device's partial signature and proof in parallel mode. {@link Chain} is the counterpart for serial mode.
+ */
 final class Partials {
   private final AttemptCheck attempts;
   private final VoteCheck votes;
@@ -21,7 +23,9 @@ final class Partials {
     this.computations = computations;
   }
 
-  /** The partial signature, once all t votes are there. A repeat computes the same octets again. */
+  /**
+   * Releases the partial signature if all t votes are valid. A repeat recomputes the same bytes.
+   */
   Step release(Step step, String from, SignPartially sign, Instant now) {
     AttemptLedger ledger = step.state().ledger();
     Known known =
@@ -36,7 +40,9 @@ final class Partials {
         step, from, job, known.attempt().released() ? Optional.empty() : Optional.of(act));
   }
 
-  /** The proof of a partial signature that was released (CRYPTO.md 3.5). */
+  /**
+   * Sends or computes the proof of a partial signature that was already released.
+   */
   Step prove(Step step, String from, Prove prove, Instant now) {
     AttemptLedger ledger = step.state().ledger();
     Known known =

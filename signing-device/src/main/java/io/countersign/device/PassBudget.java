@@ -5,14 +5,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How often each sender may do something: so often at once, and so often a second in the long run.
- * Times are readings of a clock that nobody sets. Thread: one.
+ * A token bucket per sender, with a burst size and a sustained rate. Times come from the monotonic clock. Not thread-safe.
  */
 final class PassBudget {
   private final Duration each;
   private final Duration most;
 
-  /** When each sender will have all of it again; if that is over, he has it. */
+  /**
+   * The time at which each sender's bucket is full again.
+   */
   private final Map<String, Duration> whole = new HashMap<>();
 
   PassBudget(int atOnce, int perSecond) {
@@ -20,13 +21,17 @@ final class PassBudget {
     this.most = each.multipliedBy(atOnce);
   }
 
-  /** How long until the sender may do it again; nothing if he may now. */
+  /**
+   * Returns the time until the sender has a token; zero if it has one now.
+   */
   Duration lacking(String sender, Duration now) {
     Duration lacking = spent(sender, now).minus(now).minus(most);
     return lacking.isNegative() ? Duration.ZERO : lacking;
   }
 
-  /** He does it. */
+  /**
+   * Consumes one token.
+   */
   void spend(String sender, Duration now) {
     whole.put(sender, spent(sender, now));
   }

@@ -13,22 +13,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a message server hands on to its device (M8). It cannot read what it hands on, so what a
- * sender says of it is believed within bounds; and all but probes is recorded, so that a sender of
- * garbage is bounded, too (I8). Thread: one.
+ * Decides which messages a message server forwards to its device. The server cannot read them, so it trusts the sender's labels only within limits. All but probes are logged, so senders are also rate-limited to protect the disk (I8). Not thread-safe.
  */
 final class PassCheck {
   /**
-   * Messages of one sender that are recorded and handed on: at once, for each request that a device
-   * remembers, what one attempt needs of it, a vote and a partial signature; in the long run, as
-   * many a second as a device has in work. The people who approve are not faster, and the records
-   * of one who sends garbage are some 7 GB a day.
+   * Burst limit per sender: two messages (vote and partial signature) for each request that a device can keep open. The sustained rate is the device's queue size per second. That is faster than people approve, and limits a flood to about 7 GB of log per day.
    */
   static final int AT_ONCE = 2 * DeviceLimits.DEFAULT.openRequests();
 
   static final int PER_SECOND = DeviceLimits.DEFAULT.messagesInWork();
 
-  /** Probes are not recorded; a coordinator sends two a second, and heads every ten seconds. */
+  /**
+   * Burst limit for probes, which are not logged. A coordinator sends two per second, and log checkpoints every ten seconds.
+   */
   static final int PROBES_AT_ONCE = 100;
 
   static final int PROBES_PER_SECOND = 20;
@@ -48,10 +45,8 @@ final class PassCheck {
   }
 
   /**
-   * What is to be handed on.
-   *
-   * @throws WireException if it is for another device, of another sender or no envelope; sent by
-   *     this sender
+   * Unwraps the inner envelope and determines its urgency.
+   * @throws WireException attributed to this sender, if the inner envelope is malformed or names another sender or device
    */
   LineToDevice.Waiting read(String from, Pass message, Duration now) {
     SealedEnvelope inner = inner(from, message);
@@ -65,7 +60,9 @@ final class PassCheck {
         from, urgency == Urgency.PROBE ? Urgency.ATTEMPT : urgency, about, inner);
   }
 
-  /** Whoever carries a message believes nothing in it but whom it is from and for. */
+  /**
+   * Parses the inner envelope, and checks the only fields a relay can: its sender and recipient.
+   */
   private SealedEnvelope inner(String from, Pass message) {
     try {
       SealedEnvelope inner = SealedEnvelopeSerializer.read(message.envelope().toByteArray());
@@ -83,7 +80,9 @@ final class PassCheck {
     }
   }
 
-  /** What its sender is answered if it is not handed on at this moment; empty if it is. */
+  /**
+   * Returns the refusal if the message cannot be forwarded now; otherwise charges the rate limit.
+   */
   Optional<Refusal> refusal(LineToDevice.Waiting next, Duration now) {
     if (next.urgency() != Urgency.PROBE) {
       Optional<Refusal> out = lockOuts.refusal(setup.name(), next.from(), now);

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The places of what waits, bounded for all senders together and for each (M8): while several
- * coordinators are in force, one of them gets at most half, so that whatever he sends there is room
- * for the others. His share has room for one message of any length. Thread: one.
+ * Bounds queued messages and bytes, in total and per sender. With several active coordinators each gets at most half, so that none can starve the others. A sender with no bytes queued may exceed its half with one message. Not thread-safe.
  */
 final class Places {
-  /** Of all places, what one of several senders gets, as a divisor. */
+  /**
+   * Divisor for one sender's part of the total.
+   */
   private static final int SHARE = 2;
 
   private static final Used NOTHING = new Used(0, 0);
@@ -29,19 +29,23 @@ final class Places {
   }
 
   /**
-   * @param where completes "has 3 messages ..."
+   * @param where the end of the refusal text "has 3 messages ..."
    */
   Places(Ring ring, String where) {
     this.ring = ring;
     this.where = where;
   }
 
-  /** How many are taken. */
+  /**
+   * Returns the number of occupied slots.
+   */
   int messages() {
     return all.messages;
   }
 
-  /** Why there is no place for a message of so many octets, or empty if there is one. */
+  /**
+   * Returns the reason why a message of this size does not fit; empty if it fits.
+   */
   Optional<String> whyFull(String sender, long octets, int mostMessages, long mostOctets) {
     Optional<String> full = whyFull(all, octets, mostMessages, mostOctets, "");
     if (full.isPresent() || ring.inForce(Role.COORDINATOR).size() < 2) {
@@ -70,7 +74,9 @@ final class Places {
     add(sender, 1, octets);
   }
 
-  /** A message is still there, but its octets are not. */
+  /**
+   * Frees a message's bytes but keeps its slot.
+   */
   void freeOctets(String sender, long octets) {
     add(sender, 0, -octets);
   }

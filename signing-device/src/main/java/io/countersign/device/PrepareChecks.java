@@ -19,10 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device makes sure of before it looks at its memory and at approvals (I2): that the request
- * is a requester's and valid, that the key is its own and of that purpose, that the document is
- * what such a key signs, and that the plan makes exactly the header H. All of it from its own
- * ring's record; of what the coordinator computed, only H is read, to compare it.
+ * Validates a {@code Prepare} message before the ledger and the approvals are consulted (I2). The request must be valid and signed by a requester, the device must hold a share of the key, the key must allow this purpose and content, and the plan must yield exactly the header hash H. Everything is derived from the device's own configuration; the coordinator's H is only compared.
  */
 final class PrepareChecks {
   private final Ring ring;
@@ -31,12 +28,11 @@ final class PrepareChecks {
   private final Holdings holdings;
   private final DeviceLimits limits;
 
-  /** A request and a plan that passed. */
+  /**
+   * A request and plan that passed the checks.
+   */
   record Checked(SignedRequest request, Ring.KeySet key, int index, Plan plan, HeaderHash header) {}
 
-  /**
-   * @param holdings the shares that this device has
-   */
   PrepareChecks(Ring ring, Ring.Party self, Holdings holdings, DeviceLimits limits) {
     this.ring = ring;
     this.self = self;
@@ -46,9 +42,8 @@ final class PrepareChecks {
   }
 
   /**
-   * Runs all checks in the order of the specification.
-   *
-   * @throws Refusing, EvidenceException or CheckFailed, whichever check fails first
+   * Runs all checks, in the order given in docs/cryptography.md.
+   * @throws Refusing or EvidenceException or CheckFailed, for the first check that fails
    */
   Checked check(Prepare prepare, Instant now) {
     SignedRequest request = SignedRequest.verified(prepare.signedRequest(), ring);
@@ -67,10 +62,9 @@ final class PrepareChecks {
   }
 
   /**
-   * What the swa key signs is the ring's next record, and nothing else (I3).
-   *
-   * @return its number; 0 of another key
-   * @throws Refusing, EvidenceException or CheckFailed, whichever check fails first
+   * Checks that a document for the admin key is the next configuration record (I3).
+   * @return the record's number, or 0 for any other key
+   * @throws Refusing or EvidenceException or CheckFailed, for the first check that fails
    */
   long ringRecord(Checked checked, @Nullable Octets content) {
     if (!SigningRule.isRingRecord(checked.request().request()) || content == null) {
@@ -83,8 +77,7 @@ final class PrepareChecks {
   }
 
   /**
-   * M26: nobody can pass a key off as the ring's that its devices do not hold. What lies there was
-   * checked by the ceremony that dealt it, and is again when it is opened.
+   * Checks that this device has its shares of a key being added, so that nobody can add a key that the devices do not hold. The shares were verified by the ceremony and are again on loading.
    */
   private void requireShares(Ring.KeySet further) {
     if (further.indexOf(self.name()).isPresent()) {
@@ -100,7 +93,9 @@ final class PrepareChecks {
     }
   }
 
-  /** The id is what the coordinator routes by; it must name these octets (I6). */
+  /**
+   * Checks that the id by which the coordinator routes is the hash of this request (I6).
+   */
   private static void checkId(Octets claimed, SignedRequest request) {
     if (!claimed.equals(request.id())) {
       throw new Refusing(
@@ -120,7 +115,7 @@ final class PrepareChecks {
                         "request:key",
                         "the ring has no key named '" + request.key() + "'"));
     if (key.deleted()) {
-      throw new Refusing(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted"); // M26
+      throw new Refusing(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted");
     }
     return key;
   }
@@ -145,7 +140,9 @@ final class PrepareChecks {
     };
   }
 
-  /** Mode, algorithm (A8) and family; then that this device can use its share of it. */
+  /**
+   * Returns the key's sharing for the planned mode, after checking mode, algorithm and share.
+   */
   private PublicRecord family(SigningRequest request, Ring.KeySet key, Plan plan) {
     SigningMode mode = mode(plan);
     if (!request.mode().equals(SigningRequest.MODE_ANY) && !request.mode().equals(mode.label())) {
@@ -173,7 +170,7 @@ final class PrepareChecks {
               + " in mode "
               + mode.label()
               + ", only "
-              + allowed); // A8
+              + allowed);
     }
     if (!holdings.isUsable(record.keyId())) {
       throw new Refusing(
@@ -225,7 +222,9 @@ final class PrepareChecks {
     return own;
   }
 
-  /** Before an index is looked up in the key's record. */
+  /**
+   * Checks the signers' indices before they are looked up in the key metadata.
+   */
   private static void checkIndices(Ring.KeySet key, List<Integer> signers) {
     for (int signer : signers) {
       if (signer < 1 || signer > key.n()) {

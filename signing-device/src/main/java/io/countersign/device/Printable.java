@@ -1,12 +1,16 @@
 package io.countersign.device;
 
-/** Text that goes into refusals and the log although parts of it came from outside (I8). */
+/**
+ * Sanitizes text with untrusted parts for use in refusals and logs (I8).
+ */
 final class Printable {
   private static final int CHARS_MAX = 600;
 
   private Printable() {}
 
-  /** The text in printable ASCII, cut at 600 characters. */
+  /**
+   * Truncates to 600 characters and replaces all but printable ASCII.
+   */
   static String of(String text) {
     String cut = text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
     return cut.replaceAll("[^\\x20-\\x7e]", "?");

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts the agents of one device who approved one request (I2, M15): distinct, registered at this
- * device, entitled to this key (M19), unexpired, unrevoked. Approvals that do not count do no harm;
- * they are named when others are missing.
+ * Checks that enough of this device's approvers approved a request (I2). They must be distinct, registered at this device, entitled to the key, unexpired and not revoked. Invalid approvals are ignored, and are listed in the refusal if the quorum is missed.
  */
 final class QuorumCheck {
   private final Ring ring;
@@ -29,10 +27,8 @@ final class QuorumCheck {
   }
 
   /**
-   * The approvals that make the quorum, one of each agent, and no more of them: they go into the
-   * log.
-   *
-   * @throws Refusing {@code approvals} if too many came, {@code quorum} if too few count
+   * Returns exactly as many valid approvals as the quorum needs, one per approver, for the log.
+   * @throws Refusing {@code approvals} if too many were sent, {@code quorum} if too few are valid
    */
   List<String> require(
       Ring.KeySet key, SignedRequest request, List<String> approvals, Instant now) {

@@ -7,19 +7,16 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The one record of the ring, of all of its number, to which this device has bound itself (I3): by
- * its vote while the request for it is valid, by a partial signature for good. So that no two
- * records of one number come to be signed, which would lead a part of the ring away from the rest:
- * more than half of the devices are needed, so whoever signed one of them keeps the other from it,
- * as long as nobody signs both who should not. And so that not every device comes to be bound to
- * another record: whoever gives a partial signature does it while all that voted are bound to the
- * same, so of the record that was bound last as many devices are left as are needed.
+ * A device's commitment to one configuration record among all candidates with the same number (I3). A vote commits it until the request expires, a partial signature permanently.
  *
- * @param sequence number of the record, 0 for none yet; it never becomes less
- * @param digest of the document
- * @param requests for it, for which the device voted
- * @param until seconds since 1970: so long a vote binds
- * @param given whether a partial signature of it was given
+ * <p>Safety: two signed records with one number would split the ring. Signing needs more than half of the devices, so the signers of one record block any other, provided that no faulty device signs both.
+ *
+ * <p>Liveness: a device releases a partial signature only while all voters are committed to the same record. So enough devices always remain for the record that was committed to last.
+ * @param sequence the record's number, which never decreases; 0 before the first commitment
+ * @param digest the record's digest
+ * @param requests the requests for this record that the device voted for
+ * @param until expiry of the commitment by vote, in epoch seconds
+ * @param given true once a partial signature was released
  */
 record RecordPromise(
     long sequence, Octets digest, Set<Octets> requests, long until, boolean given) {
@@ -30,9 +27,9 @@ record RecordPromise(
   }
 
   /**
-   * @param record 0 if it is no record of the ring
-   * @throws Refusing {@code record:other} if it is another than the one to which the device is
-   *     bound
+   * Checks that signing this record would not break the commitment.
+   * @param record the record's number; 0 for any other document
+   * @throws Refusing {@code record:other} if the device is committed to a different record
    */
   void require(long record, Octets dochash, Instant now) {
     if (record == 0 || record > sequence) {
@@ -52,12 +49,16 @@ record RecordPromise(
     }
   }
 
-  /** Tells whether the device's last vote for a record was for exactly this one. */
+  /**
+   * Returns true if the device's last vote for a configuration record was for exactly this one.
+   */
   boolean isFor(long record, Octets dochash) {
     return record == sequence && digest.equals(dochash);
   }
 
-  /** After a vote. */
+  /**
+   * Returns the commitment after a vote.
+   */
   RecordPromise voted(long record, Octets dochash, Octets of, long notAfter) {
     if (record == 0 || record < sequence) {
       return this;
@@ -69,14 +70,18 @@ record RecordPromise(
         record, dochash, all, same ? Math.max(until, notAfter) : notAfter, same && given);
   }
 
-  /** After a partial signature. */
+  /**
+   * Returns the commitment after a partial signature.
+   */
   RecordPromise given(long record, Octets dochash, Octets of) {
     return record == 0 || record < sequence
         ? this
         : new RecordPromise(record, dochash, Set.of(of), until, true);
   }
 
-  /** After a partial signature for a request of which nothing else is known any more. */
+  /**
+   * Returns the commitment after a partial signature for a request of which only the id is known.
+   */
   RecordPromise given(Octets of) {
     return requests.contains(of)
         ? new RecordPromise(sequence, digest, requests, until, true)

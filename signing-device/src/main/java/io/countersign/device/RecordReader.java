@@ -23,8 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads acts back from the log. Signatures of others are not verified again: the log is the
- * device's own, sealed by its key, and what stands in it was verified before it was written.
+ * Decodes signing actions from the audit log. Embedded signatures are not verified again: they were verified before they were written, and the log is signed by the device's own key.
  */
 final class RecordReader {
   private static final Set<String> NOTICES =
@@ -38,16 +37,16 @@ final class RecordReader {
           HeadWitness.WITNESS,
           HeadWitness.FORK_SEEN);
 
-  /** Kinds that the node around the device writes begin with this and are not the device's. */
+  /**
+   * Prefix of the entry kinds that the surrounding node writes. They do not affect the ledger.
+   */
   private static final String NODE_PREFIX = "node-";
 
   private RecordReader() {}
 
   /**
-   * The act of a log record, or empty for a notice.
-   *
-   * @throws IllegalStateException if the record cannot be read by this program: a device that does
-   *     not know what it did must not act
+   * Returns the signing action in a log entry; empty for a notice.
+   * @throws IllegalStateException if this version cannot read the entry: a device that does not know what it did must not act
    */
   static Optional<Act> read(LogRecord record) {
     if (NOTICES.contains(record.kind()) || record.kind().startsWith(NODE_PREFIX)) {

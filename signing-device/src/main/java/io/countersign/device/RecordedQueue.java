@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What is done once its record is durable, in order, with one append outstanding: what gathers
- * meanwhile goes together (I7). What needs no record keeps its place in the order. Thread: one.
+ * Runs actions in order, each after its log entry is durable (I7). One append is outstanding at a time, and entries that arrive meanwhile form the next batch. An action without an entry keeps its place in the order. Not thread-safe.
  */
 final class RecordedQueue {
   private final GroupCommitter log;
@@ -21,7 +20,9 @@ final class RecordedQueue {
 
   private record Step(Optional<LogEntry> entry, Runnable act) {}
 
-  /** Takes the log over. */
+  /**
+   * Takes ownership of the log.
+   */
   RecordedQueue(GroupCommitter log) {
     this.log = log;
   }
@@ -35,11 +36,8 @@ final class RecordedQueue {
   }
 
   /**
-   * Begins what can be begun: acts that need no record are done, and of the rest a batch is
-   * written.
-   *
-   * @return completes when the batch is durable, upon which the caller calls {@link #synced}; empty
-   *     if nothing is to be written, or something is being written
+   * Starts writing the next batch, or runs its actions at once if none has an entry.
+   * @return completes when the batch is durable, after which the caller calls {@link #synced}; empty if there is nothing to write or a write is running
    */
   Optional<CompletionStage<List<LogRecord>>> next() {
     if (!outstanding.isEmpty()) {
@@ -57,19 +55,25 @@ final class RecordedQueue {
     return Optional.of(log.submit(entries));
   }
 
-  /** The batch is durable: what rested on it is done. */
+  /**
+   * Runs the actions of the batch that has become durable.
+   */
   void synced() {
     List<Step> done = outstanding;
     outstanding = List.of();
     done.forEach(step -> step.act().run());
   }
 
-  /** Writes one entry after an append that failed; what waited then is never done. */
+  /**
+   * Writes one entry after a failed append. The actions that were waiting never run.
+   */
   CompletionStage<List<LogRecord>> afterFailure(LogEntry entry) {
     return log.submit(List.of(entry));
   }
 
-  /** Waits for what is being written, then closes the log. */
+  /**
+   * Waits for the running write, then closes the log.
+   */
   void close() throws IOException {
     log.close();
   }

@@ -8,8 +8,7 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.Set;
 
 /**
- * A check of this device did not hold: what the sender is told. It never leaves the core, which
- * catches it, logs it and answers (I8).
+ * Thrown by a failed check, with the refusal to send. It never leaves the core, which catches it, logs it and replies (I8).
  */
 final class Refusing extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -29,7 +28,9 @@ final class Refusing extends RuntimeException {
     return refusal;
   }
 
-  /** What is no fault of who sends it on: the time of it is over, or has not come. */
+  /**
+   * Checks that fail because of timing, and so do not count against the sender.
+   */
   private static final Set<String> OUT_OF_TIME =
       Set.of(
           "request:expired",
@@ -38,14 +39,18 @@ final class Refusing extends RuntimeException {
           "ring-record:sequence",
           ProposedRecord.DATE);
 
-  /** What a failed check of evidence is to its sender. */
+  /**
+   * Converts a failed check of a signed object into a refusal.
+   */
   static Refusal of(EvidenceException failed) {
     boolean outsideValidity = OUT_OF_TIME.contains(failed.check());
     return Refusal.of(
         outsideValidity ? Code.EXPIRED : Code.BAD_REQUEST, failed.check(), detail(failed));
   }
 
-  /** What a failed check of CRYPTO.md is to its sender. */
+  /**
+   * Converts a failed cryptographic check into a refusal.
+   */
   static Refusal of(CheckFailed failed) {
     boolean own = failed.check().equals("proof:own") || failed.check().startsWith("share");
     boolean others = failed.culprit().isPresent() || failed.check().equals("hop:release");
@@ -54,8 +59,7 @@ final class Refusing extends RuntimeException {
   }
 
   /**
-   * What an error of this program while it checked a message is to its sender. Of the error only
-   * its type and place are said: its text could hold anything.
+   * Converts an unexpected exception into a refusal. Only its type and location are disclosed, because its message could contain anything.
    */
   static Refusal unexpected(String device, RuntimeException error) {
     StackTraceElement[] frames = error.getStackTrace();

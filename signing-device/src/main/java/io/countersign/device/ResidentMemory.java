@@ -5,14 +5,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** How much memory this process has resident, as the system counts it. */
+/**
+ * Reads the resident set size of this process.
+ */
 final class ResidentMemory {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String FIELD = "VmRSS:";
 
   private ResidentMemory() {}
 
-  /** Octets; where the system does not say, what the Java heap has taken. */
+  /**
+   * Returns it in bytes, or the size of the Java heap if the system does not report it.
+   */
   static long octets() {
     try {
       for (String line : Files.readAllLines(STATUS, StandardCharsets.ISO_8859_1)) {

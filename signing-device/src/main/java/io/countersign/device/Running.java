@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** What runs for a guard, ports and ticks, and is ended with it. Thread: one. */
+/**
+ * The listeners, timer and writer that are closed when a guard stops. Not thread-safe.
+ */
 final class Running implements Closeable {
   private final List<Closeable> all = new ArrayList<>();
   private final Logger log;
@@ -19,7 +21,9 @@ final class Running implements Closeable {
     all.add(one);
   }
 
-  /** Ends all; one that fails keeps no other from it. */
+  /**
+   * Closes all resources, even if one fails.
+   */
   @Override
   public void close() {
     for (Closeable one : all) {

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Asks a guard's satellites and tells the gate how long their word lasts (M28): feeds the {@link
- * SatelliteWatch}. Of a device without satellites it asks nobody and forbids nothing. Secrets: the
- * asker's, until closed. Thread: the guard's.
+ * Polls a device's satellites, feeds their answers to the {@link SatelliteWatch}, and tells the gate when their permission expires. Without satellites it permits everything.
+ *
+ * <p>Secrets: the asker's keys, until closed. Confined to the guard actor.
  */
 final class SatelliteKeeper implements Closeable {
   private final Optional<SatelliteSetup> setup;
@@ -37,15 +37,16 @@ final class SatelliteKeeper implements Closeable {
     setGate();
   }
 
-  /** Begins to listen for answers; returns what ends it. */
+  /**
+   * Starts listening for answers, and returns a handle that stops the listener.
+   */
   Closeable listen(Consumer<byte[]> sink) throws IOException {
     return setup.isPresent() ? setup.get().link().listen(sink) : () -> {};
   }
 
   /**
-   * Asks as the ring's record in force says.
-   *
-   * @return whether that is another policy than before
+   * Applies a satellite policy.
+   * @return true if it differs from the previous one
    */
   boolean obey(Optional<SatellitePolicy> policy) {
     if (setup.isEmpty() || policy.equals(watch.map(SatelliteWatch::policy))) {
@@ -56,7 +57,9 @@ final class SatelliteKeeper implements Closeable {
     return true;
   }
 
-  /** Asks whoever is due. */
+  /**
+   * Queries the satellites that are due.
+   */
   void tick(Duration now) {
     if (setup.isPresent() && watch.isPresent()) {
       for (String satellite : watch.get().due(state, now)) {
@@ -69,10 +72,9 @@ final class SatelliteKeeper implements Closeable {
   }
 
   /**
-   * Takes an answer.
-   *
-   * @return empty if the datagram is none
-   * @throws BeatRefused if it is one and does not count
+   * Processes a datagram if it is a satellite's answer.
+   * @return empty for any other datagram
+   * @throws BeatRefused if the answer is rejected
    */
   Optional<SatelliteAnswer> take(Octets datagram, Duration now) throws BeatRefused {
     byte[] octets = datagram.toByteArray();
@@ -86,18 +88,24 @@ final class SatelliteKeeper implements Closeable {
     return Optional.of(answer);
   }
 
-  /** Whether its satellites let the device act now. */
+  /**
+   * Returns true if the satellites permit the device to act now.
+   */
   boolean allow(Duration now) {
     return watch.isEmpty()
         || watch.get().until(state).filter(until -> now.compareTo(until) < 0).isPresent();
   }
 
-  /** Whether they switched it off, and it has to be erased for that. */
+  /**
+   * Returns true if a quorum has switched the device off and the policy then demands erasure.
+   */
   boolean erase(Duration now) {
     return watch.filter(w -> w.policy().eraseWhenOff() && w.isOff(state, now)).isPresent();
   }
 
-  /** A guard's record, with what each satellite said last. */
+  /**
+   * Adds each satellite's latest answer to a log entry.
+   */
   LogEntry described(LogEntry entry, Duration now) {
     if (watch.isEmpty()) {
       return entry;

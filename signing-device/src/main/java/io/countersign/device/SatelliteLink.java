@@ -1,11 +1,12 @@
 package io.countersign.device;
 
-/** Where questions to satellites go out, and answers come in. */
+/**
+ * The datagram transport for queries to satellites and their answers.
+ */
 public interface SatelliteLink extends Beats {
   /**
-   * Sends a question; one that cannot be sent is lost, as datagrams are.
-   *
-   * @param satellite name of the party
+   * Sends a query, best effort: a failure is not reported.
+   * @param satellite name of the satellite
    */
   void send(String satellite, byte[] question);
 }

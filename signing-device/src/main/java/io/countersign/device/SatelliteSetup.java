@@ -7,12 +7,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a guard needs to ask satellites (M28). Secrets: the asker's; the guard closes it.
+ * The dependencies of a guard that polls satellites.
  *
- * @param policy whose word is needed; empty while nobody's is
- * @param asker makes questions and reads answers
- * @param link carries them
- * @param nonces 16 fresh random octets at each call
+ * <p>Secrets: the asker's keys; the guard closes the asker.
+ * @param policy the required satellite quorum; empty while none is required
+ * @param asker encrypts queries and verifies answers
+ * @param link transports them
+ * @param nonces returns 16 fresh random bytes per call
  */
 public record SatelliteSetup(
     Optional<SatellitePolicy> policy,

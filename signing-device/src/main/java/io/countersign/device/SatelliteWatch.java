@@ -13,38 +13,40 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a device's satellites let it go on (M28): a pure state machine over questions,
- * answers and time. Times are readings of the boot clock, which goes on while the machine sleeps.
- *
+ * A pure state machine that decides if a quorum of satellites permits a device to operate. Times come from the boot clock, which keeps running while the machine sleeps.
  * <pre>
- *   question sent                             its nonce is open for {@code within}
- *   answer to an open question of him         it is closed; the word counts from when it was SENT
- *   an answer to an earlier question          closes its question, the later word stays
- *   any other answer                          {@link BeatRefused}, nothing changes
- *   k satellites' last word, sent within {@code within}, is on    the device may go on
- *   the same of off                                               it is switched off
+ *   query sent                       its nonce is valid for {@code within}
+ *   answer to an open query          close the query; the answer is dated when the query was SENT
+ *   answer to an older open query    close the query; keep the newer answer
+ *   any other answer                 throw {@link BeatRefused}; no change
+ *   k latest answers are fresh "on"  the device may operate
+ *   k latest answers are fresh "off" the device is switched off
  * </pre>
- *
- * <p>So an answer that is held back buys no time, and silence is neither on nor off.
+ * <p>Delaying an answer therefore gains no time, and silence counts as neither on nor off.
  */
 final class SatelliteWatch {
   private final SatellitePolicy policy;
 
-  /** A question that is not answered yet. */
+  /**
+   * An unanswered query.
+   */
   record Open(String satellite, Duration sent) {}
 
-  /** The last word of a satellite, as of when the question was sent. */
+  /**
+   * A satellite's latest answer, dated when its query was sent.
+   */
   record Word(boolean on, Duration sent) {}
 
   /**
-   * All that is known. Immutable.
-   *
-   * @param open by nonce
-   * @param words by satellite
-   * @param due when each satellite is asked again
+   * The immutable state.
+   * @param open unanswered queries, by nonce
+   * @param words latest answers, by satellite
+   * @param due time of the next query, by satellite
    */
   record State(Map<Octets, Open> open, Map<String, Word> words, Map<String, Duration> due) {
-    /** A device begins without any word. */
+    /**
+     * The initial state, without any answer.
+     */
     static final State NEW = new State(Map.of(), Map.of(), Map.of());
 
     State {
@@ -62,14 +64,18 @@ final class SatelliteWatch {
     return policy;
   }
 
-  /** Whom to ask now. */
+  /**
+   * Returns the satellites to query now.
+   */
   List<String> due(State state, Duration now) {
     return policy.satellites().stream()
         .filter(name -> now.compareTo(state.due().getOrDefault(name, Duration.ZERO)) >= 0)
         .toList();
   }
 
-  /** A question goes out; those that are too old to count are forgotten. */
+  /**
+   * Records a sent query, and drops the expired ones.
+   */
   State asked(State state, String satellite, Octets nonce, Duration now) {
     Map<Octets, Open> open = new HashMap<>(state.open());
     open.values().removeIf(question -> !counts(question.sent(), now));
@@ -80,10 +86,8 @@ final class SatelliteWatch {
   }
 
   /**
-   * An authentic answer came.
-   *
-   * @throws BeatRefused {@code satellite:nonce} if no such question is open, {@code
-   *     satellite:source} if it was another's
+   * Records an authenticated answer.
+   * @throws BeatRefused {@code satellite:nonce} if no such query is open, {@code satellite:source} if the query went to another satellite
    */
   State answered(State state, SatelliteAnswer answer, Duration now) throws BeatRefused {
     Open question = state.open().get(answer.nonce());
@@ -106,7 +110,9 @@ final class SatelliteWatch {
     return new State(open, words, state.due());
   }
 
-  /** Until when the device may go on; empty if it may not. */
+  /**
+   * Returns the time at which the permission expires; empty if too few satellites answered "on".
+   */
   Optional<Duration> until(State state) {
     return sent(state, true)
         .sorted(Comparator.reverseOrder())
@@ -115,12 +121,16 @@ final class SatelliteWatch {
         .map(sent -> sent.plus(policy.within()));
   }
 
-  /** Whether k satellites say that it is switched off. */
+  /**
+   * Returns true if a quorum of satellites has switched the device off.
+   */
   boolean isOff(State state, Duration now) {
     return sent(state, false).filter(sent -> counts(sent, now)).count() >= policy.need();
   }
 
-  /** What each satellite says: {@code sat-1=on}, {@code off} or {@code silent}. */
+  /**
+   * Lists each satellite's status: {@code sat-1=on}, {@code off} or {@code silent}.
+   */
   List<String> words(State state, Duration now) {
     return policy.satellites().stream()
         .map(

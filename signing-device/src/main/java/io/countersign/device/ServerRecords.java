@@ -21,8 +21,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * What a message server writes into its log, and what it does once that is durable, in order (I7).
- * Thread: one.
+ * Writes a message server's audit log, and runs each forwarding action, in order, once its entry is durable (I7). Not thread-safe.
  */
 final class ServerRecords {
   private static final int APPENDS_WAITING = 4;
@@ -34,9 +33,8 @@ final class ServerRecords {
   private Notices notices = Notices.NONE;
 
   /**
-   * Takes the log over.
-   *
-   * @param forOperator gets the notices, too
+   * Takes ownership of the log.
+   * @param forOperator the operator log, which also receives the notices
    */
   ServerRecords(MessageServerSetup setup, Supplier<Logger> forOperator) {
     this.queue = new RecordedQueue(GroupCommitter.start(setup.log(), APPENDS_WAITING));
@@ -63,7 +61,9 @@ final class ServerRecords {
     queue.add(passed("passed-out", "to", to, about, sealed), act);
   }
 
-  /** Of what is about no request nothing is recorded; so of probes. */
+  /**
+   * Builds the entry for a forwarded message; empty if it concerns no request, like a probe.
+   */
   private static Optional<LogEntry> passed(
       String kind, String direction, String party, Subject about, SealedEnvelope sealed) {
     Octets request = about.request();
@@ -85,7 +85,9 @@ final class ServerRecords {
     notice(new DeviceRecord.SenderLockedOut(out));
   }
 
-  /** Bounded, so that nobody fills the disk with what is refused (I8). */
+  /**
+   * Logs a refusal, rate-limited so that refusals cannot fill the disk (I8).
+   */
   void refused(String check, String detail) {
     Instant now = setup.clock().instant();
     Notices.Noted noted =
@@ -99,22 +101,30 @@ final class ServerRecords {
     queue.add(DeviceRecords.entry(record));
   }
 
-  /** As {@link RecordedQueue#next}. */
+  /**
+   * See {@link RecordedQueue#next}.
+   */
   Optional<CompletionStage<List<LogRecord>>> next() {
     return queue.next();
   }
 
-  /** As {@link RecordedQueue#synced}. */
+  /**
+   * See {@link RecordedQueue#synced}.
+   */
   void synced() {
     queue.synced();
   }
 
-  /** As {@link RecordedQueue#afterFailure}. */
+  /**
+   * See {@link RecordedQueue#afterFailure}.
+   */
   CompletionStage<List<LogRecord>> afterFailure(LogEntry entry) {
     return queue.afterFailure(entry);
   }
 
-  /** Waits for what is being written, then closes the log. */
+  /**
+   * Waits for the running write, then closes the log.
+   */
   void close() throws IOException {
     queue.close();
   }

@@ -12,8 +12,7 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
 
 /**
- * Derives the session header of an attempt from the ring's record, the request and the plan, taking
- * neither session id nor salt from anybody (A1, A7).
+ * Derives an attempt's session header from the configuration, the request and the plan. The session id and the salt are computed here and never accepted from a sender.
  */
 final class Sessions {
   private final Ring ring;
@@ -23,9 +22,8 @@ final class Sessions {
   }
 
   /**
-   * The header that this device computes itself.
-   *
-   * @param key the key set, whose signers the plan names by indices of 1 to n
+   * Computes the session header.
+   * @param key the key, whose devices the plan names by their indices 1 to n
    * @param requestId SHA-256 of the request's payload
    */
   SessionHeader header(Ring.KeySet key, SigningRequest request, Octets requestId, Plan plan) {
@@ -39,14 +37,16 @@ final class Sessions {
         .header(key, request, requestId);
   }
 
-  /** The party behind an index of a key: the ring's record binds its identity key to the key's. */
+  /**
+   * Returns the device that has the given index in a key, and with it its identity key.
+   */
   Ring.Party party(Ring.KeySet key, int index) {
     return ring.party(key.device(index).name()).orElseThrow();
   }
 
   /**
-   * @throws Refusing {@code request:key} if the key was deleted (M26); {@code header:revoked} if
-   *     one of the signers was revoked, another attempt can do without it
+   * Checks that the key and all signers are still active.
+   * @throws Refusing {@code request:key} if the key was deleted; {@code header:revoked} if a signer was revoked, in which case another signer set may succeed
    */
   void requireInForce(Ring.KeySet key, List<Integer> signers) {
     if (key.deleted()) {

@@ -2,16 +2,24 @@ package io.countersign.device;
 
 import java.util.Locale;
 
-/** How serious an event is (M29). */
+/**
+ * The severity of a threat event.
+ */
 public enum Severity {
-  /** Happens in good times too, and says something when it comes often. */
+  /**
+   * Occurs in normal operation too, and matters only when frequent.
+   */
   NOTICE,
-  /** Somebody should look. */
+  /**
+   * Needs an operator's attention.
+   */
   WARNING,
   /** The device does not sign, or soon will not. */
   CRITICAL;
 
-  /** In lower case, as it stands in logs, alarms and metrics. */
+  /**
+   * Returns the lower-case name used in logs, alarms and metrics.
+   */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

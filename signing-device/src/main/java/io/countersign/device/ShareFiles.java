@@ -20,9 +20,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The files of a share vault: {@code KEY-FAMILY-ROW-ID.share}, mode 0600, written once; the ID is
- * the beginning of the key's, for a name may come to mean another key. What is in them is sealed;
- * nothing here is secret.
+ * File access for a share vault. Files are named {@code KEY-FAMILY-ROW-ID.share}, have mode 0600 and are written once. ID is a prefix of the key id, because a key name can be reused. The contents are encrypted, so this class handles no secret.
  */
 final class ShareFiles {
   private static final FileAttribute<?> OWNER_FILE =
@@ -35,7 +33,9 @@ final class ShareFiles {
           PosixFilePermission.OWNER_WRITE,
           PosixFilePermission.OWNER_EXECUTE);
 
-  /** Far more than a sealed share of 4096 bits needs. */
+  /**
+   * File size limit, far above the size of an encrypted 4096-bit share.
+   */
   private static final long OCTETS_MAX = 16 * 1024;
 
   private static final int ID_DIGITS = 8;
@@ -59,11 +59,8 @@ final class ShareFiles {
   }
 
   /**
-   * Overwrites and removes all rows of a key that is no more (M26). A medium may keep copies: what
-   * protects those is the vault's passphrase. A file of the same name that says it is of another
-   * key stays.
-   *
-   * @throws IOException naming what is left
+   * Overwrites and deletes all share files of a deleted key. The storage medium may keep copies, which only the vault's passphrase protects. A file with the same name but another key id is kept.
+   * @throws IOException naming the file that remains
    */
   void destroy(String key, PublicRecord record) throws IOException {
     for (int row = 0; row < record.phf().size(); row++) {
@@ -78,7 +75,9 @@ final class ShareFiles {
     }
   }
 
-  /** Names have but the beginning of a key's id. */
+  /**
+   * Returns true if the file's label names another key. File names contain only a prefix of the id.
+   */
   private static boolean isOfAnother(Path file, PublicRecord record) throws IOException {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > OCTETS_MAX) {
       return false;
@@ -87,7 +86,7 @@ final class ShareFiles {
       String keyId = ShareSealing.labelOf(Files.readAllBytes(file)).keyId();
       return !keyId.equals(record.keyId().toString());
     } catch (ShareFileException e) {
-      return false; // Also one that a crash left half overwritten.
+      return false; // Includes a file that a crash left half overwritten.
     }
   }
 
@@ -101,7 +100,9 @@ final class ShareFiles {
     }
   }
 
-  /** Makes the folder, durably, with mode 0700; it may exist. */
+  /**
+   * Creates the directory durably with mode 0700, unless it exists.
+   */
   void createFolder() throws IOException {
     if (!Files.isDirectory(folder)) {
       Files.createDirectory(folder, OWNER_FOLDER);
@@ -110,9 +111,8 @@ final class ShareFiles {
   }
 
   /**
-   * Refuses if the file is there.
-   *
-   * @throws FileAlreadyExistsException naming it
+   * Checks that the file does not exist.
+   * @throws FileAlreadyExistsException if it does
    */
   void requireAbsent(Path file) throws IOException {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -122,8 +122,7 @@ final class ShareFiles {
   }
 
   /**
-   * Writes a file so that after a crash it is there whole or not at all: a temporary file, synced,
-   * then a link under the final name, which fails if that exists, then the folder synced.
+   * Writes a new file atomically and durably. Fails if the file exists.
    */
   void write(Path file, byte[] sealed) throws IOException {
     Path temporary = folder.resolve(".share-" + UUID.randomUUID());
@@ -147,10 +146,9 @@ final class ShareFiles {
   }
 
   /**
-   * Reads a sealed share.
-   *
+   * Reads an encrypted share.
    * @throws java.nio.file.NoSuchFileException if it is missing
-   * @throws IOException if it is a link or too long, or others may read it
+   * @throws IOException if it is a symbolic link, too large, or accessible to other users
    */
   byte[] read(Path file) throws IOException {
     if (Files.isSymbolicLink(file)) {

@@ -3,21 +3,18 @@ package io.countersign.device;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 
 /**
- * Where a running device finds its shares again when the ring gets or loses a key (M26). Thread:
- * safe for concurrent use.
+ * The storage from which a running device reloads its shares when a key is added or deleted. Thread-safe.
  */
 public interface ShareSource {
   /**
-   * Opens all shares that the record in force gives the device; takes a second or so.
-   *
-   * @return with the engine of the vault that the device has; the caller closes it
+   * Loads all shares that the current configuration assigns to the device. Takes about a second.
+   * @return a vault with the same engine as the device's; the caller closes it
    * @throws io.countersign.protocol.engine.ShareFileException if the passphrase is wrong
    */
   ShareVault open();
 
   /**
-   * Whether the share of a key lies there, whether the ring has that key or not.
-   *
+   * Returns true if a share of the key is stored, even if the ring does not list the key yet.
    * @param key name of the key set
    */
   boolean has(String key, PublicRecord record);

@@ -33,25 +33,23 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Where a device's shares lie: one sealed file for each key, family and row, written once; opened
- * into the engine and checked against the ring's record when the node starts (M5, I1). A guarded
- * device's vault is open only while its guard says so (M27): {@link #arm}, {@link #disarm}.
+ * A device's key shares. On disk there is one encrypted, write-once file per key, family and row. At startup they are decrypted into the arithmetic engine and verified against the configuration record (I1). The vault of a guarded device holds shares only between {@link #arm} and {@link #disarm}.
  *
- * <p>Secrets: the shares, inside the engine; erased by {@link #disarm()} and {@link #close()}.
- * Thread: safe for concurrent use.
+ * <p>Secrets: the shares, inside the engine; erased by {@link #disarm()} and {@link #close()}. Thread-safe.
  */
 public final class ShareVault implements AutoCloseable {
   private final SecretArithmetic engine;
   private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
   private volatile Content content;
 
-  /** For good; written under the write lock. */
+  /**
+   * True once permanently closed. Written under the write lock.
+   */
   private volatile boolean closed;
 
   /**
-   * What is open.
-   *
-   * @param wanted of which keys there should be shares
+   * The loaded shares.
+   * @param wanted ids of the keys for which shares were expected
    */
   private record Content(Map<KeyId, Held> held, Set<KeyId> wanted, List<String> problems) {
     private static final Content NONE = new Content(Map.of(), Set.of(), List.of());
@@ -61,7 +59,9 @@ public final class ShareVault implements AutoCloseable {
     }
   }
 
-  /** A share that passed its check. */
+  /**
+   * A verified share.
+   */
   record Held(String key, PublicRecord record, KeyShare share) {
     String label() {
       return key + "/" + record.family().label();
@@ -69,7 +69,7 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * @param wanted of which keys there should be shares
+   * @param wanted ids of the keys for which shares were expected
    */
   ShareVault(SecretArithmetic engine, List<Held> shares, Set<KeyId> wanted, List<String> problems) {
     this.engine = engine;
@@ -79,15 +79,16 @@ public final class ShareVault implements AutoCloseable {
         new Content(Collections.unmodifiableMap(held), Set.copyOf(wanted), List.copyOf(problems));
   }
 
-  /** A vault that is not open yet; {@link #arm} opens it. */
+  /**
+   * Creates an empty vault, to be filled by {@link #arm}.
+   */
   public static ShareVault closed(SecretArithmetic engine) {
     return new ShareVault(engine, List.of(), Set.of(), List.of());
   }
 
   /**
-   * A vault of shares that lie in no file.
-   *
-   * @param shares by record, each as it was dealt to this device; they stay the caller's
+   * Creates a vault from in-memory shares.
+   * @param shares returns this device's share for each sharing; the caller keeps ownership
    */
   public static ShareVault dealt(
       Ring ring,
@@ -103,7 +104,9 @@ public final class ShareVault implements AutoCloseable {
     return new ShareVault(engine, held, wanted(ring, device), List.of());
   }
 
-  /** Of which keys a device has shares by the record in force. */
+  /**
+   * Returns the ids of the keys of which the configuration gives the device a share.
+   */
   static Set<KeyId> wanted(Ring ring, String device) {
     return ring.keysOf(device).stream()
         .flatMap(key -> key.families().values().stream())
@@ -111,24 +114,21 @@ public final class ShareVault implements AutoCloseable {
         .collect(toUnmodifiableSet());
   }
 
-  /** Whether it was opened for the keys that a device has by the record in force (M26). */
+  /**
+   * Returns true if the vault was loaded for exactly the keys that the configuration now assigns.
+   */
   boolean isOf(Ring ring, String device) {
     return content.wanted().equals(wanted(ring, device));
   }
 
   /**
-   * Writes a device's share of one key and family, each row to a file of its own, crash-safe: an
-   * interrupted write leaves no file of a final name that is not whole. Files are never
-   * overwritten.
-   *
-   * @param folder the device's folder of shares, created with mode 0700 if it is missing; its
-   *     parent must exist
+   * Writes a device's share of one key and family, one file per row. A crash never leaves a partial file under a final name, and files are never overwritten.
+   * @param folder the device's share directory, created with mode 0700 if missing; its parent must exist
    * @param key name of the key set
    * @param deviceSerial serial of the device's identity key
-   * @param share as the dealer made it; the caller closes it
-   * @param vaultKey what the files are sealed under; the caller closes it
-   * @throws java.nio.file.FileAlreadyExistsException if one of the files is there already; nothing
-   *     is written then
+   * @param share the dealt share; the caller closes it
+   * @param vaultKey the key that encrypts the files; the caller closes it
+   * @throws java.nio.file.FileAlreadyExistsException if one of the files exists; then nothing is written
    */
   public static void write(
       Path folder, String key, String deviceSerial, DealtShare share, VaultKey vaultKey)
@@ -151,12 +151,11 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * The key under which a folder's shares are sealed: one scrypt.
-   *
-   * @param key name of a key set of which there is a share
-   * @param passphrase of the vault; the caller closes it
-   * @return the caller closes it
-   * @throws ShareFileException.WrongPassphrase if it is not the vault's
+   * Derives the key that encrypts a directory's shares, with one scrypt run.
+   * @param key name of a key set that has a share there
+   * @param passphrase the vault's passphrase; the caller closes it
+   * @return the key, which the caller closes
+   * @throws ShareFileException.WrongPassphrase if the passphrase is wrong
    */
   public static VaultKey vaultKey(
       Path folder, String key, PublicRecord record, Passphrase passphrase, SecretArithmetic engine)
@@ -166,9 +165,7 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Whether a folder has all rows of a share. Their files' names have a part of the key's id only,
-   * which somebody could hit: the files have all of it.
-   *
+   * Returns true if a directory has all rows of a share. It compares the full key id inside the files, because an attacker could match the prefix in their names.
    * @param key name of the key set
    */
   public static boolean has(Path folder, String key, PublicRecord record) {
@@ -185,19 +182,17 @@ public final class ShareVault implements AutoCloseable {
       ShareLabel found = ShareSealing.labelOf(files.read(file));
       return found.equals(label(record, found.deviceSerial(), row));
     } catch (IOException | ShareFileException e) {
-      return false; // Whoever wants to sign with it is told why.
+      return false; // Loading the share reports the cause.
     }
   }
 
   /**
-   * Loads one share into the engine and checks it against its record (KG4), before there is a ring
-   * that lists it.
-   *
+   * Loads one share into the engine and verifies it against its public sharing data. For use before a ring lists the key.
    * @param key name of the key set
-   * @param device index in that key, from 1
-   * @return the caller closes it
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code share:value} if it is another
-   * @throws ShareFileException.Damaged if a file is not as it was written
+   * @param device the device's index in that key, from 1
+   * @return the share, which the caller closes
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code share:value} if the share does not match
+   * @throws ShareFileException.Damaged if a file was altered
    */
   public static KeyShare load(
       Path folder,
@@ -232,49 +227,60 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Opens all shares that the ring's record says this device holds, and checks {@code v^s = v_s}
-   * for each (CRYPTO.md 1.1, KG4). A share that is missing or damaged is named in {@link
-   * #problems()}; the others are usable. Destroys those of keys that are no more (M26).
-   *
-   * @param passphrase of the vault; the caller closes it
-   * @throws ShareFileException.WrongPassphrase if it is not the vault's
+   * Loads all shares that the configuration assigns to the device, and verifies {@code v^s = v_s} for each. Missing or damaged shares are listed in {@link #problems()}; the others are usable. Also destroys the share files of deleted keys.
+   * @param passphrase the vault's passphrase; the caller closes it
+   * @throws ShareFileException.WrongPassphrase if the passphrase is wrong
    */
   public static ShareVault open(
       Path folder, Ring ring, String device, Passphrase passphrase, SecretArithmetic engine) {
     return new VaultOpening(new ShareFiles(folder), ring, device, passphrase, engine).open();
   }
 
-  /** {@code name/family} of each share that can be used. */
+  /**
+   * Returns {@code name/family} for each usable share.
+   */
   public List<String> ready() {
     return content.held().values().stream().map(Held::label).toList();
   }
 
-  /** One sentence for each share that cannot be used: which, why, what to do. */
+  /**
+   * Returns one sentence per unusable share, with the cause and the remedy.
+   */
   public List<String> problems() {
     return content.problems();
   }
 
-  /** The engine that holds the shares. */
+  /**
+   * Returns the engine that holds the shares.
+   */
   public SecretArithmetic engine() {
     return engine;
   }
 
-  /** Whether it never has a share again. */
+  /**
+   * Returns true if the vault is permanently closed.
+   */
   boolean isClosed() {
     return closed;
   }
 
-  /** All usable shares. */
+  /**
+   * Returns all usable shares.
+   */
   Collection<Held> held() {
     return content.held().values();
   }
 
-  /** The usable share of a public record. */
+  /**
+   * Returns the usable share with the given key id.
+   */
   Optional<Held> held(KeyId keyId) {
     return Optional.ofNullable(content.held().get(keyId));
   }
 
-  /** Does something with shares, none of which is erased meanwhile. */
+  /**
+   * Runs the work under the read lock, so that no share is erased meanwhile.
+   */
   <T> T using(Supplier<T> work) {
     lock.readLock().lock();
     try {
@@ -285,10 +291,8 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Takes over the shares of a vault that was opened for it, and erases what it held before. A
-   * vault that was closed meanwhile erases them instead.
-   *
-   * @param opened with the same engine; not to be used or closed any more
+   * Replaces this vault's shares with those of a freshly opened one, and erases the old ones. If this vault is closed, it erases the new ones too.
+   * @param opened a vault with the same engine; the caller must not use or close it afterwards
    */
   public void arm(ShareVault opened) {
     if (opened.engine != engine) {
@@ -297,7 +301,9 @@ public final class ShareVault implements AutoCloseable {
     replace(opened.content, false);
   }
 
-  /** Erases the shares as well as the engine can; waits for what is being computed with them. */
+  /**
+   * Waits for running computations, then erases the shares as thoroughly as the engine can.
+   */
   public void disarm() {
     replace(Content.NONE, false);
   }
@@ -317,7 +323,9 @@ public final class ShareVault implements AutoCloseable {
     }
   }
 
-  /** Erases the shares as well as the engine can; it never has any again. Idempotent. */
+  /**
+   * Erases the shares as thoroughly as the engine can, and closes the vault permanently. Idempotent.
+   */
   @Override
   public void close() {
     replace(Content.NONE, true);

@@ -19,11 +19,9 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import java.security.SecureRandom;
 
 /**
- * Does the computations that the core decided on: the only place of a device where a share is
- * lifted.
+ * Performs the computations that the core has authorized. This is the only place where a running device exponentiates with a share.
  *
- * <p>Secrets: the shares, in the vault's engine, and the identity key. Thread: safe for concurrent
- * use; each call costs one to several exponentiations, so calls belong on the compute dispatcher.
+ * <p>Secrets: the shares, in the vault's engine, and the identity key. Thread-safe. A call costs one or more exponentiations, so it belongs on the compute dispatcher.
  */
 final class ShareWork {
   private final String device;
@@ -42,8 +40,7 @@ final class ShareWork {
   }
 
   /**
-   * Does a job. A failed check of CRYPTO.md is an outcome; anything else that is thrown is a fault
-   * of this program or its engine.
+   * Runs a job, and withholds its result unless the gate is open before and after. A failed cryptographic check is an outcome; any exception is a bug or an engine failure.
    */
   Outcome run(Job job) {
     Outcome outcome = vault.using(() -> gate.isOpen() ? computed(job) : shut());
@@ -51,9 +48,8 @@ final class ShareWork {
   }
 
   /**
-   * Prepares a proof for a share whose ordinary use needs some: those of serial signing.
-   *
-   * @return whether there is more to prepare
+   * Precomputes one proof for a serial-mode share. Only serial mode needs proofs routinely.
+   * @return true if more can be precomputed
    */
   boolean prepare() {
     return vault.using(
@@ -64,7 +60,9 @@ final class ShareWork {
                     .anyMatch(held -> held.share().prepareProof(held.record(), vault.engine())));
   }
 
-  /** As {@link SerialSigner#expect}; nothing where the key has gone. */
+  /**
+   * Calls {@link SerialSigner#expect}, unless the share is no longer loaded.
+   */
   void expect(SessionHeader header) {
     vault
         .held(header.keyId())
@@ -95,7 +93,9 @@ final class ShareWork {
     }
   }
 
-  /** {@code y = |u^a|} and {@code sig(Enc("countersign/partial", H, i, y))} (A3). */
+  /**
+   * Computes {@code y = |u^a|} and signs {@code Enc("countersign/partial", H, i, y)}.
+   */
   private Outcome partial(ShareVault.Held held, EncodedMessage em, Job job) {
     PublicRecord record = held.record();
     PartialSignature partial = partialSigner(held).partial(job.header(), em);
@@ -107,7 +107,9 @@ final class ShareWork {
     return new Job.ProofMade(partialSigner(held).prove(job.header(), em).encode(held.record()));
   }
 
-  /** The hop and {@code sig(Enc("countersign/hop", H, q, i, y_in, y_q, c, z))} (A4). */
+  /**
+   * Computes the hop and signs {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)}.
+   */
   private Outcome hop(ShareVault.Held held, EncodedMessage em, NextHop job) {
     PublicRecord record = held.record();
     HeaderHash header = job.header().hash();

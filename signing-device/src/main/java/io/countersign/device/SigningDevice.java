@@ -38,24 +38,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A signing device as an actor: feeds the {@link DeviceCore} and carries out its effects, each
- * after what it rests on is durable (I7).
- *
+ * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each effect once the log entries before it are durable (I7).
  * <pre>
- *   Happened, Asked     step, effects into the queue
- *   Gathered            what waits in the queue is written, as one batch
- *   Synced              the effects behind that batch are carried out
- *   Unwritable          nothing is done any more: see HaltedDevice
- *   Ticked              step
- *   RecordTold          checked, kept on disk
- *   RecordKept          step; in force when that is in the log
- *   OpenedAgain         the shares of another record are taken over
+ *   Happened, Asked, Ticked   step the core, queue its effects
+ *   Gathered                  write the queued log entries as one batch
+ *   Synced                    carry out the effects that waited for that batch
+ *   Unwritable                halt: see HaltedDevice
+ *   RecordTold                verify the next configuration record, store it on disk
+ *   RecordKept                step the core, which logs the record and then applies it
+ *   OpenedAgain               report the shares reloaded after a configuration change
  * </pre>
- *
- * <p>What takes long runs apart from the default dispatcher, so that a busy device does not look
- * dead to the cluster: computations on the compute dispatcher, writing on the log's thread. This
- * actor and the {@link DeviceFront}, whose steps take a millisecond or less, share the default one
- * with the transport: a change of pools wakes a thread each time.
+ * <p>Exponentiations run on the compute dispatcher and writes on the log's thread, so that a busy device does not look dead to the cluster. This actor and the {@link DeviceFront} need at most a millisecond per message. They share the default dispatcher with the transport, because each switch between pools wakes a thread.
  */
 public final class SigningDevice {
   static final String CORE_DISPATCHER = "countersign.device.core-dispatcher";
@@ -73,7 +66,9 @@ public final class SigningDevice {
   private CoreState state = CoreState.EMPTY;
   private LogHead head;
 
-  /** Whether {@link Gathered} is on its way. */
+  /**
+   * True while a {@link Gathered} message is pending.
+   */
   private boolean gathering;
 
   private SigningDevice(
@@ -100,15 +95,15 @@ public final class SigningDevice {
   }
 
   /**
-   * The whole device. While its log cannot be written it does nothing and says so; it fails with
-   * {@link DeviceHalted} once it can, to begin anew, and with {@link OwnHead.RolledBack} when that
-   * is not the log that it had. It closes vault and log when it stops, after what it was doing.
+   * Creates a device without a guard. While its log is unwritable it refuses all work; once the log is writable again it fails with {@link DeviceHalted}, to be restarted. It fails with {@link OwnHead.RolledBack} if its log turns out to be an older copy. When it stops, it finishes running work and closes vault and log.
    */
   public static Behavior<SealedEnvelope> create(DeviceSetup setup) {
     return DeviceFront.create(setup);
   }
 
-  /** The device behind its front. */
+  /**
+   * Creates the core actor, which the front spawns.
+   */
   static Behavior<CoreMessage> core(DeviceSetup setup, ActorRef<DeviceFront.FromCore> front) {
     return Behaviors.setup(
         context ->
@@ -167,7 +162,9 @@ public final class SigningDevice {
     return Behaviors.same();
   }
 
-  /** No state and no effect holds a document, so its octets are free once it was judged. */
+  /**
+   * Handles a request. Its bytes are freed at once, because no state or effect retains a document.
+   */
   private Behavior<CoreMessage> onAsked(Asked asked) {
     front.tell(new DeviceFront.Taken(asked.from(), asked.octets()));
     if (asked.message() instanceof DeviceProtocol.Heads told) {
@@ -215,7 +212,8 @@ public final class SigningDevice {
     effects.release().forEach(this::carryOut);
     if (!gathering && effects.wantsWriting()) {
       gathering = true;
-      // By way of the dispatcher, so that the front hands on what it has before.
+      // Go through the dispatcher, so that the front can first deliver more requests for this
+      // batch.
       ActorRef<CoreMessage> self = context.getSelf();
       context.getExecutionContext().execute(() -> self.tell(new Gathered()));
     }
@@ -256,7 +254,9 @@ public final class SigningDevice {
     }
   }
 
-  /** The ring has got or lost a key of this device (M26); where there is a guard, it does this. */
+  /**
+   * Reloads the shares if a key was added or deleted. On a guarded device the guard does this.
+   */
   private void openAgain() {
     if (!setup.gate().isOfGuard() && !setup.vault().isOf(setup.ring(), setup.name())) {
       context.pipeToSelf(
@@ -272,7 +272,7 @@ public final class SigningDevice {
     }
     setup.vault().problems().forEach(problem -> context.getLog().error("{}", problem));
     context.getLog().info("{} holds {}", setup.name(), setup.vault().ready());
-    openAgain(); // If another record came into force meanwhile.
+    openAgain(); // The configuration may have changed again meanwhile.
     return Behaviors.same();
   }
 
@@ -303,7 +303,9 @@ public final class SigningDevice {
         setup.gate().raised());
   }
 
-  /** I7: what cannot be recorded is not done, and neither is anything after it. */
+  /**
+   * Halts the device: nothing may happen without a log entry (I7).
+   */
   private Behavior<CoreMessage> onUnwritable(Unwritable failed) {
     setup.gate().halted(setup.name());
     return Halt.of(failed.cause(), now())

@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What comes of one input: the state after it and what is to be done, in order. Immutable; each
- * method gives the next.
+ * The result of one input: the next state and the effects to carry out, in order. Immutable; each method returns an extended copy.
  */
 record Step(CoreState state, List<Effect> effects) {
   Step {
@@ -22,12 +21,16 @@ record Step(CoreState state, List<Effect> effects) {
     return new Step(next, effects);
   }
 
-  /** Does an act: into the ledger and into the log. */
+  /**
+   * Applies a signing action to the ledger, and logs it.
+   */
   Step act(Act act) {
     return with(state.with(state.ledger().with(act))).log(act);
   }
 
-  /** Writes a record, and tells the operator once it is written. */
+  /**
+   * Appends an event to the audit log, and then a line to the operator log.
+   */
   Step log(DeviceRecord record) {
     return effect(new Effect.Append(DeviceRecords.entry(record))).effect(NoteText.of(record));
   }
@@ -36,7 +39,9 @@ record Step(CoreState state, List<Effect> effects) {
     return effect(new Effect.Send(to, message));
   }
 
-  /** Computes for someone; he is answered when it is done. */
+  /**
+   * Starts a job, and registers the sender to receive its result.
+   */
   Step compute(Job job, String from) {
     return with(state.waiting(job.id(), from)).effect(new Effect.Compute(job));
   }

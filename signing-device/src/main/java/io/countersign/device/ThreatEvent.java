@@ -3,29 +3,47 @@ package io.countersign.device;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What may threaten a device, as its guard counts it (M29). */
+/**
+ * A kind of suspicious event that a device's guard counts.
+ */
 public enum ThreatEvent {
-  /** A listed sender asked for what is malformed or not authorized. */
+  /**
+   * An authenticated sender made a malformed or unauthorized request.
+   */
   REFUSED("refused", Severity.NOTICE),
-  /** A signature did not verify: of a message, an approval, a vote, a request or a record. */
+  /**
+   * A signature on a message, approval, vote, request or configuration record was invalid.
+   */
   WRONG_SIGNATURE("wrong-signature", Severity.WARNING),
-  /** Something came that no listed sender sealed for this device, repeats apart. */
+  /**
+   * A message was not sealed for this device by a listed sender. Replays are counted separately.
+   */
   BAD_MESSAGE("bad-message", Severity.NOTICE),
-  /** A message came again or out of order; a restart brings a few that waited. */
+  /**
+   * A message was repeated or out of order. A few are normal after a restart.
+   */
   REPLAY("replay", Severity.NOTICE),
   /** A sender was locked out. */
   LOCKED_OUT("locked-out", Severity.WARNING),
-  /** A datagram that no source or satellite made for this device. */
+  /**
+   * A datagram did not come from one of this device's heartbeat sources or satellites.
+   */
   FORGED_BEAT("forged-beat", Severity.NOTICE),
   /** An armed device heard too few heartbeat sources. */
   MISSING_BEATS("missing-beats", Severity.CRITICAL),
-  /** An armed device has not the word of enough satellites, or they say that it is switched off. */
+  /**
+   * An armed device lost the permission of its satellites, or they switched it off.
+   */
   SWITCHED_OFF("switched-off", Severity.CRITICAL),
-  /** A source expects other software than this device runs. */
+  /**
+   * A heartbeat source expects other software than this device runs.
+   */
   WRONG_SOFTWARE("wrong-software", Severity.CRITICAL),
   /** The log cannot be written. */
   LOG_UNWRITABLE("log-unwritable", Severity.CRITICAL),
-  /** A device hears its sources again after a day without them, or after erase-after. */
+  /**
+   * Heartbeats resumed after a gap of at least a day, or of at least erase-after.
+   */
   LONG_ABSENCE("long-absence", Severity.WARNING);
 
   private static final String SIGNATURE = ":signature";
@@ -38,22 +56,30 @@ public enum ThreatEvent {
     this.severity = severity;
   }
 
-  /** How serious one of them is. */
+  /**
+   * Returns the severity of one occurrence.
+   */
   public Severity severity() {
     return severity;
   }
 
-  /** As it stands in node.conf and in the log. */
+  /**
+   * Returns the name used in node.conf and in the log.
+   */
   public String label() {
     return label;
   }
 
-  /** The event with that label. */
+  /**
+   * Returns the event with the given label.
+   */
   public static Optional<ThreatEvent> labelled(String label) {
     return Arrays.stream(values()).filter(event -> event.label.equals(label)).findFirst();
   }
 
-  /** What a message that was not taken is. */
+  /**
+   * Classifies a rejected envelope or configuration record by its check code.
+   */
   static ThreatEvent ofMessage(String check) {
     if (check.endsWith(SIGNATURE)) {
       return WRONG_SIGNATURE;
@@ -63,12 +89,16 @@ public enum ThreatEvent {
         : BAD_MESSAGE;
   }
 
-  /** What a request that was refused to a listed sender is. */
+  /**
+   * Classifies a refusal sent to an authenticated sender by its check code.
+   */
   static ThreatEvent ofRefusal(String check) {
     return check.endsWith(SIGNATURE) ? WRONG_SIGNATURE : REFUSED;
   }
 
-  /** The threat that a refused heartbeat stands for. A late or repeated one is none. */
+  /**
+   * Classifies a rejected heartbeat. A late or repeated one is no threat.
+   */
   static Optional<ThreatEvent> ofBeat(String check) {
     return switch (check) {
       case "beat:software" -> Optional.of(WRONG_SOFTWARE);

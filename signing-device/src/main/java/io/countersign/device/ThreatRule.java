@@ -7,23 +7,28 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What a guard does when something happens too often (M29).
- *
- * @param event what is counted
- * @param count how often, 1 to {@link #MOST_COUNT}
- * @param within in what time
- * @param action what is done; each does what those before it do, too
- * @param hold for {@link Action#DISARM}: how long the device stays disarmed, also across restarts
+ * A rule that triggers a guard's response when an event occurs too often.
+ * @param event the event to count
+ * @param count number of occurrences that fire the rule, 1 to {@link #MOST_COUNT}
+ * @param within time window in which they are counted
+ * @param action the response; each action includes the milder ones
+ * @param hold for {@link Action#DISARM}, the time for which the device stays disarmed, even across restarts
  */
 public record ThreatRule(
     ThreatEvent event, int count, Duration within, Action action, Duration hold) {
-  /** Kind of log record: a rule was met. */
+  /**
+   * Kind of the log entry written when a rule fires.
+   */
   static final String KIND = "threat";
 
-  /** Largest count that can be asked for. */
+  /**
+   * Upper bound of {@link #count}.
+   */
   public static final int MOST_COUNT = 100_000;
 
-  /** What a node does unless it is told otherwise: it says so. */
+  /**
+   * The default rules, which only raise alarms.
+   */
   public static final List<ThreatRule> DEFAULT =
       List.of(
           alarm(ThreatEvent.LOCKED_OUT, 1),
@@ -38,26 +43,37 @@ public record ThreatRule(
   /** The rule for a long absence on a node that has none of its own. */
   static final ThreatRule LONG_ABSENCE = alarm(ThreatEvent.LONG_ABSENCE, 1);
 
-  /** What is done. */
+  /**
+   * The response to a rule that fires.
+   */
   public enum Action {
-    /** A record in the log. */
+    /**
+     * Writes an audit log entry.
+     */
     RECORD,
-    /** And people are told: {@link Alarm}. */
+    /**
+     * Also raises an {@link Alarm}.
+     */
     ALARM,
-    /** The device signs nothing for a while, whatever it hears. */
+    /**
+     * Also disarms the device for a time, regardless of heartbeats.
+     */
     DISARM,
-    /** It destroys its shares. */
+    /**
+     * Destroys the device's shares.
+     */
     ERASE;
 
-    /** As it stands in node.conf and in the log. */
+    /**
+     * Returns the name used in node.conf and in the log.
+     */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
   /**
-   * Checks it.
-   *
+   * Validates the rule.
    * @throws IllegalArgumentException naming what is out of range
    */
   public ThreatRule {
@@ -72,7 +88,9 @@ public record ThreatRule(
     }
   }
 
-  /** What stands in the log when it is met. */
+  /**
+   * Returns the log entry to write when the rule fires.
+   */
   LogEntry entry() {
     return LogEntry.of(
         KIND,

@@ -7,10 +7,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Counts what threatens a device and says which rules that meets (M29). A rule that was met rests
- * for its {@link ThreatRule#within} and then counts anew: whoever floods a device must not fill its
- * log or crowd its own records out (I8). Memory: at most {@link ThreatRule#count} times a rule.
- * Times are readings of the boot clock. Thread: one.
+ * Counts threat events in sliding windows and reports the rules that fire. A rule that fired pauses for its {@link ThreatRule#within} and then starts again from zero, so that a flood cannot fill the log or crowd out other entries (I8). It keeps at most {@link ThreatRule#count} timestamps per rule, from the boot clock. Not thread-safe.
  */
 final class ThreatWatch {
   private final List<Counted> rules = new ArrayList<>();
@@ -45,7 +42,9 @@ final class ThreatWatch {
     rules.forEach(rule -> this.rules.add(new Counted(rule)));
   }
 
-  /** The rules that this event meets. */
+  /**
+   * Counts an event, and returns the rules that it fires.
+   */
   List<ThreatRule> seen(ThreatEvent event, Duration now) {
     return rules.stream()
         .filter(counted -> counted.rule.event() == event && counted.isMet(now))

@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls at intervals, on a thread of its own. The actor system's scheduler compares readings of the
- * process's monotonic clock, so where that clock is set back it calls nobody for as long; here each
- * wait is counted anew (I5). Thread: {@link #close} may be called by any.
+ * A periodic timer on a dedicated thread. Akka's scheduler compares monotonic clock readings, so it stalls if that clock is set back; this timer measures each wait separately (I5). Any thread may call {@link #close}.
  */
 final class Ticker implements Closeable {
   private final Thread thread;
@@ -27,7 +25,8 @@ final class Ticker implements Closeable {
   }
 
   /**
-   * @param tick quick; called at once, and again after each interval
+   * Starts a timer.
+   * @param tick a short task, run at once and then after each interval
    */
   static Ticker start(Runnable tick, Duration every) {
     Ticker ticker = new Ticker(tick, every);

@@ -3,17 +3,20 @@ package io.countersign.device;
 import java.io.Closeable;
 import java.time.Duration;
 
-/** What makes a guard look at the time. */
+/**
+ * The periodic timer that drives a guard.
+ */
 @FunctionalInterface
 public interface Ticks {
-  /** A thread of its own for each guard. */
+  /**
+   * A timer with a dedicated thread per guard.
+   */
   Ticks OWN_THREAD = Ticker::start;
 
   /**
-   * Begins to call.
-   *
-   * @param tick quick; called at once, and again after each interval
-   * @return ends it; any thread may call that
+   * Starts the timer.
+   * @param tick a short task, run at once and then after each interval
+   * @return a handle that stops the timer, from any thread
    */
   Closeable start(Runnable tick, Duration every);
 }

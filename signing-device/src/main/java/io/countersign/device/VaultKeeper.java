@@ -14,19 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Opens the share vault and the gate of a guarded device, shuts them, and destroys the shares, as
- * the guard decides (M27, I5).
- *
+ * Carries out the guard's decisions on the share vault and the gate (I5).
  * <pre>
- *   ARM      log synced, vault opened, then the gate opens; again when the ring gets or loses a key
- *   DISARM   the gate shuts, shares are erased from memory, then mark and log
- *   ERASE    the gate shuts, shares are erased from memory, then mark and files destroyed, again
- *            and again until nothing is left, log; it fails with DeviceErased whatever the log does
- *   a mark that cannot be saved, or takes too long, shuts the gate until it can
+ *   arm      sync the log entry, load the shares, open the gate; again if a key is added or deleted
+ *   disarm   close the gate, erase the shares from memory, save the mark, log
+ *   erase    close the gate, erase the shares from memory, save the mark, destroy the files
+ *            (with retries), log, then fail with DeviceErased even if logging failed
  * </pre>
- *
- * <p>To shut is never held up by a disk, to open always is (I7). Thread: the guard's, which is told
- * what came of writing and opening and passes it on.
+ * <p>The gate is also closed while the mark cannot be saved in time. Closing never waits for the disk; opening always does (I7). Confined to the guard actor, which passes on the results of asynchronous writes and loads.
  */
 final class VaultKeeper {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -40,13 +35,17 @@ final class VaultKeeper {
   private final Erasure erasure;
   private final Executor compute;
 
-  /** Which arming it is; what was begun for an earlier one is thrown away. */
+  /**
+   * Number of the current arming. Results of earlier armings are discarded.
+   */
   private long arming = Logged.OF_NONE;
 
   private boolean open;
   private Duration nextTry = Duration.ZERO;
 
-  /** Until when, by the boot clock, it stays disarmed whatever it hears (M29). */
+  /**
+   * Boot-clock time until which a threat rule keeps the device disarmed.
+   */
   private Duration heldUntil = Duration.ZERO;
 
   VaultKeeper(
@@ -74,7 +73,9 @@ final class VaultKeeper {
     return open;
   }
 
-  /** Time went by: arms if something is missing in the vault, and saves the mark if it is due. */
+  /**
+   * Arms again if the vault lacks shares, and saves the mark if it is due.
+   */
   void tick(Reading now) {
     boolean hasAll =
         setup.vault().isClosed() || (open && setup.vault().isOf(setup.ring(), setup.device()));
@@ -86,14 +87,18 @@ final class VaultKeeper {
     }
   }
 
-  /** Sets the gate by what was heard last. */
+  /**
+   * Updates the gate from the heartbeat state, the vault and the mark.
+   */
   void setGate() {
     heartbeat.heardAt().ifPresent(gate::heard);
     gate.marked(marks.isSaved());
     gate.openUntil(open && marks.isSaved() ? heartbeat.armedUntil() : Optional.empty());
   }
 
-  /** Begins to arm, if the device is not held and its satellites allow it. */
+  /**
+   * Starts arming, unless a threat rule or the satellites forbid it.
+   */
   void arm() {
     Duration now = setup.clock().get().boot();
     if (now.compareTo(heldUntil) < 0) {
@@ -110,7 +115,9 @@ final class VaultKeeper {
     append("node-guard-armed", arming);
   }
 
-  /** The record of an arming, or another, was written or not. */
+  /**
+   * Starts loading the shares once the log entry of the current arming is durable.
+   */
   void logged(Logged message) {
     boolean waitsForIt = message.arming() != Logged.OF_NONE && message.arming() == arming;
     if (!waitsForIt || !heartbeat.isArmed()) {
@@ -126,7 +133,9 @@ final class VaultKeeper {
         (vault, failure) -> new Opened(message.arming(), vault, failure));
   }
 
-  /** The shares were opened, or not. */
+  /**
+   * Installs the loaded shares and opens the gate, if arming is still permitted.
+   */
   void opened(Opened message) {
     ShareVault opened = message.vault();
     if (opened == null) {
@@ -150,7 +159,9 @@ final class VaultKeeper {
     context.getLog().info("{} is armed with {}", setup.device(), setup.vault().ready());
   }
 
-  /** Shuts at once; what is written of it comes after. */
+  /**
+   * Closes the gate and erases the shares from memory, without waiting for the disk.
+   */
   void shut() {
     arming++;
     gate.openUntil(Optional.empty());
@@ -166,7 +177,9 @@ final class VaultKeeper {
     context.getLog().warn("{} is disarmed: {}", setup.device(), why);
   }
 
-  /** Lets it not be armed before that moment of the boot clock. */
+  /**
+   * Forbids arming before the given boot-clock time.
+   */
   void hold(Duration until) {
     heldUntil = until.compareTo(heldUntil) > 0 ? until : heldUntil;
   }
@@ -180,9 +193,8 @@ final class VaultKeeper {
   }
 
   /**
-   * Tries again to destroy what is left of an erased device.
-   *
-   * @throws DeviceErased if nothing is left since so long that the record of it will not come
+   * Retries the destruction of an erased device's files.
+   * @throws DeviceErased if they are gone and the wait for the log entry has timed out
    */
   void destroyAgain() {
     if (erasure.hasWaited()) {
@@ -200,7 +212,9 @@ final class VaultKeeper {
     endIfDone();
   }
 
-  /** It was tried to save a mark. */
+  /**
+   * Handles the result of saving a mark.
+   */
   void marked(MarkTried message) {
     marks.tried(message);
     setGate();
@@ -224,7 +238,7 @@ final class VaultKeeper {
   }
 
   /**
-   * @param of the arming that waits for it, or {@link Logged#OF_NONE}
+   * @param of number of the arming that waits for the entry, or {@link Logged#OF_NONE}
    */
   private void append(String kind, long of) {
     context.pipeToSelf(

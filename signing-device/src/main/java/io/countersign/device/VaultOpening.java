@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens a vault, once. Secrets: the passphrase, which the caller closes; vault keys, closed at the
- * end; shares, handed to the {@link ShareVault} or closed.
+ * Loads and verifies a device's share files into a new {@link ShareVault}. Single use.
+ *
+ * <p>Secrets: the passphrase, which the caller closes; vault keys, closed at the end; and shares, which are handed to the vault or closed.
  */
 final class VaultOpening {
   private final ShareFiles files;
@@ -89,7 +90,7 @@ final class VaultOpening {
         rows.add(openRow(file, ShareVault.label(record, serial(), row)));
       }
       KeyShare share = KeyShare.of(record, index, rows);
-      share.checkAgainst(record); // KG4
+      share.checkAgainst(record);
       opened.add(new ShareVault.Held(key.name(), record, share));
       usable = true;
     } catch (NoSuchFileException e) {
@@ -114,7 +115,9 @@ final class VaultOpening {
     return unseal(sealed);
   }
 
-  /** Usually the key that opened the file before does; else one scrypt makes another vault's. */
+  /**
+   * Decrypts a file with a key derived earlier, or else derives its key with one scrypt run.
+   */
   private SecretInteger unseal(byte[] sealed) {
     for (VaultKey known : keys) {
       Optional<SecretInteger> share = unseal(known, sealed);

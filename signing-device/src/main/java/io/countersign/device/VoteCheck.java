@@ -7,8 +7,7 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
 
 /**
- * Votes first (A2): nothing is released before every one of the t signers has signed H under the
- * identity key of the key's record.
+ * Verifies that all t signers have signed the header hash H with their identity keys. A device releases nothing before that.
  */
 final class VoteCheck {
   private final Sessions sessions;
@@ -18,9 +17,8 @@ final class VoteCheck {
   }
 
   /**
-   * Checks that the votes are exactly one of each signer of the attempt.
-   *
-   * @throws Refusing {@code votes} if signers are missing, twice or foreign; {@code vote:signature}
+   * Checks that there is exactly one valid vote from each signer of the attempt.
+   * @throws Refusing {@code votes} for a missing, duplicate or foreign voter; {@code vote:signature} for an invalid signature
    */
   void check(Ring.KeySet key, Attempt attempt, List<Vote> votes) {
     List<Integer> voters = votes.stream().map(Vote::device).sorted().toList();
@@ -32,7 +30,7 @@ final class VoteCheck {
     }
     for (Vote vote : votes) {
       if (vote.device() == attempt.index() && vote.signature().equals(attempt.vote())) {
-        continue; // Its own, as it gave it.
+        continue; // This device's own vote, unchanged.
       }
       Ring.Party voter = sessions.party(key, vote.device());
       byte[] signed = SignedOctets.vote(attempt.header(), vote.device()).toByteArray();

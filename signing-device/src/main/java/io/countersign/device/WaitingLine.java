@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * What waits to go on: one of each sender in turn, so that nobody keeps the others waiting by
- * sending more; of one sender the most urgent first, and of equally urgent ones in the order in
- * which they came (M8). Whoever fills it bounds it. Thread: one.
+ * A queue that serves senders round-robin, so that none can delay the others by sending more. Each sender's items are ordered by urgency, then by arrival. The caller bounds its size. Not thread-safe.
  */
 final class WaitingLine<T> {
-  /** Those of whom something waits, in the order of their turns. */
+  /**
+   * The non-empty queues, in round-robin order.
+   */
   private final Map<String, PriorityQueue<Place<T>>> bySender = new LinkedHashMap<>();
 
   private long numbers;

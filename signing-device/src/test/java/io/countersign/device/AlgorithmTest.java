@@ -15,7 +15,9 @@ import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A8: a key whose record allows PSS alone signs nothing else. */
+/**
+ * Tests that a key restricted to PSS signs with no other algorithm.
+ */
 class AlgorithmTest {
   private static final TestRing PSS_ONLY =
       TestRing.of(2, 2, 2, 2, List.of(SignatureAlgorithm.RSASSA_PSS_SHA256));

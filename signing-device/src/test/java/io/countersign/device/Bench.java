@@ -32,7 +32,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A 3-of-5 ring that all tests of this module share, and what an honest coordinator makes for it.
+ * A shared 3-of-5 test ring, with factories for the messages of an honest coordinator.
  */
 final class Bench {
   static final TestRing TEST_RING = TestRing.of(3, 5);
@@ -63,7 +63,9 @@ final class Bench {
     return TEST_RING.agreement(device(index));
   }
 
-  /** A node's own statement that its log stands at a record. */
+  /**
+   * Returns a node's signed log checkpoint at entry n.
+   */
   static HeadStatement head(String node, long n) {
     IdentitySigner identity = TEST_RING.identity(node);
     return HeadStatement.sign(
@@ -88,12 +90,16 @@ final class Bench {
     return key.sharing(mode).orElseThrow();
   }
 
-  /** All shares that the dealer made for one device, in an engine. */
+  /**
+   * Returns a vault with all shares of one device.
+   */
   static ShareVault vault(int index) {
     return vault(index, RING);
   }
 
-  /** Those of the keys that a record has left. */
+  /**
+   * Returns a vault with the device's shares of the keys in the given configuration.
+   */
   static ShareVault vault(int index, Ring ring) {
     List<ShareVault.Held> held = new ArrayList<>();
     for (Ring.KeySet key : ring.keysOf(device(index))) {
@@ -109,7 +115,9 @@ final class Bench {
     return new ShareVault(ENGINE, held, ShareVault.wanted(ring, device(index)), List.of());
   }
 
-  /** Of a device whose ring keeps the keys that it has. */
+  /**
+   * A share source for a ring whose keys never change.
+   */
   static final ShareSource SAME_SHARES =
       new ShareSource() {
         @Override
@@ -123,7 +131,9 @@ final class Bench {
         }
       };
 
-  /** What the swa key may sign. */
+  /**
+   * Returns a valid next configuration record for the admin key to sign.
+   */
   static byte[] nextRecord() {
     return RingChange.unsigned(RING, RingChange.of(RING).revoke("agent-5-1").record(NOW)).octets();
   }
@@ -160,7 +170,9 @@ final class Bench {
     return header(request, plan).hash().octets();
   }
 
-  /** What an honest coordinator sends to a device: two approvals of its agents. */
+  /**
+   * Builds an honest Prepare message, with two approvals from the device's approvers.
+   */
   static Prepare prepare(SignedRequest request, Plan plan, int index) {
     return prepare(request, plan, approvals(request, index));
   }
@@ -211,8 +223,8 @@ final class Bench {
   }
 
   /**
-   * @param card whose key signs
-   * @param named whose serial stands in the header
+   * @param card the approver whose key signs
+   * @param named the approver whose serial is in the header
    */
   static String signed(String card, String named, Approval approval) {
     return SignedApproval.sign(
@@ -221,7 +233,9 @@ final class Bench {
         .text();
   }
 
-  /** The usual ones, but for how much is remembered. */
+  /**
+   * Returns the default limits with a different ledger capacity.
+   */
   static DeviceLimits limits(int requests, int attempts, int perRequest) {
     return limits(requests, attempts, perRequest, DeviceLimits.DEFAULT.finishedRequests());
   }

@@ -27,7 +27,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Serial mode (M1, M15): each device raises what the one before made. */
+/**
+ * Tests serial mode, in which each device exponentiates the previous device's result.
+ */
 class ChainTest {
   private final TestAttempt attempt = TestAttempt.serial(1, 1, 2, 4);
   private final CoreDevice one = new CoreDevice(1);
@@ -67,7 +69,9 @@ class ChainTest {
     assertThat(four.kinds()).containsExactly("vote", "hop-start", "hop-answer");
   }
 
-  /** I7, A4: otherwise the device could make another hop of the attempt after a restart. */
+  /**
+   * Otherwise the device could produce a second hop for the attempt after a restart (I7).
+   */
   @Test
   void sendsNoHopBeforeItsAnswerIsDurable() {
     one.kill = Optional.of(new Kill(3, Moment.BEFORE_IT_IS_DURABLE));
@@ -190,7 +194,9 @@ class ChainTest {
     }
   }
 
-  /** CRYPTO.md 7, row 1: t-1 corrupt devices choose what an honest one is to raise. */
+  /**
+   * Attacks in which t-1 corrupt devices choose the input of an honest one.
+   */
   @Nested
   class UnboundInput {
     private final BigInteger harmful =
@@ -258,7 +264,9 @@ class ChainTest {
     }
   }
 
-  /** CRYPTO.md 3.3: the proof of hop t-1 serves blame alone. */
+  /**
+   * The proof of hop t-1, which is needed only to assign blame.
+   */
   @Nested
   class ProofOnDemand {
     private final DeviceProtocol.Hop first = hop(one);
@@ -345,7 +353,9 @@ class ChainTest {
     return device.ask(attempt.signHop(earlier), HopSigned.class).hop();
   }
 
-  /** What a corrupt device sends: any value, without proof, signed by its key. */
+  /**
+   * Builds a corrupt device's hop: an arbitrary value without proof, validly signed.
+   */
   private DeviceProtocol.Hop forged(int device, BigInteger y, int position) {
     return forged(device, y, position, attempt.record().base(attempt.em()));
   }

@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A device's core with its real shares, its effects carried out at once, and a log in memory that
- * forgets what was not synced when the device is killed.
+ * A synchronous harness around a device's core, with real shares and an in-memory log that loses unsynced entries when the device is killed.
  */
 final class CoreDevice {
   final int index;
@@ -32,14 +31,18 @@ final class CoreDevice {
   private CoreState state = CoreState.EMPTY;
   private boolean computing = true;
 
-  /** Where the process ends, relative to one record of the log. */
+  /**
+   * The moment of a crash, relative to one log entry.
+   */
   enum Moment {
     BEFORE_IT_IS_DURABLE,
     DURABLE_BUT_NOT_ACKNOWLEDGED,
     AFTER_WHAT_FOLLOWS_IT
   }
 
-  /** Ends the process around the given record, counted from 1. */
+  /**
+   * A crash at the given log entry, counted from 1.
+   */
   record Kill(int record, Moment moment) {}
 
   /** The process ended. */
@@ -56,7 +59,7 @@ final class CoreDevice {
   }
 
   /**
-   * @param ring the record that this device obeys
+   * @param ring the device's configuration
    */
   CoreDevice(int index, DeviceLimits limits, ShareVault vault, Ring ring) {
     this.index = index;
@@ -95,7 +98,9 @@ final class CoreDevice {
     return state;
   }
 
-  /** What the device answers to one message. */
+  /**
+   * Sends a message and returns the replies.
+   */
   List<DeviceProtocol> ask(DeviceProtocol message) {
     return happens(new Input.Received(Bench.COORDINATOR, message, now, Optional.empty()));
   }
@@ -124,7 +129,9 @@ final class CoreDevice {
     return List.copyOf(answers.subList(before, answers.size()));
   }
 
-  /** The process ends and begins again; only what was synced is left. */
+  /**
+   * Simulates a restart, which keeps only the synced log entries.
+   */
   void restart() {
     kill = Optional.empty();
     effects = new EffectQueue();

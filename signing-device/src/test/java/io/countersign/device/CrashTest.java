@@ -30,8 +30,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The device is killed around every record of its log and started again. Whatever the moment: the
- * request ends signed, and no device ever gives two different answers for one attempt (I6).
+ * Kills and restarts a device around each of its log entries. The request must always end up signed, and no device may give two different answers for one attempt (I6).
  */
 class CrashTest {
   private static final List<Integer> SIGNERS = List.of(1, 2, 4);
@@ -153,7 +152,9 @@ class CrashTest {
     }
   }
 
-  /** Asks; asks again if the device is killed; and holds every answer that got out against it. */
+  /**
+   * Sends a message, retries after a crash, and checks that all replies sent are consistent.
+   */
   private DeviceProtocol ask(int index, DeviceProtocol message) {
     CoreDevice device = device(index);
     int before = device.answers.size();

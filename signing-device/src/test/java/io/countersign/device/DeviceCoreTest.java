@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No message ends a device, whatever is in it (I8). */
+/**
+ * Tests that no message, however malformed, crashes a device (I8).
+ */
 class DeviceCoreTest {
   private final SignedRequest request = Bench.request("any");
   private final Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 4);
@@ -121,7 +123,7 @@ class DeviceCoreTest {
   }
 
   /**
-   * What anyone can write: an approval of agent-1-2 with other times and a signature of noughts.
+   * Forges an approval of agent-1-2 with the given times and an all-zero signature.
    */
   private String forged(String issued, String expires) {
     Approval honest = Bench.approvalOf("agent-1-2", request, 1);

@@ -72,7 +72,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** The guard as an actor (M27, I5), on clocks that only the test moves; 1 of 1 source. */
+/**
+ * Tests the guard actor (I5) with one heartbeat source and manually advanced clocks.
+ */
 class DeviceGuardTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Octets SOFTWARE = Octets.of(new byte[32]);
@@ -91,7 +93,9 @@ class DeviceGuardTest {
   private final AtomicReference<CountDownLatch> marksHang =
       new AtomicReference<>(new CountDownLatch(0));
 
-  /** How often the guard began to read its clock. */
+  /**
+   * Number of clock reads that the guard has started.
+   */
   private final AtomicInteger readsBegun = new AtomicInteger();
 
   private final AtomicInteger destroyed = new AtomicInteger();
@@ -113,7 +117,9 @@ class DeviceGuardTest {
   private Optional<SatelliteSetup> satellites = Optional.empty();
   private Duration eraseAfter = Duration.ofSeconds(20);
 
-  /** How often the guard looked at the clock: once a message at least, and twice a second. */
+  /**
+   * Number of completed clock reads: at least one per message, and two per second.
+   */
   private final AtomicInteger reads = new AtomicInteger();
 
   @AfterAll
@@ -139,7 +145,9 @@ class DeviceGuardTest {
     vault.close();
   }
 
-  /** A disk that hangs while {@link #hang} has to be counted down. */
+  /**
+   * Wraps a log store so that it blocks until {@link #hang} is counted down.
+   */
   private LogStore hanging(LogStore disk) {
     return (LogStore)
         Proxy.newProxyInstance(
@@ -284,12 +292,16 @@ class DeviceGuardTest {
     }
   }
 
-  /** The mark of a device that has run for so long without beats. */
+  /**
+   * Saves the mark of a device that has run for this long without heartbeats.
+   */
   private void leaveMark(Duration silence) {
     marks.add(Mark.of(clock.get(), silence, Map.of(SOURCE, 1L), false));
   }
 
-  /** To the guard that listens, or to the next one as soon as it does. */
+  /**
+   * Sends a heartbeat to the listening guard, or to the next one once it listens.
+   */
   private void beat() {
     awaitListening();
     sink.get()
@@ -323,7 +335,7 @@ class DeviceGuardTest {
     List<LogRecord> records = new ArrayList<>();
     NodeLog.open(folder, DeviceLog.owner(Bench.device(1), Bench.identity(1)), wall(), records::add)
         .close();
-    // What a guard writes must not keep the device from starting again.
+    // The guard's log entries must not prevent a restart of the device.
     assertThat(records).allSatisfy(record -> assertThat(RecordReader.read(record)).isEmpty());
     return records;
   }
@@ -347,7 +359,9 @@ class DeviceGuardTest {
         .containsExactly("node-guard-armed", "node-guard-disarmed", "threat", "node-guard-armed");
   }
 
-  /** For monitors: how long ago it heard as many sources as it needs, armed or not. */
+  /**
+   * Monitoring sees the time since enough sources were heard, whether or not the device is armed.
+   */
   @Test
   void saysHowLongItWasWithoutEnoughSources() {
     ActorRef<GuardMessage> guard = guard();
@@ -394,7 +408,9 @@ class DeviceGuardTest {
             Duration.ofSeconds(eraseSeconds)));
   }
 
-  /** I3: without a restart. */
+  /**
+   * A configuration change takes effect without a restart (I3).
+   */
   @Test
   void needsToHearWhatTheRecordInForceSays() {
     RingForge forge = new RingForge(Bench.TEST_RING);
@@ -415,7 +431,9 @@ class DeviceGuardTest {
     KIT.stop(guard);
   }
 
-  /** M26: without a restart, and the shares of a deleted key are gone. */
+  /**
+   * Keys change without a restart, and the shares of a deleted key are destroyed.
+   */
   @Test
   void opensItsSharesAgainWhenTheRingLosesAKey() {
     RingForge forge = new RingForge(Bench.TEST_RING);
@@ -433,7 +451,9 @@ class DeviceGuardTest {
     KIT.stop(guard);
   }
 
-  /** The test ring, in which the source is one by its role too. */
+  /**
+   * Returns the test ring with the source listed in the heartbeat role.
+   */
   private static Ring heard(RingForge forge, List<GuardPolicy> guards) {
     return forge.open(
         forge.withGuards(
@@ -575,7 +595,9 @@ class DeviceGuardTest {
     }
   }
 
-  /** I8: not even a key is derived for it, also after a restart. */
+  /**
+   * No key is even derived for such a heartbeat, before or after a restart (I8).
+   */
   @Test
   void whatWasHeardBeforeIsRefusedFromItsHeader() throws IOException {
     ActorRef<GuardMessage> guard = guard();
@@ -602,7 +624,9 @@ class DeviceGuardTest {
             record -> assertThat(record.body().get("counts")).isEqualTo(List.of("beat:replay=1")));
   }
 
-  /** How many records of refused beats are on the disk. */
+  /**
+   * Counts the log entries about rejected heartbeats.
+   */
   private long refusals() {
     try (Stream<Path> inside = Files.list(folder)) {
       long found = 0;
@@ -755,7 +779,9 @@ class DeviceGuardTest {
     }
   }
 
-  /** Time goes by in steps in which a beat comes and the guard's ticks can ask. */
+  /**
+   * Advances time in steps, each with a heartbeat and a chance for the guard to poll.
+   */
   private void go(int seconds) {
     for (int second = 0; second < seconds; second++) {
       pass(Duration.ofSeconds(1));
@@ -804,7 +830,9 @@ class DeviceGuardTest {
         .accept(sealer.head(Bench.device(1), head(SOURCE, n), clock.get().wall().toEpochMilli()));
   }
 
-  /** Its log as it is now. */
+  /**
+   * Returns the current contents of the log.
+   */
   private String written() {
     try {
       return Files.readString(folder.resolve("log-000001.jsonl"));
@@ -823,7 +851,9 @@ class DeviceGuardTest {
     return all;
   }
 
-  /** I7: nobody else hears them, so without this their logs could be cut off or rolled back. */
+  /**
+   * Only the device hears them, so otherwise their logs could be truncated unnoticed (I7).
+   */
   @Test
   void recordsWhereTheLogsOfItsSourcesAndSatellitesStand() throws IOException {
     ring = heard(new RingForge(Bench.TEST_RING), List.of());
@@ -906,8 +936,7 @@ class DeviceGuardTest {
   }
 
   /**
-   * Beats that the guard has taken, so that what it does next it does for later messages. Two, for
-   * one that comes to a device whose limit is over only makes that plain.
+   * Sends heartbeats and waits until the guard has processed them. It sends two, because the first one after a timeout only makes the guard notice the timeout.
    */
   private void beatTaken() {
     beat();
@@ -1037,7 +1066,9 @@ class DeviceGuardTest {
     assertThat(alarms.get(0).action()).isEqualTo("disarm");
   }
 
-  /** Where the system's log is written to a disk that hangs. */
+  /**
+   * Covers an operator log on a hung disk.
+   */
   @Test
   void aThreatIsAnsweredBeforeItIsSaid() {
     CountDownLatch written = new CountDownLatch(1);
@@ -1120,7 +1151,7 @@ class DeviceGuardTest {
     beat();
     awaitArmed();
     try (BeatSealer source = sealer(2)) {
-      // While devices are updated a source names the software of both builds in turn.
+      // During a rolling upgrade a source names the two builds in turn.
       for (int i = 0; i < ExpectedSoftware.ENOUGH; i++) {
         pass(Duration.ofMillis(1));
         sink.get().accept(beat(source, SOFTWARE));

@@ -31,7 +31,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A long log is read into a small memory. */
+/**
+ * Tests that replaying a long log needs little memory.
+ */
 class DeviceLogTest {
   private static final SignedRequest ANY = Bench.request("any");
   private static final HeaderHash H = new HeaderHash(Octets.of(new byte[HeaderHash.LENGTH]));
@@ -76,7 +78,7 @@ class DeviceLogTest {
       }
     }
 
-    // One hour's validity, looked for once in twenty hours.
+    // Requests are valid for an hour, and a sweep runs every twenty hours.
     assertThat(most).isLessThanOrEqualTo(LedgerReplay.STRIDE + 100);
     assertThat(replay.ledger().attempts()).isEqualTo(replay.ledger().requests());
   }
@@ -104,7 +106,9 @@ class DeviceLogTest {
     assertThat(replay.ledger().attempt(ANY.id(), 1)).isPresent();
   }
 
-  /** After years, too, a device starts soon, and gives no number of an attempt out twice. */
+  /**
+   * Even after years a device starts quickly and reuses no attempt number.
+   */
   @Test
   void aStartReadsTheLastSegmentAloneAndRefusesWhatWasAnsweredBefore(@TempDir Path parent)
       throws IOException {
@@ -134,7 +138,9 @@ class DeviceLogTest {
     }
   }
 
-  /** Else a clock that was ahead for a moment would make it forget for good. */
+  /**
+   * Otherwise a clock that was briefly ahead would make it forget requests permanently.
+   */
   @Test
   void whatHasForgottenTooMuchIsNotRemembered() {
     AttemptLedger ledger = AttemptLedger.EMPTY.with(voted(ANY));
@@ -165,7 +171,9 @@ class DeviceLogTest {
     }
   }
 
-  /** Else who takes a high one would end the request for everybody. */
+  /**
+   * Otherwise one high attempt number would block the request for all coordinators.
+   */
   @Test
   void aHighNumberOfAnAttemptTakesNoLowerOneFromOthersLater() {
     DeviceRecord.Voted far = voted(ANY, 1_000_000);

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Write, sync, act, answer (I7). */
+/**
+ * Tests the order write, sync, act, answer (I7).
+ */
 class EffectQueueTest {
   private final EffectQueue queue = new EffectQueue();
 

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A device's own checks of dates: expired cards approve a renewal and nothing else. */
+/**
+ * Tests that a device lets expired cards approve a renewal and nothing else.
+ */
 class ExpiredCardsTest {
   private static final Instant LATER = Bench.NOW.plus(Duration.ofDays(3 * 365));
 

@@ -21,7 +21,9 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An authentic sender can leave parts of a message out, or make them any length. */
+/**
+ * Tests messages from an authenticated sender that have missing or oversized fields.
+ */
 @NullUnmarked
 class FormTest {
   private static final Octets ID = Octets.of(new byte[32]);

@@ -35,17 +35,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Issue 3, item 4: a signing device, whole as it runs on a node, whose log lies on a disk that is
- * full or becomes full in the midst of an attempt. Whatever it answered must be in the log as the
- * disk has it; once there is room again it must sign. A program: {@code FullDisk FOLDER TRIES
- * SEED}, where the folder is a small file system of its own.
+ * An acceptance program that runs a complete signing device whose log disk is full, or fills up during an attempt. Every reply must be in the log on disk, and the device must sign again once there is space. Usage: {@code FullDisk FOLDER TRIES SEED}, where FOLDER is a small separate file system.
  */
 public final class FullDisk implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 20;
   private static final int TRIES_PER_LOG = 40;
   private static final int ASK_MILLIS = 50;
 
-  /** One of so many halted devices is left alone until it goes on by itself. */
+  /**
+   * One in this many halted devices is left to recover by itself.
+   */
   private static final int GOES_ON_ALONE = 8;
 
   private static final int PAGE = 4096;
@@ -72,7 +71,9 @@ public final class FullDisk implements AutoCloseable {
   private int refusedAtPartial;
   private int signedAllTheSame;
 
-  /** What the device does, in order. */
+  /**
+   * An observed action of the device.
+   */
   private sealed interface Event {
     record Answered(SealedEnvelope sealed) implements Event {}
 
@@ -169,8 +170,7 @@ public final class FullDisk implements AutoCloseable {
   }
 
   /**
-   * Makes room and has the device sign again: alone, which takes it a second, or after a start on
-   * the full disk, where it either signs nothing or ends.
+   * Frees space and has the device sign again: either by its own recovery, which takes a second, or after a restart on the full disk, during which it must sign nothing.
    */
   private void goOn(TestAttempt attempt, boolean alone) throws InterruptedException, IOException {
     if (alone) {
@@ -210,7 +210,9 @@ public final class FullDisk implements AutoCloseable {
     }
   }
 
-  /** Whether the answer came; whatever comes is in the log on the disk, or this fails. */
+  /**
+   * Returns true if the reply came. Fails if a reply is not backed by the log on disk.
+   */
   private boolean isAnswered(
       TestAttempt attempt, DeviceProtocol message, Class<? extends DeviceProtocol> wanted)
       throws InterruptedException, IOException {
@@ -228,7 +230,9 @@ public final class FullDisk implements AutoCloseable {
     return true;
   }
 
-  /** The next answer, or that it is halted; it is asked for that while it says nothing. */
+  /**
+   * Returns the next reply or halt report, probing the device while it is silent.
+   */
   private DeviceProtocol nextButHowItIs() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (System.nanoTime() < end) {
@@ -258,7 +262,9 @@ public final class FullDisk implements AutoCloseable {
     }
   }
 
-  /** What an independent reading of the log tells while its device runs. */
+  /**
+   * Rebuilds the ledger by reading the log independently of the running device.
+   */
   private AttemptLedger ledger() throws IOException {
     LedgerReplay replay = new LedgerReplay(DeviceLimits.DEFAULT, clock);
     LogOwner owner = DeviceLog.owner(Bench.device(INDEX), Bench.identity(INDEX));
@@ -305,7 +311,7 @@ public final class FullDisk implements AutoCloseable {
   }
 
   private Behavior<SealedEnvelope> watched(DeviceSetup setup) {
-    // Its life begins here and not with its actor, so that what is sealed next is read.
+    // The device accepts envelopes sealed after this call, even before its actor starts.
     Behavior<SealedEnvelope> whole = SigningDevice.create(setup);
     return Behaviors.setup(
         context -> {

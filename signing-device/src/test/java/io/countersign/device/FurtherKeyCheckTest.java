@@ -24,11 +24,15 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** M26: what a device makes sure of when keys come and go. */
+/**
+ * Tests a device's checks when keys are added and deleted.
+ */
 class FurtherKeyCheckTest {
   private static final FurtherKey RELEASE = FurtherKey.of(Bench.RING, "release", "document");
 
-  /** Whoever made a key himself cannot pass it off as the ring's. */
+  /**
+   * Nobody can pass off a self-made key as one of the ring's.
+   */
   @Test
   void signsNoRecordWithAKeyOfWhichItHasNoShare() {
     Prepare prepare = prepareRecord();
@@ -39,7 +43,9 @@ class FurtherKeyCheckTest {
     assertThat(ringRecord(true, prepare)).isEqualTo(1);
   }
 
-  /** To read it takes long, and whoever asks may have made it up. */
+  /**
+   * Parsing the record is expensive, and it may be forged.
+   */
   @Test
   void readsNoRecordOfTheRingBeforePeopleAgreed() {
     CoreDevice device = new CoreDevice(1, DeviceLimits.DEFAULT, Bench.vault(1));

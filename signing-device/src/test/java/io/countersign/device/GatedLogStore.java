@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A log's storage in memory whose disk a test can hold up or break. It has one segment. */
+/**
+ * An in-memory log store with one segment, whose syncs a test can block or fail.
+ */
 final class GatedLogStore implements LogStore {
   private final ByteArrayOutputStream octets = new ByteArrayOutputStream();
   private final ReentrantLock lock = new ReentrantLock();
@@ -26,7 +28,9 @@ final class GatedLogStore implements LogStore {
   private boolean broken;
   private boolean closed;
 
-  /** A new log of a device on this storage, which is shut when it is handed out. */
+  /**
+   * Creates a device's log on this store, and returns it with syncs blocked.
+   */
   DeviceLog newLog(int index, Clock clock) throws IOException {
     NodeLog log =
         NodeLog.create(

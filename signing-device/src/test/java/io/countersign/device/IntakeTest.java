@@ -6,7 +6,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
 import org.junit.jupiter.api.Test;
 
-/** What waits for a device's front is bounded in octets, not in messages. */
+/**
+ * Tests that the front's mailbox is bounded in bytes, not in messages.
+ */
 class IntakeTest {
   private final SealedEnvelope large = sealed(SealedEnvelope.MAX_OCTETS);
   private final SealedEnvelope small = sealed(200);

@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is locked out, on a clock that only the test moves (M8, M29). */
+/**
+ * Tests sender lock-outs with a manually advanced clock.
+ */
 class LockOutsTest {
   private static final LockOutPolicy POLICY =
       new LockOutPolicy(3, Duration.ofSeconds(60), Duration.ofSeconds(10), Duration.ofSeconds(35));

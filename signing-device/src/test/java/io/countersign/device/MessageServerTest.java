@@ -45,7 +45,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A message server between a coordinator and a device that are played by hand. */
+/**
+ * Tests a message server between a scripted coordinator and a scripted device.
+ */
 class MessageServerTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final TestRing RING = TestRing.split(2, 3);
@@ -69,7 +71,9 @@ class MessageServerTest {
   private final Link link = new Link();
   private Optional<ActorRef<SealedEnvelope>> server = Optional.empty();
 
-  /** A link whose device takes what it is sent when the test says so. */
+  /**
+   * A link whose sends complete when the test says so.
+   */
   private static final class Link implements DeviceLink {
     private final BlockingQueue<SealedEnvelope> sent = new LinkedBlockingQueue<>();
     private final BlockingQueue<CompletableFuture<Boolean>> untaken = new LinkedBlockingQueue<>();

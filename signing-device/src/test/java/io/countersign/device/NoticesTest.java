@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Refusals and bad messages are written, but cannot fill the disk (I8). */
+/**
+ * Tests that refusals and bad messages are logged but cannot fill the disk (I8).
+ */
 class NoticesTest {
   private final CoreDevice device = new CoreDevice(1);
   private final TestAttempt unknown = TestAttempt.parallel(1, 1, 2, 4);

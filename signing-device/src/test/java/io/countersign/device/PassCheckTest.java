@@ -23,7 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a sender may have a message server record, on a clock that only the test moves (M8, I8). */
+/**
+ * Tests a message server's per-sender rate limits with a manually advanced clock (I8).
+ */
 class PassCheckTest {
   private static final TestRing RING = TestRing.split(2, 3);
   private static final String SERVER = TestRing.server(1);
@@ -68,7 +70,9 @@ class PassCheckTest {
     check = new PassCheck(setup, new LockOuts(setup.limits().lockOut()), line);
   }
 
-  /** A device that takes all at once. */
+  /**
+   * A link whose sends complete at once.
+   */
   private static final class PromptLink implements DeviceLink {
     @Override
     public void open(Listener told) {}

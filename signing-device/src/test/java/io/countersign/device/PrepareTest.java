@@ -28,7 +28,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** What a device makes sure of before it votes (I2), one check at a time. */
+/**
+ * Tests each check that a device makes before it votes (I2).
+ */
 class PrepareTest {
   private final CoreDevice device = new CoreDevice(1);
   private final SignedRequest request = Bench.request("any");
@@ -464,7 +466,9 @@ class PrepareTest {
       assertThat(device.state().ledger().finished()).isZero();
     }
 
-    /** Else whoever plans it keeps a request for ever from the coordinator that comes after him. */
+    /**
+     * Otherwise one coordinator could block a request permanently for its successor.
+     */
     @Test
     void aHighNumberTakesNoLowerOneFromOthers() {
       CoreDevice limited = new CoreDevice(1, Bench.limits(100, 100, 1), Bench.vault(1));
@@ -544,7 +548,9 @@ class PrepareTest {
       assertThat(ledger.forget(Bench.NOW).hasForgottenTooMuch(Bench.NOW)).isFalse();
     }
 
-    /** Whoever fills a device with requests of 400 days would keep it from signing for as long. */
+    /**
+     * Otherwise filling a device with 400-day requests would block it for that long.
+     */
     @Test
     void takesOnlyShortRequestsWhileHalfItsMemoryIsFull() {
       CoreDevice limited = new CoreDevice(1, Bench.limits(1, 100, 2, 1), Bench.vault(1));

@@ -18,7 +18,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two of the three agents of device-1 have to approve (I2). */
+/**
+ * Tests the quorum check, with two of device-1's three approvers required (I2).
+ */
 class QuorumTest {
   private final CoreDevice device = new CoreDevice(1);
   private final SignedRequest request = Bench.request("any");
@@ -93,7 +95,9 @@ class QuorumTest {
         .contains("approval:signature");
   }
 
-  /** M19, M30: he is registered here for another owner's key. */
+  /**
+   * The approver is registered at this device, but for another owner's key.
+   */
   @Test
   void refusesAnApprovalOfAnAgentWhoMayNotUseTheKey() {
     RingForge forge = new RingForge(Bench.TEST_RING);

@@ -8,7 +8,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** To which record of the ring a device is bound, and for how long (I3). */
+/**
+ * Tests which configuration record a device is committed to, and for how long (I3).
+ */
 class RecordPromiseTest {
   private static final Octets ONE = Octets.of(new byte[] {1}).sha256();
   private static final Octets OTHER = Octets.of(new byte[] {2}).sha256();

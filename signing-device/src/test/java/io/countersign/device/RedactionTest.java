@@ -14,7 +14,9 @@ import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** No share in a toString, a message or the log (I1). */
+/**
+ * Tests that no share appears in a toString, a message or the log (I1).
+ */
 class RedactionTest {
   @Test
   void whatHoldsSecretsDoesNotPrintThem() throws Exception {

@@ -7,7 +7,9 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 
-/** I8: a clear error to its sender, a log record, and nothing else changes. */
+/**
+ * Assertions that a refusal is sent and logged, and changes nothing else (I8).
+ */
 final class Refusals {
   private Refusals() {}
 

@@ -36,7 +36,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Parallel mode (M2, M16): votes first, then the partial signature, then its proof if asked. */
+/**
+ * Tests parallel mode: votes first, then the partial signature, then its proof on request.
+ */
 class ReleaseTest {
   private final CoreDevice device = new CoreDevice(1);
   private final TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 4);
@@ -131,7 +133,9 @@ class ReleaseTest {
     assertRefuses(later, attempt.signPartially(), Code.ATTEMPT_USED, "header:hash");
   }
 
-  /** I7: a partial signature that no record tells of could be given again for another header. */
+  /**
+   * An unlogged partial signature could be given again for another header (I7).
+   */
   @Test
   void computesNothingBeforeItsReleaseIsDurable() {
     attempt.votedBy(device);
@@ -309,7 +313,9 @@ class ReleaseTest {
     }
   }
 
-  /** The ring after its administrators gave the key's record another version. */
+  /**
+   * Returns the ring with a newer version of the key metadata.
+   */
   private static Ring withALaterRecordOfTheKey() {
     RingForge forge = new RingForge(Bench.TEST_RING);
     return forge.open(

@@ -33,7 +33,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who is revoked counts no more, also in the middle of an attempt (M5, I3). */
+/**
+ * Tests that a revocation takes effect at once, even during an attempt (I3).
+ */
 class RevocationTest {
   private final Ring ring = Bench.TEST_RING.freshRing();
   private final CoreDevice device = new CoreDevice(1, DeviceLimits.DEFAULT, Bench.vault(1), ring);
@@ -56,7 +58,9 @@ class RevocationTest {
     assertRefuses(device, attempt.signPartially(), Code.ATTEMPT_USED, "header:revoked");
   }
 
-  /** M26: the share may still be open, until the guard opens the vault again. */
+  /**
+   * The share may stay loaded until the guard reloads the vault.
+   */
   @Test
   void aKeyThatIsDeletedAfterTheVoteSignsNothing() {
     attempt.votedBy(device);
@@ -170,7 +174,9 @@ class RevocationTest {
     assertRefuses(device, prepare(forSwa(next, 3), next), Code.EXPIRED, "ring-record:sequence");
   }
 
-  /** Else a partial signature that comes later in the log would bind the device to nothing (I3). */
+  /**
+   * Otherwise a partial signature later in the log would commit the device to nothing (I3).
+   */
   @Test
   void aReplayWithoutRoomKeepsTheVoteForARecord() {
     byte[] next = record("agent-5-1");
@@ -307,7 +313,9 @@ class RevocationTest {
         r.nonce());
   }
 
-  /** I2: the request is valid for longer than what people said of it. */
+  /**
+   * The request outlives its approvals (I2).
+   */
   @Test
   void anApprovalThatExpiredAfterTheVoteCountsNoMore() {
     SignedRequest request = attempt.request();

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** M28: 2 of 3 satellites, whose word counts for 10 s from when they were asked. */
+/**
+ * Tests a quorum of 2 of 3 satellites, whose answers are valid for 10 s after the query.
+ */
 class SatelliteWatchTest {
   private static final Duration START = Duration.ofHours(1);
 

@@ -23,7 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** One of several coordinators cannot turn the others away, whatever he sends (M8). */
+/**
+ * Tests that one of several coordinators cannot starve the others.
+ */
 class SeveralSendersTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final TestRing RING = TestRing.withThreeCoordinators(2, 2);
@@ -40,7 +42,9 @@ class SeveralSendersTest {
     KIT.shutdownTestKit();
   }
 
-  /** How many messages of so many octets a sender gets in. */
+  /**
+   * Fills the quota with messages of one size, and returns how many fit.
+   */
   private static int fill(Places places, String sender, long octets) {
     int taken = 0;
     while (places.whyFull(sender, octets, 16, 1000).isEmpty()) {
@@ -79,7 +83,9 @@ class SeveralSendersTest {
     assertThat(fill(new Places(ring, "in work"), MALLORY, 1)).isEqualTo(16);
   }
 
-  /** A device that takes nothing. */
+  /**
+   * A link whose sends never complete.
+   */
   private static final class DeafLink implements DeviceLink {
     @Override
     public void open(Listener told) {}

@@ -233,7 +233,6 @@ class ShareVaultTest {
         .hasMessageContaining("closed");
   }
 
-  /** M26 */
   @Test
   void destroysTheSharesOfADeletedKeyWhenItIsOpenedNext() throws IOException {
     Ring ring = Bench.TEST_RING.freshRing();
@@ -251,7 +250,9 @@ class ShareVaultTest {
     }
   }
 
-  /** A name has 32 bits of the key's id: whoever deals could find another key with the same. */
+  /**
+   * A file name has only 32 bits of the key id, so a dealer could find a colliding key.
+   */
   @Test
   void destroysNoShareOfAnotherKeyThatHasTheNameOfADeletedOne() throws IOException {
     Ring ring = Bench.TEST_RING.freshRing();

@@ -53,7 +53,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Devices as actors, with their logs on disk, driven by hand with sealed envelopes. */
+/**
+ * Tests device actors with on-disk logs, driven by sealed envelopes.
+ */
 class SigningDeviceTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final List<Integer> SIGNERS = List.of(1, 2, 4);
@@ -111,7 +113,9 @@ class SigningDeviceTest {
     assertThat(TestAttempt.verifies(combined.signature().octets().toByteArray())).isTrue();
   }
 
-  /** Each hop needs a proof: half of it is computed when there is nothing else to do. */
+  /**
+   * Each hop needs a proof, half of which is precomputed while the device is idle.
+   */
   @Test
   void preparesProofsForSerialSigningWhileItIsIdle() throws Exception {
     ShareVault vault = Bench.vault(1);
@@ -211,7 +215,9 @@ class SigningDeviceTest {
         .containsExactly("device-started", "witness", "device-started", "witness", "fork-seen");
   }
 
-  /** I6: an old copy has forgotten what it promised since. */
+  /**
+   * An old copy of the log lacks the device's later commitments (I6).
+   */
   @Test
   void anOldCopyOfItsLogHaltsWhenItHearsWhatItSignedSince() throws Exception {
     awaitRecorded();
@@ -252,7 +258,9 @@ class SigningDeviceTest {
     }
   }
 
-  /** An answer leaves only when all that was to be recorded before it is durable. */
+  /**
+   * Waits for a reply, which is sent only after all earlier log entries are durable.
+   */
   private void awaitRecorded() throws Exception {
     tell(1, new Heads(List.of()));
     coordinator.receive(HeadTold.class);
@@ -260,7 +268,7 @@ class SigningDeviceTest {
 
   @Test
   void recordsWhatIsNoMessageForItAndGoesOn() throws Exception {
-    device(1); // It reads nothing of before its start.
+    device(1); // The device rejects envelopes sealed before its start.
     SealedEnvelope honest = coordinator.seal("device-1", new Probe(1));
     Wires foreign = new Wires("device-2", clock);
 
@@ -363,7 +371,7 @@ class SigningDeviceTest {
       tell(1, new Heads(List.of(forged, forged)));
       coordinator.receive(HeadTold.class);
     }
-    // Its answer comes after the core has judged all of them.
+    // The probe's reply comes after the core has handled all of them.
     tell(1, new Probe(1));
     coordinator.receive(DeviceState.class);
 
@@ -413,7 +421,7 @@ class SigningDeviceTest {
     }
 
     device.tell(coordinator.seal("device-1", TestAttempt.parallel(1, 1, 2, 4).prepare(1)));
-    // Too long for the door itself; the next message brings the news to the log.
+    // Too large for the admission filter. The next message causes the drop to be logged.
     device.tell(coordinator.seal("device-1", new Probe(21)));
 
     assertThat(coordinator.receive(DeviceState.class).id()).isEqualTo(21);
@@ -488,7 +496,7 @@ class SigningDeviceTest {
     store.shut();
     device.tell(coordinator.seal("device-1", attempt.prepare(1)));
     store.awaitWriteBlocked();
-    // A vote that had left before its record would be in front of this refusal.
+    // A vote sent before its log entry would arrive ahead of this refusal.
     device.tell(coordinator.seal("device-1", new Probe(2)));
     assertThat(coordinator.receive(Refused.class).refusal().code()).isEqualTo(Code.BUSY);
 
@@ -496,7 +504,9 @@ class SigningDeviceTest {
     assertThat(coordinator.receive(Voted.class).device()).isEqualTo(1);
   }
 
-  /** What the halted device asks of its guard's gate. */
+  /**
+   * A gate whose mark status the test controls.
+   */
   private static final class MarkedGate implements Gate {
     private volatile boolean marked;
     private volatile String halted = "";
@@ -565,7 +575,9 @@ class SigningDeviceTest {
     assertThat(store.closed()).isTrue();
   }
 
-  /** Asks until it says that it is halted; nothing but how it is may come. */
+  /**
+   * Probes the device until it reports a halt. Only status reports may come before.
+   */
   private String whyHalted(ActorRef<SealedEnvelope> device) throws InterruptedException {
     long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     while (System.nanoTime() < end) {
@@ -664,7 +676,9 @@ class SigningDeviceTest {
         opening, signature, honest.sequence(), honest.issued(), honest.expires(), sealed);
   }
 
-  /** Every part of an opening is there, and is null or 1. */
+  /**
+   * Returns a channel opening whose fields are all present but null or 1.
+   */
   private static Octets openingOfNothing() {
     Map<String, @Nullable Object> parts = new HashMap<>();
     for (RecordComponent part : Opening.class.getRecordComponents()) {

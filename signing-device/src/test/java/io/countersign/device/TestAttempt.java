@@ -26,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One attempt as its coordinator sees it, with what it knows of the other signers' keys. */
+/**
+ * One attempt from the coordinator's point of view, with access to all signers' identity keys.
+ */
 record TestAttempt(SignedRequest request, Plan plan) {
 
   static TestAttempt parallel(int number, Integer... signers) {
@@ -98,7 +100,9 @@ record TestAttempt(SignedRequest request, Plan plan) {
     return PartialSignature.decode(record(), answer.device(), answer.y());
   }
 
-  /** A chain as the combiner reads it. */
+  /**
+   * Decodes a chain as the combiner does.
+   */
   List<io.countersign.protocol.thresholdrsa.Hop> read(List<Hop> hops) {
     List<io.countersign.protocol.thresholdrsa.Hop> chain = new ArrayList<>();
     BigInteger yIn = record().base(em());
@@ -116,7 +120,9 @@ record TestAttempt(SignedRequest request, Plan plan) {
     return chain;
   }
 
-  /** Whether an ordinary verifier takes the octets for the document's signature. */
+  /**
+   * Returns true if a standard RSA verifier accepts the signature of the document.
+   */
   static boolean verifies(byte[] signature) {
     try {
       Signature verifier = Signature.getInstance("SHA256withRSA");

@@ -16,7 +16,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The coordinator's end of the wire: it seals what it sends and opens what comes. */
+/**
+ * The coordinator's end of the channel, which seals requests and opens replies.
+ */
 final class Wires implements Outbox {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

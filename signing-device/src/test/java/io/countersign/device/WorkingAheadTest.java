@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a vote sets going: nothing with the share (A2), and nothing that will not be needed. */
+/**
+ * Tests the precomputation after a vote: it never uses the share, and runs only if needed.
+ */
 class WorkingAheadTest {
   private static List<Effect> ofVote(TestAttempt attempt, int index) {
     DeviceCore core =

@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages whose turn has not come yet. Immutable, and bounded: whoever sends rubbish fills no
- * memory.
- *
- * @param own what this seat said in an earlier life; it still stands, so it comes first
- * @param early what others said
+ * A bounded, immutable buffer of ceremony messages that arrived before their stage.
+ * @param own this participant's messages from before a restart; they still bind it, so they go first
+ * @param early the messages of others
  */
 record Backlog(List<Said> own, List<Said> early) {
-  /** More than all messages of the largest ring; what does not fit comes again. */
+  /**
+   * Capacity, above the message count of the largest ceremony. Dropped messages are sent again.
+   */
   private static final int MOST = 512;
 
   private static final long CHARS_MOST = 64L * 1024 * 1024;
@@ -27,10 +27,14 @@ record Backlog(List<Said> own, List<Said> early) {
     early = List.copyOf(early);
   }
 
-  /** A board that took what it could, and what is left. */
+  /**
+   * The updated board, and the messages that are still too early.
+   */
   record Taken(Board board, Backlog left) {}
 
-  /** With one more. */
+  /**
+   * Adds a message, unless it is a duplicate or the buffer is full.
+   */
   Backlog with(Said said) {
     long chars = said.text().length();
     for (Said one : early) {
@@ -48,10 +52,8 @@ record Backlog(List<Said> own, List<Said> early) {
   }
 
   /**
-   * Takes what has its turn now, again and again until nothing has.
-   *
-   * @throws CeremonyException if somebody did wrong. If that is what this seat said itself, then
-   *     the table shows it something else than before it was started again
+   * Applies buffered messages to the board until none is due.
+   * @throws CeremonyException if a party violated the protocol. If this participant's own message no longer fits, the relay is blamed for showing a different history than before the restart
    */
   Taken take(Board before) {
     Board board = before;
@@ -90,7 +92,7 @@ record Backlog(List<Said> own, List<Said> early) {
         if (board.outcome().isEmpty()) {
           throw wrong;
         }
-        waiting.remove(said); // Nothing stops a ceremony whose record is signed.
+        waiting.remove(said); // Nothing can stop a ceremony once its configuration record is signed.
       }
     }
     return board;

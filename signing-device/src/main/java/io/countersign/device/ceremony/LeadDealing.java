@@ -37,15 +37,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A lead's part of a ceremony (M12, M26): mixes the seeds of all devices with fresh randomness,
- * deals every key that the plan gives it, and seals each share to its device, its own too. What
- * comes out can be seen by anybody, and nothing else leaves.
+ * The lead device's work in a ceremony. It mixes all devices' seeds with fresh randomness, deals the keys that the plan assigns to it, and encrypts each share for its device, including its own. The output is safe to publish.
  *
- * <p>Secrets: these keys while it runs, as BigIntegers, which cannot be wiped: the process ends
- * afterwards.
+ * <p>Secrets: the whole private keys, as BigIntegers. They cannot be wiped, so the process must end afterwards.
  */
 final class LeadDealing {
-  /** What the seeds are sealed as. */
+  /**
+   * The context label under which seeds are encrypted.
+   */
   static final String SEED = "seed";
 
   private final SeatMessages messages;
@@ -71,26 +70,29 @@ final class LeadDealing {
     this.primes = primes;
   }
 
-  /** The leads to whom a device reveals a seed: all but itself, in the plan's order. */
+  /**
+   * Returns the leads to which a device reveals a seed: all but itself, in the plan's order.
+   */
   static List<String> othersThan(String device, Plan plan) {
     return plan.leads().stream().filter(lead -> !lead.equals(device)).toList();
   }
 
-  /** What a share is sealed as. */
+  /**
+   * Returns the context label under which shares of the key are encrypted.
+   */
   static String share(PlanKey key) {
     return "share/" + key.name();
   }
 
   /**
-   * @throws CeremonyException {@code ceremony:seed}, naming the device that revealed another seed
-   *     than it had committed to; {@code ceremony:import} if a key that existed cannot be what the
-   *     plan wants
+   * Deals the keys and returns the message with the encrypted shares.
+   * @throws CeremonyException {@code ceremony:seed}, naming a device whose seed does not match its commitment; {@code ceremony:import} if an imported key does not fit the plan
    */
   CeremonyMessage deal() throws IOException, InterruptedException {
     try (SeatSecrets read = SeatSecrets.read(secrets);
         AgreementKey key = read.key()) {
       SecureRandom random = mixed(read, key);
-      // First, for a key that is refused is no reason to search primes for the others.
+      // Check imported keys first, so that a rejection comes before the slow prime search.
       Map<String, ImportedKey> existing = existing();
       List<CeremonyMessage.DealtKey> keys = new ArrayList<>();
       for (PlanKey planned : plan.dealtBy(messages.name())) {
@@ -135,7 +137,9 @@ final class LeadDealing {
     return existing;
   }
 
-  /** Those of its primes that the key's modes need (CRYPTO.md A22). */
+  /**
+   * Returns the planned sharing families that the imported key's primes support.
+   */
   private static Set<Family> families(PlanKey planned, ImportedKey whole) {
     Set<Family> possible = whole.families();
     return planned.families().stream()

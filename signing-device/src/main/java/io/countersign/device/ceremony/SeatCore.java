@@ -12,23 +12,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One party of the ring in its ceremony (M9 to M14), as a pure function of what it knows and what
- * happens. It speaks when the {@link Board} says that it is its turn:
- *
+ * The state machine of a ceremony participant (a "seat"), as a pure function of state and input. It sends a message whenever the {@link Board} shows that it is its turn:
  * <pre>
- * HELLO      says who it is
- * AGREED     asks its person about the roster; then agrees
- * REVEAL     a device seals its seed to the lead          (task)
- * DEALT      the lead deals                               (task)
- * HOLDS      a device takes its shares                    (task); then forgets what opened them
- * ERASED     the lead says so, once all hold theirs
- * PARTIALS   a device signs what it computed itself       (task)
- * INSTALLED  has everything put in its place; then says so
+ * HELLO      introduces itself
+ * AGREED     asks its operator to confirm the roster, then agrees
+ * REVEAL     a device encrypts its seed for each lead                    (task)
+ * DEALT      a lead deals the keys                                       (task)
+ * HOLDS      a device stores its shares, then destroys its transport key (task)
+ * ERASED     a lead confirms erasing the keys, once all hold their shares
+ * PARTIALS   a device signs the outputs that it computed itself          (task)
+ * INSTALLED  installs its files, then confirms
  * </pre>
- *
- * <p>Whoever is found to do wrong is named, and the seat stops; so it does when it hears that
- * another objects. From the moment that the ring's record is signed nothing stops it. What a
- * message gets wrong that anybody can have made changes nothing (I8).
+ * <p>A participant stops when it detects a violation, naming the party at fault, or when another objects. Nothing stops it once the configuration record is signed. Invalid messages that anyone could have forged are ignored (I8).
  *
  * <p>Secrets: the identity key, inside its signer.
  */
@@ -41,7 +36,7 @@ public final class SeatCore {
   }
 
   /**
-   * @param empty board of the same plan with which others of this process begin, too
+   * @param empty an empty board of the same plan, shared with other participants in this process
    */
   public SeatCore(SeatSetup setup, Board empty) {
     this.setup = setup;
@@ -49,13 +44,12 @@ public final class SeatCore {
   }
 
   /**
-   * Begins, or goes on after a restart.
-   *
-   * @param said all that was kept for {@link SeatEffect.Say}, in its order; empty at first
+   * Starts the participant, or resumes it after a restart.
+   * @param said all messages stored for {@link SeatEffect.Say}, in order; empty on the first start
    */
   public SeatStep begin(List<String> said) {
     List<Said> own = said.stream().map(Said::read).toList();
-    // An objection counts if the table records it before there is an outcome, not by itself.
+    // An objection counts only if the relay records it before there is an outcome.
     List<Said> stands = own.stream().filter(one -> objection(one).isEmpty()).toList();
     SeatState state =
         new SeatState(
@@ -71,7 +65,9 @@ public final class SeatCore {
         : SeatStep.of(state);
   }
 
-  /** An objection that came too late, for the ring's record was signed, counts no more. */
+  /**
+   * Returns true if this participant has objected and the configuration record is not signed yet.
+   */
   private static boolean isObjecting(SeatState state) {
     return state.objection().isPresent() && state.board().outcome().isEmpty();
   }
@@ -124,7 +120,7 @@ public final class SeatCore {
     try {
       Said said = Said.read(text);
       if (said.from().equals(setup.name())) {
-        // Anybody can say hello under any name, and be quicker.
+        // Anyone can send a hello under this name, and may be first.
         said.requireSignedBy(setup.identity().publicKey());
       }
       try {
@@ -142,7 +138,9 @@ public final class SeatCore {
     }
   }
 
-  /** With a board on which something is new. */
+  /**
+   * Adopts an updated board, applies the buffered messages that are now due, and advances.
+   */
   private SeatStep advance(SeatStep step, Board board) {
     try {
       Backlog.Taken taken = step.state().backlog().take(board);
@@ -152,7 +150,9 @@ public final class SeatCore {
     }
   }
 
-  /** Does what it is this seat's turn to do. */
+  /**
+   * Stops, finishes or takes this participant's turn, as the board requires.
+   */
   private SeatStep advance(SeatStep step) {
     SeatState state = step.state();
     if (state.over()) {
@@ -210,7 +210,9 @@ public final class SeatCore {
     return new SeatMessages(setup.name(), state.board());
   }
 
-  /** Keeps and sends a message, if the own board finds nothing wrong with it. */
+  /**
+   * Stores and sends a message, after validating it on the participant's own board.
+   */
   private SeatStep say(SeatStep step, CeremonyMessage message) {
     Said said = Said.say(message, setup.identity());
     try {
@@ -224,8 +226,7 @@ public final class SeatCore {
   }
 
   /**
-   * Says what is wrong, once; the seat stops when the table has recorded it. From the signed record
-   * on there is nothing to stop any more.
+   * Sends an objection, once, unless the configuration record is already signed. The participant stops when the relay has recorded it.
    */
   private SeatStep object(SeatStep step, Fault fault, List<String> evidence) {
     if (step.state().board().outcome().isPresent() || step.state().objection().isPresent()) {

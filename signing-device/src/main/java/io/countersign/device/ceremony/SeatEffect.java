@@ -4,36 +4,44 @@ import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.RosterView;
 
-/** What a {@link SeatCore} wants done, in order: each is done before the next begins. */
+/**
+ * An action requested by a ceremony participant's {@link SeatCore}. Each must finish before the next starts.
+ */
 public sealed interface SeatEffect {
 
   /**
-   * Keep a message of this seat, append and sync, and only then send it. All that was kept is sent
-   * again, octet for octet and in its order, whenever a connection to the table is made, and given
-   * to {@link SeatCore#begin} after a restart.
-   *
+   * Appends and syncs a message to local storage, and only then sends it. All stored messages are resent verbatim and in order on each connection to the relay, and are passed to {@link SeatCore#begin} after a restart.
    * @param text compact JWS
    */
   record Say(String text) implements SeatEffect {}
 
-  /** Show the roster to the seat's person and ask whether it is right. */
+  /**
+   * Shows the roster to the operator and asks for confirmation.
+   */
   record Ask(RosterView roster) implements SeatEffect {}
 
-  /** Carry a task out with {@link SeatWorker#run}, away from the thread of the core. */
+  /**
+   * Runs a task with {@link SeatWorker#run}, off the core's thread.
+   */
   record Work(SeatTask task) implements SeatEffect {}
 
-  /** Destroy the {@link SeatSecrets}: shares are at rest, or the ceremony has stopped. */
+  /**
+   * Destroys the {@link SeatSecrets}, because the shares are stored or the ceremony has stopped.
+   */
   record Forget() implements SeatEffect {}
 
   /**
-   * Put everything in its place, completely or not at all, then say {@link SeatInput.Placed}. Asked
-   * again after a restart; it may be done already.
+   * Installs the outcome atomically, to be confirmed with {@link SeatInput.Placed}. Must be idempotent, because it is requested again after a restart.
    */
   record Install(Outcome outcome) implements SeatEffect {}
 
-  /** The ceremony has stopped: destroy all that was made for it, and tell the person why. */
+  /**
+   * Destroys everything created for the failed ceremony, and tells the operator why.
+   */
   record Stop(Fault fault) implements SeatEffect {}
 
-  /** All parties are installed. Nothing is left to do. */
+  /**
+   * Ends the ceremony: all parties have installed its outcome.
+   */
   record Finish() implements SeatEffect {}
 }

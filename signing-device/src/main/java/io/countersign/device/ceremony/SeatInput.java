@@ -3,37 +3,41 @@ package io.countersign.device.ceremony;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Fault;
 
-/** What happens to a {@link SeatCore}. */
+/**
+ * An input of a ceremony participant's {@link SeatCore}.
+ */
 public sealed interface SeatInput {
 
   /**
-   * The table passed a message on. Order, repetition and gaps do no harm: whenever a connection is
-   * made the table sends all from the start.
-   *
-   * @param text compact JWS, as it came
+   * A message from the relay. Reordering, duplicates and gaps are harmless, because the relay resends everything on each connection.
+   * @param text compact JWS, as received
    */
   record Heard(String text) implements SeatInput {}
 
   /**
-   * The seat's person, or the flag that stands for him, agrees to the roster that he was shown.
-   *
-   * @param roster its hash in hex, as in {@link SeatEffect.Ask}
+   * The operator's confirmation of the roster, given interactively or by a flag.
+   * @param roster the roster's hash in hex, as in {@link SeatEffect.Ask}
    */
   record Confirmed(String roster) implements SeatInput {}
 
-  /** The seat's person refuses the roster, or stops later. */
+  /**
+   * The operator's rejection of the roster, or a later cancellation.
+   */
   record Declined(String why) implements SeatInput {}
 
   /**
-   * {@link SeatWorker#run} has carried a task out.
-   *
-   * @param message what the seat has to say now; the core signs it
+   * The result of a task from {@link SeatWorker#run}.
+   * @param message the message to send, which the core signs
    */
   record Worked(SeatTask task, CeremonyMessage message) implements SeatInput {}
 
-  /** {@link SeatWorker#run} found a fault. */
+  /**
+   * A protocol violation that {@link SeatWorker#run} detected.
+   */
   record Failed(SeatTask task, Fault fault) implements SeatInput {}
 
-  /** All that {@link SeatEffect.Install} named is in its place, synced. */
+  /**
+   * Confirmation that {@link SeatEffect.Install} is complete and synced.
+   */
   record Placed() implements SeatInput {}
 }

@@ -9,7 +9,9 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
-/** A party's messages, as its board gives them. */
+/**
+ * Builds a participant's ceremony messages from its board.
+ */
 record SeatMessages(String name, Board board) {
   private static final int VERSION = CeremonyMessage.VERSION;
 
@@ -50,7 +52,7 @@ record SeatMessages(String name, Board board) {
   }
 
   /**
-   * @param identity signs for the shares of further keys
+   * @param identity signs the receipts for shares of added keys
    */
   CeremonyMessage installed(IdentitySigner identity) {
     return new CeremonyMessage.Installed(
@@ -69,12 +71,16 @@ record SeatMessages(String name, Board board) {
     return new CeremonyMessage.Objects(VERSION, id(), name, roster(), fault, evidence);
   }
 
-  /** The line on which something sealed goes from this party to another. */
+  /**
+   * Returns the encryption context for data from this party to another.
+   */
   SealedOctets.Line to(String recipient, String what) {
     return new SealedOctets.Line(id(), roster(), name, recipient, what);
   }
 
-  /** The line on which something sealed comes from another. */
+  /**
+   * Returns the encryption context for data from another party to this one.
+   */
   SealedOctets.Line from(String sender, String what) {
     return new SealedOctets.Line(id(), roster(), sender, name, what);
   }

@@ -15,12 +15,9 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * What a device has for one ceremony alone: its seed, of which each lead gets another part, and the
- * agreement key under which its shares travel. They lie in a file of mode 0600 from before the
- * first message until the shares are at rest; then the file is destroyed, and no transcript can be
- * opened any more.
+ * A device's ephemeral secrets for one ceremony: its seed, from which each lead gets a different value, and the key-agreement key that protects its shares in transit. They are kept in a file of mode 0600 from before the first message until the shares are stored. Once that file is destroyed, the shares in the transcript cannot be decrypted with it.
  *
- * <p>Secrets: both; on the heap until {@link #close}.
+ * <p>Secrets: both, on the heap until {@link #close}.
  */
 public final class SeatSecrets implements AutoCloseable {
   private final byte[] octets;
@@ -29,7 +26,9 @@ public final class SeatSecrets implements AutoCloseable {
     this.octets = octets;
   }
 
-  /** Fresh ones, to be written to their file. */
+  /**
+   * Generates new secrets. The caller writes them to their file.
+   */
   public static SeatSecrets fresh(SecureRandom random) {
     byte[] seed = new byte[SeedCommitment.SEED_OCTETS];
     random.nextBytes(seed);
@@ -45,9 +44,8 @@ public final class SeatSecrets implements AutoCloseable {
   }
 
   /**
-   * From their file.
-   *
-   * @throws IOException if it cannot be read or is cut short
+   * Reads the secrets from their file.
+   * @throws IOException if it is unreadable or truncated
    */
   public static SeatSecrets read(Path file) throws IOException {
     byte[] octets = SecretFile.read(file);
@@ -57,12 +55,16 @@ public final class SeatSecrets implements AutoCloseable {
     return new SeatSecrets(octets);
   }
 
-  /** What the file contains; a copy that the caller wipes. */
+  /**
+   * Returns a copy of the file contents, which the caller wipes.
+   */
   public byte[] octets() {
     return octets.clone();
   }
 
-  /** The commitments to the seeds for all leads of a plan, hex. */
+  /**
+   * Returns the commitments to the seeds for all leads of the plan, in hex.
+   */
   public String commitment(Plan plan, String name) {
     StringBuilder commitments = new StringBuilder();
     for (String lead : plan.leads()) {
@@ -77,8 +79,7 @@ public final class SeatSecrets implements AutoCloseable {
   }
 
   /**
-   * What one lead gets: SHA-256 of its name and the seed, so that no lead learns what another does.
-   * The caller wipes it.
+   * Derives one lead's seed as SHA-256 of its name and the master seed, so that no lead learns another's. The caller wipes it.
    */
   byte[] seed(String lead) {
     byte[] whole = Arrays.copyOf(octets, SeedCommitment.SEED_OCTETS);
@@ -93,7 +94,9 @@ public final class SeatSecrets implements AutoCloseable {
     }
   }
 
-  /** The agreement key; the caller closes it. */
+  /**
+   * Returns the key-agreement key, which the caller closes.
+   */
   public AgreementKey key() {
     byte[] pem = Arrays.copyOfRange(octets, SeedCommitment.SEED_OCTETS, octets.length);
     try {

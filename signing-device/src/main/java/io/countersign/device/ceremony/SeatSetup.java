@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a seat knows from the beginning.
- *
- * @param plan that its person reviewed
- * @param name of its party
- * @param identity the party's identity key; stays its owner's
- * @param hello what it says first
+ * The initial settings of a ceremony participant.
+ * @param plan the plan that its operator reviewed
+ * @param name name of its party
+ * @param identity the party's identity key; the caller keeps ownership
+ * @param hello its first message
  */
 public record SeatSetup(
     Plan plan, String name, IdentitySigner identity, CeremonyMessage.Hello hello) {
 
   /**
+   * Creates the setup, including the hello message.
    * @param agreement SubjectPublicKeyInfo of the party's agreement key, DER
    * @param tls its TLS certificate, DER
    * @param software SHA-256 of the software that this process runs
-   * @param cards of an agents' node, in the plan's order; else empty
-   * @param secrets of a device; else empty
+   * @param cards the cards of an agents' node, in the plan's order; otherwise empty
+   * @param secrets present for a device only
    * @param made as in {@link CeremonyMessage.Hello}
    * @throws IllegalArgumentException if the plan has no such party
    */

@@ -5,16 +5,13 @@ import io.countersign.protocol.ceremony.Fault;
 import java.util.Optional;
 
 /**
- * What a seat knows. Immutable; no secrets.
- *
- * @param board what was said
- * @param backlog what has not had its turn yet
- * @param underWay what its person was asked, or what is being computed or installed, so that it is
- *     begun once
- * @param confirmed hash of the roster to which its person has agreed
- * @param objection why this seat stops, once it does: it has said so and waits until the table has
- *     recorded that. Worth showing at once, for a table can be silent
- * @param over whether nothing is left to do
+ * The state of a ceremony participant. Immutable; contains no secrets.
+ * @param board the accepted messages
+ * @param backlog the messages that arrived before their stage
+ * @param underWay the pending prompt, task or installation, so that it is started only once
+ * @param confirmed hash of the roster that the operator confirmed
+ * @param objection the objection that it has sent and that the relay has yet to record. Show it at once, because the relay may never answer
+ * @param over true once the ceremony has ended for this participant
  */
 public record SeatState(
     Board board,

@@ -3,7 +3,9 @@ package io.countersign.device.ceremony;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One step of a seat: what it knows now, and what is to be done, in order. Immutable. */
+/**
+ * The result of one input to a participant: its next state and its effects, in order. Immutable.
+ */
 public record SeatStep(SeatState state, List<SeatEffect> effects) {
   public SeatStep {
     effects = List.copyOf(effects);

@@ -30,11 +30,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Carries out a device's tasks, with its secrets. Blocks; to be called away from the core's thread,
- * one task at a time.
+ * Runs a device's ceremony tasks. It blocks, so call it off the core's thread, one task at a time.
  *
- * <p>Secrets: those of {@link SeatSecrets} and the passphrase of its shares, each read from its
- * file for one task; when it deals, everything ({@link SeatTask#deals}).
+ * <p>Secrets: the {@link SeatSecrets} and the share passphrase, each read from its file for one task; while dealing, the whole keys ({@link SeatTask#deals}).
  */
 public final class SeatWorker {
   private final Plan plan;
@@ -44,10 +42,13 @@ public final class SeatWorker {
   private final PrimeSource primes;
   private final ScryptCost cost;
 
-  /** Where a key's primes come from. */
+  /**
+   * The source of a key's primes: a search, or an imported key.
+   */
   @FunctionalInterface
   public interface PrimeSource {
     /**
+     * Finds the safe primes of a new key.
      * @param key name of the key
      * @param random fresh randomness mixed with the seeds of all devices
      * @throws InterruptedException if the caller was interrupted
@@ -55,9 +56,8 @@ public final class SeatWorker {
     SafePrimes find(String key, int bits, SecureRandom random) throws InterruptedException;
 
     /**
-     * Reads a key that existed before its ring.
-     *
-     * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a ring does not take it
+     * Reads an existing key for import.
+     * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the key is unsuitable for a ring
      * @throws IOException if it cannot be read
      */
     default ImportedKey read(PlanKey.Existing existing) throws IOException {
@@ -66,11 +66,11 @@ public final class SeatWorker {
   }
 
   /**
-   * @param name of the device
-   * @param secrets file of its {@link SeatSecrets}; read when a task needs it
-   * @param shares folder for its share files, as {@link ShareVault} reads them; its parent exists,
-   *     and it does not before the device takes its shares
-   * @param passphrase file whose first line is the passphrase of the shares
+   * The file locations of a device in a ceremony.
+   * @param name name of the device
+   * @param secrets the file of its {@link SeatSecrets}, read when a task needs it
+   * @param shares the directory for its {@link ShareVault} files; its parent must exist, and it must not until the device stores its shares
+   * @param passphrase a file whose first line is the share passphrase
    */
   public record Places(String name, Path secrets, Path shares, Path passphrase) {}
 
@@ -80,7 +80,7 @@ public final class SeatWorker {
   }
 
   /**
-   * @param cost of opening the device's shares with their passphrase
+   * @param cost the scrypt cost of deriving the vault key from the passphrase
    */
   public SeatWorker(
       Plan plan,
@@ -98,11 +98,9 @@ public final class SeatWorker {
   }
 
   /**
-   * Carries a task out.
-   *
-   * @return {@link SeatInput.Worked}, or {@link SeatInput.Failed} if somebody did wrong
-   * @throws IOException if a file cannot be read or written: the seat stops, and goes on when it is
-   *     started again
+   * Runs a task.
+   * @return {@link SeatInput.Worked}, or {@link SeatInput.Failed} if a party violated the protocol
+   * @throws IOException if a file cannot be read or written; the participant stops, and resumes after a restart
    * @throws InterruptedException if the caller was interrupted
    */
   public SeatInput run(SeatTask task) throws IOException, InterruptedException {
@@ -145,7 +143,9 @@ public final class SeatWorker {
     return messages.reveal(sealed);
   }
 
-  /** M13: its partial signature of what it computed itself, each with its proof. */
+  /**
+   * Computes partial signatures, with proofs, of the outputs that this device derived itself.
+   */
   private CeremonyMessage partials(SeatMessages messages, int round) throws IOException {
     Deal deal = messages.board().deal().orElseThrow();
     PublicRecord swa = deal.swa();

@@ -31,9 +31,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A device takes its shares (KG4): opens each, checks it against the public record, and writes all
- * of them under its own passphrase, to a folder that gets its name only when it is whole. Then it
- * reads them back, and only then does it say that it holds them.
+ * Receives a device's shares in a ceremony. It decrypts each one, verifies it against the public sharing data, and writes all under the device's passphrase to a directory that is renamed into place when complete. It reads them back before confirming that it holds them.
  *
  * <p>Secrets: the shares, in arrays that are wiped, and in the engine.
  */
@@ -60,8 +58,9 @@ final class ShareTaking {
   }
 
   /**
-   * @throws CeremonyException {@code ceremony:share}, naming the lead
-   * @throws IOException also if there are other shares in their place
+   * Stores and verifies the shares, and returns the confirmation.
+   * @throws CeremonyException {@code ceremony:share}, naming the lead, if a share is wrong
+   * @throws IOException on an I/O error, or if the directory holds other shares
    */
   CeremonyMessage take() throws IOException {
     try (Passphrase passphrase = Passphrase.read(places.passphrase())) {
@@ -91,7 +90,9 @@ final class ShareTaking {
     Durable.sync(places.shares().toAbsolutePath().resolveSibling("."));
   }
 
-  /** What an interrupted try left. */
+  /**
+   * Deletes the remains of an interrupted run.
+   */
   private static void discard(Path part) throws IOException {
     if (Files.exists(part)) {
       try (Stream<Path> files = Files.list(part)) {
@@ -146,7 +147,9 @@ final class ShareTaking {
         "the share of %s for %s is wrong: %s".formatted(key.name(), places.name(), how));
   }
 
-  /** What is on the disk is what the device will sign with. */
+  /**
+   * Reads the shares back from disk and verifies them, since the device will sign with these.
+   */
   private void verify(Passphrase passphrase) throws IOException {
     String first = keys().get(0).name();
     PublicRecord any = deal.records(first).values().iterator().next();

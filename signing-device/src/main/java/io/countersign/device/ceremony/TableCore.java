@@ -15,11 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Passes messages on between the seats and keeps the transcript. It speaks when the {@link Board}
- * says that it is its turn: opens, shows the roster, combines partial signatures, says that all
- * have finished. Every seat checks every word of it: the worst that a table can do is stop.
+ * The state machine of the ceremony relay (the "table"), which forwards messages between the participants and keeps the transcript. When the {@link Board} shows that it is its turn, it opens the ceremony, publishes the roster, combines partial signatures or announces the end. Participants verify all its messages, so a malicious relay can only stop the ceremony.
  *
- * <p>Secrets: the temporary administrator's key, inside its signer; worth nothing after the end.
+ * <p>Secrets: the temporary administrator's key, inside its signer; worthless after the ceremony.
  */
 public final class TableCore {
   private final Plan plan;
@@ -27,15 +25,14 @@ public final class TableCore {
   private final IdentitySigner administrator;
 
   /**
-   * @param administrator the temporary administrator's key (M10), P-256, made for this ceremony and
-   *     destroyed after it; stays its owner's
+   * @param administrator the temporary administrator's P-256 key, generated for this ceremony and destroyed after it; the caller keeps ownership
    */
   public TableCore(Plan plan, IdentitySigner administrator) {
     this(Board.of(plan), administrator);
   }
 
   /**
-   * @param empty board with which others of this process begin, too
+   * @param empty an empty board, shared with the participants in this process
    */
   public TableCore(Board empty, IdentitySigner administrator) {
     this.plan = empty.plan();
@@ -44,11 +41,9 @@ public final class TableCore {
   }
 
   /**
-   * Begins, or goes on after a restart.
-   *
-   * @param lines of the transcript; empty at first. A last line that was cut short by a crash is
-   *     left out by the caller, and from the file
-   * @throws CeremonyException if the transcript is not this ceremony's or was changed
+   * Starts the relay, or resumes it after a restart.
+   * @param lines the transcript so far; empty on the first start. The caller removes a last line that a crash truncated, here and in the file
+   * @throws CeremonyException if the transcript was altered or belongs to another ceremony
    */
   public TableStep begin(List<String> lines) {
     Transcript transcript = Transcript.of(plan);
@@ -83,7 +78,8 @@ public final class TableCore {
 
   private TableStep abort(TableStep step, String reason) {
     if (step.state().board().outcome().filter(made -> !made.isHeld()).isPresent()) {
-      // Nobody can be told any more; but without the missing word the ring does not get the keys.
+      // It is too late to announce an abort, but without the missing confirmation the keys are not
+      // added.
       return step.effect(new TableEffect.Stop(new Fault("ceremony:aborted", "", reason)));
     }
     try {
@@ -103,7 +99,9 @@ public final class TableCore {
             new Fault(refused.check(), "", String.valueOf(refused.getMessage()))));
   }
 
-  /** Says what it is the table's turn to say, as long as it is. */
+  /**
+   * Sends the relay's own messages for as long as it is its turn.
+   */
   private TableStep advance(TableStep step) {
     Board board = step.state().board();
     if (board.fault().isPresent()) {

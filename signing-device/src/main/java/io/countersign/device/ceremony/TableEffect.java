@@ -2,23 +2,30 @@ package io.countersign.device.ceremony;
 
 import io.countersign.protocol.ceremony.Fault;
 
-/** What a {@link TableCore} wants done, in order: each is done before the next begins. */
+/**
+ * An action requested by the ceremony relay's {@link TableCore}. Each must finish before the next starts.
+ */
 public sealed interface TableEffect {
 
   /**
-   * Append a line to the transcript and sync it, and only then pass the message on to every seat.
-   *
-   * @param line of the transcript, without its end
+   * Appends and syncs a transcript line, and only then forwards the message to all participants.
+   * @param line the transcript line, without a line terminator
    * @param text compact JWS
    */
   record Append(String line, String text) implements TableEffect {}
 
-  /** Tell whoever sent it that a message was not taken, and why. Nothing was changed (I8). */
+  /**
+   * Tells the sender why its message was rejected. The state is unchanged (I8).
+   */
   record Refuse(Fault fault) implements TableEffect {}
 
-  /** The ceremony has stopped. Messages are still passed on to who connects. */
+  /**
+   * Reports that the ceremony failed. Participants that connect later still get the messages.
+   */
   record Stop(Fault fault) implements TableEffect {}
 
-  /** All parties are installed: destroy the temporary administrator's key. */
+  /**
+   * Destroys the temporary administrator's key: all parties have installed the outcome.
+   */
   record Finish() implements TableEffect {}
 }

@@ -1,15 +1,18 @@
 package io.countersign.device.ceremony;
 
-/** What happens to a {@link TableCore}. */
+/**
+ * An input of the ceremony relay's {@link TableCore}.
+ */
 public sealed interface TableInput {
 
   /**
-   * A message came from a seat, whatever the connection: signatures say whose it is.
-   *
-   * @param text compact JWS, as it came
+   * A message from a participant, identified by its signature and not by the connection.
+   * @param text compact JWS, as received
    */
   record Heard(String text) implements TableInput {}
 
-  /** The table's person ends the ceremony. */
+  /**
+   * The cancellation of the ceremony by the relay's operator.
+   */
   record Abort(String reason) implements TableInput {}
 }

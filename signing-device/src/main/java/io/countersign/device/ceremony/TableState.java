@@ -4,15 +4,21 @@ import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.Transcript;
 import java.util.List;
 
-/** What the table knows. Immutable; no secrets. */
+/**
+ * The state of the ceremony relay. Immutable; contains no secrets.
+ */
 public record TableState(Board board, Transcript transcript) {
 
-  /** All messages of the transcript in their order: what a seat that connects is sent. */
+  /**
+   * Returns all messages of the transcript in order, as sent to a participant that connects.
+   */
   public List<String> texts() {
     return board.texts();
   }
 
-  /** For people: whose turn it is, such as {@code hello of amber, birch}; else how it ended. */
+  /**
+   * Describes for operators whose turn it is, such as {@code hello of amber, birch}, or how the ceremony ended.
+   */
   public String waitingFor() {
     return board
         .stage()

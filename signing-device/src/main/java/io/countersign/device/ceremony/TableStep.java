@@ -3,7 +3,9 @@ package io.countersign.device.ceremony;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One step of the table: what it knows now, and what is to be done, in order. Immutable. */
+/**
+ * The result of one input to the relay: its next state and its effects, in order. Immutable.
+ */
 public record TableStep(TableState state, List<TableEffect> effects) {
   public TableStep {
     effects = List.copyOf(effects);

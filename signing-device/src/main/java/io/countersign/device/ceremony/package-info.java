@@ -1,11 +1,11 @@
 /**
- * The parties of a ceremony as pure state machines (M9 to M14): {@link
- * io.countersign.device.ceremony.SeatCore}, which every party of the ring is, and {@link
- * io.countersign.device.ceremony.TableCore}, which passes messages on and keeps the transcript.
- *
- * <p>They know neither clock, disk nor network: what happens is an input, what is to be done an
- * effect. {@link io.countersign.device.ceremony.SeatWorker} carries out what takes a secret or long
- * arithmetic. The messages are in {@code io.countersign.protocol.ceremony}.
+ * The parties of a key ceremony, as pure state machines without clock, disk or network.
+ * <ul>
+ * <li>{@link io.countersign.device.ceremony.SeatCore} is a participant ("seat"). Every party of the ring runs one.
+ * <li>{@link io.countersign.device.ceremony.TableCore} is the relay ("table"), which forwards messages and keeps the transcript.
+ * <li>{@link io.countersign.device.ceremony.SeatWorker} runs the tasks that need secrets: {@code LeadDealing} deals the keys, and {@code ShareTaking} verifies and stores a device's shares.
+ * </ul>
+ * <p>The messages are in {@code io.countersign.protocol.ceremony}.
  */
 @NullMarked
 package io.countersign.device.ceremony;

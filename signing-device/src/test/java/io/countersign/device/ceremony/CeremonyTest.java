@@ -25,7 +25,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One honest ceremony, from the first hello to a ring whose devices hold their shares. */
+/**
+ * Tests an honest ceremony, from the first hello to a ring whose devices hold their shares.
+ */
 class CeremonyTest {
   @TempDir Path folder;
 
@@ -54,7 +56,9 @@ class CeremonyTest {
     assertThat(report.proven()).hasSize(9);
   }
 
-  /** M30: so no device of another owner ever knows his key whole. */
+  /**
+   * This way no other owner's device ever sees the whole key.
+   */
   @Test
   void aKeyIsDealtByTheDeviceThatItsOwnerChose() {
     Simulation run = new Simulation(Fixture.withTwoLeads(), folder, 2).run();
@@ -65,7 +69,9 @@ class CeremonyTest {
         .anyMatch(sentence -> sentence.startsWith("birch dealt main (2-of-3, RSA-2048);"));
   }
 
-  /** M13, M14: any X.509 verifier accepts them under the swa key's certificate. */
+  /**
+   * Checks that a standard X.509 verifier accepts the certificates under the admin key's.
+   */
   private static void checkCertificates(Outcome outcome) {
     assertThat(outcome.certificates()).hasSize(1 + 3 + 6);
     X509Certificate swa = certificate(outcome, "swa");

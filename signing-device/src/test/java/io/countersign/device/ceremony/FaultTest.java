@@ -35,7 +35,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever does wrong is named by check and name, and the run stops before anything is valid. */
+/**
+ * Tests that a violation is reported with its check code and culprit, and stops the ceremony before anything is valid.
+ */
 class FaultTest {
   @TempDir Path folder;
   private Simulation run;
@@ -55,7 +57,6 @@ class FaultTest {
     assertProven(true);
   }
 
-  /** M20 */
   @Test
   void namesTheDeviceThatNoApprovedManufacturerCertifies() {
     run = new Simulation(Fixture.certified(), folder, 3);
@@ -121,7 +122,9 @@ class FaultTest {
         hello.made());
   }
 
-  /** What one lead may deal is the plan's word. */
+  /**
+   * The plan decides which keys a lead may deal.
+   */
   @Test
   void namesTheLeadThatDealsAnotherLeadsKey() {
     run = new Simulation(Fixture.withTwoLeads(), folder, 3);
@@ -172,7 +175,9 @@ class FaultTest {
     assertThat(run.stopped().orElseThrow().detail()).contains("birch").contains("share:value");
   }
 
-  /** Birch gets its share of another dealing of the same primes, sealed and described rightly. */
+  /**
+   * Gives birch a well-formed share from another dealing of the same primes.
+   */
   private CeremonyMessage wrongShare(CeremonyMessage message) {
     if (!(message instanceof Dealt dealt)) {
       return message;
@@ -241,7 +246,9 @@ class FaultTest {
     assertProven(true);
   }
 
-  /** The partial signature of one output in the place of another's: in the group, and wrong. */
+  /**
+   * Swaps in the partial signature of another output: a valid group element, but wrong.
+   */
   private static Partials wrong(Partials partials) {
     Part first = partials.parts().get(0);
     Part second = partials.parts().get(1);
@@ -272,7 +279,9 @@ class FaultTest {
     assertProven(true);
   }
 
-  /** What anybody can see for himself is told from one party's word. */
+  /**
+   * Asserts whether the fault is publicly verifiable or only one party's claim.
+   */
   private void assertProven(boolean proven) {
     assertThat(TranscriptCheck.check(run.plan, run.lines).proven())
         .as(run.waitingFor())

@@ -54,7 +54,7 @@ final class Fixture {
   }
 
   /**
-   * @param modes of the key for documents
+   * @param modes signing modes of the document key
    */
   static Plan plan(List<String> modes) {
     List<Plan.Seat> seats = new ArrayList<>();
@@ -79,7 +79,9 @@ final class Fixture {
         List.of(key("swa", "admin", List.of("parallel")), key("main", "document", modes)));
   }
 
-  /** The same with a party of every role that there is. */
+  /**
+   * Returns a plan with a party of every role.
+   */
   static Plan everyRole() {
     Plan small = plan();
     List<Plan.Seat> seats = new ArrayList<>();
@@ -107,14 +109,18 @@ final class Fixture {
         List.of());
   }
 
-  /** The same for devices that one manufacturer made. */
+  /**
+   * Returns a plan for devices certified by one manufacturer.
+   */
   static Plan certified() {
     String certificate = HexFormat.of().formatHex(keys("acme").tls());
     return with(
         plan().keys(), new Plan.Manufacturer("acme", certificate, List.of("HSM 2"), List.of()));
   }
 
-  /** The same, but that birch deals the key for documents. */
+  /**
+   * Returns a plan in which birch deals the document key.
+   */
   static Plan withTwoLeads() {
     PlanKey main = plan().key("main");
     return with(
@@ -133,7 +139,9 @@ final class Fixture {
                 PlanKey.Existing.NONE)));
   }
 
-  /** Birch deals one more key for documents to a ring that exists (M26). */
+  /**
+   * Returns a plan in which birch adds a document key to an existing ring.
+   */
   static Plan further() {
     Plan ring = plan();
     HexFormat hex = HexFormat.of();

@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** M26: the devices of a ring that exists get shares of a further key. */
+/**
+ * Tests the ceremony that adds a key to an existing ring.
+ */
 class FurtherKeysTest {
   @TempDir Path folder;
 
@@ -68,7 +70,9 @@ class FurtherKeysTest {
         .noneMatch(one -> one.contains("the swa key signed"));
   }
 
-  /** It may say the right thing yet; nothing else could be said any more. */
+  /**
+   * The device may still send a correct message, and it is too late for an objection.
+   */
   @Test
   void aDeviceThatSignsSomethingElseForItsSharesIsNotHeard() {
     Simulation run = new Simulation(Fixture.further(), folder, 8).run();
@@ -104,7 +108,7 @@ class FurtherKeysTest {
             refuse -> assertThat(refuse.fault().who()).isEqualTo(good.from()));
     TableStep finished = table.step(waiting, new TableInput.Heard(good.text()));
     assertThat(finished.effects()).hasAtLeastOneElementOfType(TableEffect.Finish.class);
-    // One device could keep the ring from ever getting another key.
+    // Otherwise one device could keep the ring from ever adding a key.
     TableInput abort = new TableInput.Abort("it is silent");
     assertThat(table.step(waiting, abort).effects())
         .singleElement()
@@ -128,7 +132,9 @@ class FurtherKeysTest {
         .hasSize(1);
   }
 
-  /** Whoever has another key than the ring's record says is not let in, whatever he signs. */
+  /**
+   * A party whose key differs from the configuration record is rejected, whatever it signs.
+   */
   @Test
   void aDeviceWithOtherKeysThanTheRecordHasGetsNoSeat() {
     Simulation run = new Simulation(Fixture.further(), folder, 7);

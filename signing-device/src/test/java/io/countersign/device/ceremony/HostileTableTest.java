@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A table that lies can stop the ceremony, and nothing else. */
+/**
+ * Tests that a malicious relay can stop the ceremony but do nothing else.
+ */
 class HostileTableTest {
   /** Order of P-256. */
   private static final BigInteger ORDER =
@@ -49,7 +51,9 @@ class HostileTableTest {
         .noneMatch(seat -> seat.said().stream().anyMatch(text -> isOf(Kind.REVEAL, text)));
   }
 
-  /** Birch sees another octet string in the roster; its agreement to that is passed on to amber. */
+  /**
+   * Shows birch a different roster, and forwards its agreement to amber.
+   */
   private String otherRoster(String seat, String text) {
     Said said = Said.read(text);
     if (seat.equals("birch") && said.kind() == Kind.HELLO && said.from().equals("cobalt")) {
@@ -110,7 +114,9 @@ class HostileTableTest {
         signed.v(), signed.ceremony(), signed.from(), signed.roster(), signed.round(), signatures);
   }
 
-  /** A device that has not checked its share must not seem to hold it. */
+  /**
+   * A device that has not verified its share must not appear to hold it.
+   */
   @Test
   void cannotSpeakInTheNameOfADevice() {
     run.shown =
@@ -151,7 +157,9 @@ class HostileTableTest {
         .containsExactly(new SeatEffect.Say(Said.say(setup.hello(), setup.identity()).text()));
   }
 
-  /** To birch a stranger with its name is shown, from the first moment on. */
+  /**
+   * Shows birch an impostor with its name from the start.
+   */
   private String withAnotherBirch(String seat, String text) {
     Said said = Said.read(text);
     if (seat.equals("birch") && said.kind() == Kind.HELLO && said.from().equals("birch")) {

@@ -19,7 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whoever dies, whenever, and whatever the network does: one ring, the same for all. */
+/**
+ * Tests that all parties end with the same ring despite crashes and network faults.
+ */
 class RestartTest {
   @TempDir Path folder;
 
@@ -33,18 +35,21 @@ class RestartTest {
     run.run();
 
     assertFinished(run);
-    // Keys are there before; hello, agreed, installed, said so.
+    // Keys exist beforehand. The steps: hello, agreed, installation, confirmation.
     for (String party : List.of("hub", "agents", "clerk", "amber-server", "pulse", "moon")) {
       assertThat(deaths.get(party)).as(party).containsExactly(1, 2, 3, 4);
     }
-    // Besides: seed, shares, holds, forgotten, two rounds; work twice. The lead: dealt, erased.
+    // Devices add: seed, shares, holds, forget, two rounds, two tasks. The lead adds: dealt,
+    // erased.
     assertThat(deaths.get("birch")).contains(5, 6, 7, 8, 9, 10, 11, 12);
     assertThat(deaths.get("amber")).contains(5, 6, 7, 8, 9, 10, 11, 12);
     // One for each message that it records.
     assertThat(deaths.get("table")).hasSize(run.lines.size());
   }
 
-  /** Whenever the table dies and a person ends it then: nobody gets anything, or all have all. */
+  /**
+   * If the relay crashes at any point and is then aborted, all parties install the ring or none.
+   */
   @ParameterizedTest
   @EnumSource(
       value = Kind.class,

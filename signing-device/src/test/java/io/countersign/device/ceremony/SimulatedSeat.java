@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * One seat with its disk, which can be killed after each durable step and is started again then.
+ * A ceremony participant with its disk, which can be killed and restarted after each durable step.
  */
 final class SimulatedSeat {
   private static final ScryptCost CHEAP = new ScryptCost(14, 8, 1);
@@ -97,7 +97,9 @@ final class SimulatedSeat {
     carryOut(core.step(state, input));
   }
 
-  /** Something that this life waits for; another does not hear of it. */
+  /**
+   * Schedules an event that is dropped if the participant restarts first.
+   */
   private void soon(Runnable event) {
     int now = life;
     simulation.soon(
@@ -121,7 +123,9 @@ final class SimulatedSeat {
     }
   }
 
-  /** Whether something became durable. */
+  /**
+   * Carries out an effect, and returns true if it made something durable.
+   */
   private boolean carryOut(SeatEffect effect) {
     if (effect instanceof SeatEffect.Say say) {
       said.add(say.text());
@@ -154,7 +158,7 @@ final class SimulatedSeat {
 
   private void work(SeatTask task) {
     if (isOver() || state.objection().isPresent()) {
-      return; // What it needs is destroyed already.
+      return; // The task's secrets are already destroyed.
     }
     SeatInput result = run(task);
     if (!worked.contains(task.toString())) {
@@ -189,7 +193,9 @@ final class SimulatedSeat {
     }
   }
 
-  /** How many steps of it became durable. */
+  /**
+   * Returns the number of durable steps so far.
+   */
   int steps() {
     return steps;
   }
@@ -206,13 +212,17 @@ final class SimulatedSeat {
     return finished;
   }
 
-  /** The public key under which shares travel to it. */
+  /**
+   * Returns the public key under which its shares are encrypted in transit.
+   */
   byte[] ceremonyKey() {
     Board board = state.board();
     return HexFormat.of().parseHex(board.members().orElseThrow().of(name).hello().ceremonyKey());
   }
 
-  /** What it found itself, whether or not the table records that. */
+  /**
+   * Returns its own objection, whether or not the relay recorded it.
+   */
   Optional<Fault> objection() {
     return state.objection();
   }

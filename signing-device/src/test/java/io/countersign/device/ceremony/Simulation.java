@@ -20,11 +20,12 @@ import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 
 /**
- * All seats and the table of one ceremony in one thread, joined by a network that reorders, drops
- * and repeats messages as a seed says. When nothing is under way any more, all connect anew.
+ * A single-threaded ceremony over a seeded network that reorders, drops and duplicates messages. All participants reconnect whenever the network is idle.
  */
 final class Simulation {
-  /** So many connections in a row without anything new: nothing will come any more. */
+  /**
+   * Number of reconnections without progress after which the run ends.
+   */
   private static final int IDLE_MOST = 30;
 
   final Plan plan;
@@ -40,19 +41,29 @@ final class Simulation {
   private Optional<Fault> tableStopped = Optional.empty();
   private boolean tableFinished;
 
-  /** Whether a party dies after its n-th durable step; counts from 1. */
+  /**
+   * Decides if a party crashes after its n-th durable step, counted from 1.
+   */
   BiPredicate<String, Integer> dies = (party, step) -> false;
 
-  /** How likely a message is lost, and how likely it comes twice. */
+  /**
+   * Probability that a message is lost, and also that it is duplicated.
+   */
   double trouble;
 
-  /** What a party's worker says in its place. */
+  /**
+   * Functions that falsify the output of a party's worker.
+   */
   final Map<String, UnaryOperator<CeremonyMessage>> liars = new LinkedHashMap<>();
 
-  /** What a party says first in the place of the truth. */
+  /**
+   * Functions that falsify a party's hello.
+   */
   final Map<String, UnaryOperator<CeremonyMessage.Hello>> hellos = new LinkedHashMap<>();
 
-  /** What a hostile table shows a seat in the place of a message. */
+  /**
+   * A function that falsifies the messages that the relay shows a participant.
+   */
   BinaryOperator<String> shown = (seat, text) -> text;
 
   private int tableSteps;
@@ -102,12 +113,16 @@ final class Simulation {
     }
   }
 
-  /** Speaks as the table, with the table's key. */
+  /**
+   * Signs a message with the relay's key.
+   */
   String sayAsTable(CeremonyMessage message) {
     return Said.say(message, administrator).text();
   }
 
-  /** Something happens some time. */
+  /**
+   * Schedules an event at a random point.
+   */
   void soon(Runnable event) {
     underWay.add(event);
   }
@@ -167,7 +182,9 @@ final class Simulation {
     return seat;
   }
 
-  /** Of which kind the table's last record is. */
+  /**
+   * Returns the kind of the last message in the transcript.
+   */
   Kind recorded() {
     return recorded.orElseThrow();
   }
@@ -176,7 +193,9 @@ final class Simulation {
     return tableFinished && seats.values().stream().allMatch(SimulatedSeat::finished);
   }
 
-  /** Why the table stopped. */
+  /**
+   * Returns the fault that stopped the relay.
+   */
   Optional<Fault> stopped() {
     return tableStopped;
   }

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Anybody checks a ceremony afterwards, with nothing but its transcript. */
+/**
+ * Tests that anyone can verify a ceremony from its transcript alone.
+ */
 class TranscriptTest {
   private static Simulation run;
 

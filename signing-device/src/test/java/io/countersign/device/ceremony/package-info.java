@@ -1,4 +1,6 @@
-/** A whole ceremony in one thread: seats, table and a network that does what it likes. */
+/**
+ * Single-threaded tests of whole ceremonies, with participants, relay and an unreliable network.
+ */
 @NullMarked
 package io.countersign.device.ceremony;
 
