@@ -1,18 +1,17 @@
 package io.countersign.device;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
@@ -23,10 +22,6 @@ import java.util.UUID;
  * File access for a share vault. Files are named {@code KEY-FAMILY-ROW-ID.share}, have mode 0600 and are written once. ID is a prefix of the key id, because a key name can be reused. The contents are encrypted, so this class handles no secret.
  */
 final class ShareFiles {
-  private static final FileAttribute<?> OWNER_FILE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-  private static final FileAttribute<?> OWNER_FOLDER =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final Set<PosixFilePermission> OWNER =
       EnumSet.of(
           PosixFilePermission.OWNER_READ,
@@ -70,7 +65,7 @@ final class ShareFiles {
           overwrite(file);
         }
         Files.delete(file);
-        syncFolder(folder);
+        DurableFiles.syncDirectory(folder);
       }
     }
   }
@@ -92,11 +87,7 @@ final class ShareFiles {
 
   private static void overwrite(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(channel.size(), OCTETS_MAX));
-      while (zeros.hasRemaining()) {
-        channel.write(zeros);
-      }
-      channel.force(true);
+      DurableFiles.writeAndSync(channel, new byte[(int) Math.min(channel.size(), OCTETS_MAX)]);
     }
   }
 
@@ -105,8 +96,8 @@ final class ShareFiles {
    */
   void createFolder() throws IOException {
     if (!Files.isDirectory(folder)) {
-      Files.createDirectory(folder, OWNER_FOLDER);
-      syncFolder(folder.resolve(".."));
+      Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
+      DurableFiles.syncDirectory(folder.resolve(".."));
     }
   }
 
@@ -127,22 +118,12 @@ final class ShareFiles {
   void write(Path file, byte[] sealed) throws IOException {
     Path temporary = folder.resolve(".share-" + UUID.randomUUID());
     try {
-      try (FileChannel channel =
-          FileChannel.open(
-              temporary,
-              Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              OWNER_FILE)) {
-        ByteBuffer octets = ByteBuffer.wrap(sealed);
-        while (octets.hasRemaining()) {
-          channel.write(octets);
-        }
-        channel.force(true);
-      }
+      DurableFiles.create(temporary, sealed);
       Files.createLink(file, temporary);
     } finally {
       Files.deleteIfExists(temporary);
     }
-    syncFolder(folder);
+    DurableFiles.syncDirectory(folder);
   }
 
   /**
@@ -169,9 +150,4 @@ final class ShareFiles {
     return Files.readAllBytes(file);
   }
 
-  private static void syncFolder(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
 }

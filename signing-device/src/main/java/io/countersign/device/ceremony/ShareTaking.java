@@ -1,5 +1,6 @@
 package io.countersign.device.ceremony;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.ceremony.CeremonyMessage;
@@ -24,7 +25,6 @@ import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -86,8 +86,7 @@ final class ShareTaking {
         write(part, key, own, vault);
       }
     }
-    Files.move(part, places.shares(), StandardCopyOption.ATOMIC_MOVE);
-    Durable.sync(places.shares().toAbsolutePath().resolveSibling("."));
+    DurableFiles.move(part, places.shares());
   }
 
   /**
