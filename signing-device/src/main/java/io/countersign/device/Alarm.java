@@ -1,6 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -20,34 +19,12 @@ public record Alarm(
     Duration within,
     String action) {
 
-  /**
-   * Creates the alarm for a threat rule that fired.
-   */
-  static Alarm of(String device, ThreatRule rule) {
-    Severity severity =
-        switch (rule.action()) {
-          case RECORD, ALARM -> rule.event().severity();
-          case DISARM, ERASE -> Severity.CRITICAL;
-        };
-    return new Alarm(
-        device, rule.event(), severity, rule.count(), rule.within(), rule.action().label());
-  }
+ 
 
-  /**
-   * Creates a critical alarm for a single event, independent of any rule.
-   */
-  static Alarm of(String device, ThreatEvent event, String action) {
-    return new Alarm(device, event, Severity.CRITICAL, 1, Duration.ZERO, action);
-  }
 
-  /**
-   * Formats the alarm as one line for the operator log.
-   */
-  String text() {
-    return within.isZero()
-        ? "%s: %s: %s (%s)".formatted(device, event.label(), action, severity.label())
-        : "%s: %s came %d times within %s: %s (%s)"
-            .formatted(
-                device, event.label(), count, Durations.text(within), action, severity.label());
-  }
+ 
+
+
+ 
+
 }

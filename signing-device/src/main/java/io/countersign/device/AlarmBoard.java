@@ -1,5 +1,7 @@
 package io.countersign.device;
 
+import java.time.Duration;
+import io.countersign.protocol.time.internal.Durations;
 import io.countersign.protocol.wire.DeviceProtocol.AlarmCount;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,16 +26,46 @@ final class AlarmBoard {
     }
   }
 
-  void raise(Alarm alarm) {
+  private void raise(Alarm alarm) {
     AtomicLong count = counts.get(alarm.event());
     if (count != null) {
       count.incrementAndGet();
     }
     sink.raise(alarm);
-    LOG.error("ALARM: {}", alarm.text());
+    LOG.error("ALARM: {}", text(alarm));
   }
 
-  /**
+ 
+
+
+ /**
+   * Raises the alarm for a threat rule that fired.
+   */
+  void raise(String device, ThreatRule rule) {
+    Severity severity =
+        switch (rule.action()) {
+          case RECORD, ALARM -> rule.event().severity();
+          case DISARM, ERASE -> Severity.CRITICAL;
+        };
+    raise(new Alarm(
+        device, rule.event(), severity, rule.count(), rule.within(), rule.action().label()));
+  } /**
+   * Raises a critical alarm for a single event, independent of any rule.
+   */
+  void raise(String device, ThreatEvent event, String action) {
+    raise(new Alarm(device, event, Severity.CRITICAL, 1, Duration.ZERO, action));
+  } /**
+   * Formats the alarm as one line for the operator log.
+   */
+  private static String text(Alarm alarm) {
+    return alarm.within().isZero()
+        ? "%s: %s: %s (%s)".formatted(alarm.device(), alarm.event().label(), alarm.action(), alarm.severity().label())
+        : "%s: %s came %d times within %s: %s (%s)"
+            .formatted(
+                alarm.device(), alarm.event().label(), alarm.count(), Durations.text(alarm.within()), alarm.action(), alarm.severity().label());
+  }
+
+ /**
    * Returns the number of alarms per event since this process started.
    */
   List<AlarmCount> counts() {

@@ -101,7 +101,7 @@ final class DeviceFront {
     this.intake = intake;
     this.places = new Places(setup.ring(), "in work");
     this.lockOuts = new LockOuts(setup.limits().lockOut());
-    lockOuts.recall(setup.log().lockOuts(), setup.clock().instant(), monotonic());
+    lockOuts.recall(setup.log().lockOuts().senders(), setup.clock().instant(), monotonic());
     this.core = core;
     this.opener = opener;
     this.sealer =

@@ -232,7 +232,7 @@ final class DeviceGuard {
       }
     }
     if (rule.action() != ThreatRule.Action.RECORD) {
-      gate.alarms().raise(Alarm.of(setup.device(), rule));
+      gate.alarms().raise(setup.device(), rule);
     }
     append(rule.entry());
   }
@@ -241,7 +241,7 @@ final class DeviceGuard {
    * Raises the alarm for an erasure, whatever the threat rules say.
    */
   private void alarmErased(ThreatEvent event) {
-    gate.alarms().raise(Alarm.of(setup.device(), event, "erase"));
+    gate.alarms().raise(setup.device(), event, "erase");
   }
 
   private void append(LogEntry entry) {

@@ -41,6 +41,8 @@ final class DeviceRecords {
   static final String BAD_MESSAGE = "bad-message";
   static final String LOCKED_OUT = "sender-locked-out";
   static final String OMITTED = "notices-omitted";
+  static final String THREAT = "threat";
+  static final String ERASED = "node-guard-erased";
 
   private static final int REQUEST_OCTETS = 32;
 

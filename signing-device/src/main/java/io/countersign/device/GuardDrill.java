@@ -97,7 +97,7 @@ public final class GuardDrill {
                   DispatcherSelector.fromConfig(GuardedDevice.GUARD_DISPATCHER));
           context.watch(watcher);
           return Behaviors.receive(Void.class)
-              .onSignal(ChildFailed.class, GuardedDevice::failed)
+              .onSignal(ChildFailed.class, Door::failed)
               .build();
         });
   }

@@ -75,7 +75,7 @@ final class GuardGate implements Gate {
    */
   @Override
   public void halted(String device) {
-    alarms.raise(Alarm.of(device, ThreatEvent.LOG_UNWRITABLE, "halt"));
+    alarms.raise(device, ThreatEvent.LOG_UNWRITABLE, "halt");
   }
 
   @Override

@@ -1,14 +1,11 @@
 package io.countersign.device;
 
 import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.guard.Heartbeat;
-import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Repairs the guard's entries in the audit log after an interrupted erasure (I7).
  */
 public final class GuardRecords {
-  static final String ERASED = "node-guard-erased";
+  
 
   private GuardRecords() {}
 
@@ -36,28 +33,14 @@ public final class GuardRecords {
             folder,
             DeviceLog.owner(device, identity),
             clock,
-            record -> said.compareAndSet(false, record.kind().equals(ERASED)))) {
+            record -> said.compareAndSet(false, record.kind().equals(DeviceRecords.ERASED)))) {
       if (!said.get()) {
-        log.commit(List.of(LogEntry.of(ERASED, Map.of("interrupted", true))));
+        log.commit(List.of(LogEntry.of(DeviceRecords.ERASED, Map.of("interrupted", true))));
       }
     }
     return !said.get();
   }
 
-  /**
-   * @param kind {@code node-guard-armed}, {@code node-guard-disarmed} or {@code node-guard-erased}
-   */
-  static LogEntry entry(String kind, Heartbeat heartbeat, Heartbeat.State state, Reading now) {
-    Duration silence =
-        kind.equals(ERASED) ? heartbeat.runningSilence(state, now) : heartbeat.silence(state, now);
-    return LogEntry.of(
-        kind,
-        Map.of(
-            "silenceMillis",
-            silence.toMillis(),
-            "need",
-            heartbeat.policy().need(),
-            "sources",
-            heartbeat.policy().sources()));
-  }
+ 
+
 }

@@ -40,15 +40,9 @@ public final class GuardedDevice {
                     guarded.tell(message);
                     return Behaviors.same();
                   })
-              .onSignal(ChildFailed.class, GuardedDevice::failed)
+              .onSignal(ChildFailed.class, Door::failed)
               .build();
         });
   }
 
-  static <T> Behavior<T> failed(ChildFailed failed) {
-    if (failed.cause() instanceof RuntimeException cause) {
-      throw cause;
-    }
-    throw new IllegalStateException("a part of the device failed", failed.cause());
-  }
 }

@@ -139,10 +139,21 @@ final class HeartbeatKeeper {
     return heartbeat.mark(state, now);
   }
 
-  /**
-   * Builds the log entry for arming, disarming or erasure, with the silence and the policy.
-   */
+ 
+
+
+  /** Builds the log entry for arming, disarming or erasure, with the silence and the policy. */
   LogEntry entry(String kind, Reading now) {
-    return GuardRecords.entry(kind, heartbeat, state, now);
+    Duration silence =
+        kind.equals(DeviceRecords.ERASED) ? heartbeat.runningSilence(state, now) : heartbeat.silence(state, now);
+    return LogEntry.of(
+        kind,
+        Map.of(
+            "silenceMillis",
+            silence.toMillis(),
+            "need",
+            heartbeat.policy().need(),
+            "sources",
+            heartbeat.policy().sources()));
   }
 }

@@ -8,20 +8,8 @@ import io.countersign.protocol.thresholdrsa.PublicRecord;
  */
 @FunctionalInterface
 interface Holdings {
-  /** Of a device with this vault that finds its shares there. */
-  static Holdings of(ShareVault vault, ShareSource shares) {
-    return new Holdings() {
-      @Override
-      public boolean isUsable(KeyId keyId) {
-        return vault.held(keyId).isPresent();
-      }
+ 
 
-      @Override
-      public boolean isAtRest(String key, PublicRecord record) {
-        return shares.has(key, record);
-      }
-    };
-  }
 
   /**
    * Returns true if a verified share of the key is loaded and ready for signing.

@@ -132,4 +132,9 @@ final class LineToDevice {
       onLink = null;
     }
   }
+
+  /** Returns the name of the device that a message server serves. */
+  static String deviceOf(MessageServerSetup setup) {
+    return setup.ring().servedBy(setup.ring().party(setup.name()).orElseThrow()).name();
+  }
 }

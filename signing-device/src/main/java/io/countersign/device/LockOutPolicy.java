@@ -38,14 +38,6 @@ public record LockOutPolicy(int failures, Duration within, Duration first, Durat
     }
   }
 
-  /**
-   * Returns the duration of a lock-out that follows {@code times} earlier ones.
-   */
-  Duration length(int times) {
-    Duration length = first;
-    for (int i = 0; i < times && length.compareTo(most) < 0; i++) {
-      length = length.multipliedBy(2);
-    }
-    return length.compareTo(most) > 0 ? most : length;
-  }
+ 
+
 }

@@ -25,6 +25,21 @@ final class LockOuts {
     private Duration last = Duration.ofSeconds(Long.MIN_VALUE);
   }
 
+   /**
+   * A sender's latest lock-out.
+   * @param times number of lock-outs so far
+   * @param at its start
+   */
+  record Kept(int times, Instant at, Duration length) {
+    /**
+     * Returns the remaining time, capped at the full length in case the clock was set back.
+     */
+    Duration left(Instant now) {
+      Duration left = Duration.between(now, at.plus(length));
+      return left.compareTo(length) > 0 ? length : left;
+    }
+  }
+
   LockOuts(LockOutPolicy policy) {
     this.policy = policy;
   }
@@ -33,12 +48,11 @@ final class LockOuts {
    * Restores the lock-outs of earlier incarnations.
    * @param wall the current time on the clock that the log uses
    */
-  void recall(LockOutMemory memory, Instant wall, Duration now) {
+  void recall(Map<String, Kept> logged, Instant wall, Duration now) {
     if (policy.failures() == 0) {
       return;
     }
-    memory
-        .senders()
+    logged
         .forEach(
             (name, kept) -> {
               Sender sender = new Sender();
@@ -69,7 +83,7 @@ final class LockOuts {
       return Optional.empty();
     }
     sender.failures.clear();
-    sender.until = now.plus(policy.length(sender.times));
+    sender.until = now.plus(length(sender.times));
     sender.last = sender.until;
     sender.times++;
     return Optional.of(shown(name, sender, now));
@@ -117,5 +131,16 @@ final class LockOuts {
 
   private static boolean isOver(Duration since, Duration span, Duration now) {
     return now.compareTo(since.plus(span)) >= 0;
+  }
+
+ /**
+   * Returns the duration of a lock-out that follows {@code times} earlier ones.
+   */
+  private Duration length(int times) {
+    Duration length = policy.first();
+    for (int i = 0; i < times && length.compareTo(policy.most()) < 0; i++) {
+      length = length.multipliedBy(2);
+    }
+    return length.compareTo(policy.most()) > 0 ? policy.most() : length;
   }
 }

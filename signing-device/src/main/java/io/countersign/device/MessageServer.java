@@ -103,9 +103,9 @@ public final class MessageServer {
     this.setup = setup;
     this.opener = opener;
     this.intake = intake;
-    this.device = setup.device();
+    this.device = LineToDevice.deviceOf(setup);
     this.lockOuts = new LockOuts(setup.limits().lockOut());
-    lockOuts.recall(setup.lockOuts(), setup.clock().instant(), monotonic());
+    lockOuts.recall(setup.lockOuts().senders(), setup.clock().instant(), monotonic());
     context.setLoggerName(MessageServer.class);
     this.log = new ServerRecords(setup, context::getLog);
     this.line = new LineToDevice(setup.link(), setup.ring(), setup.limits());

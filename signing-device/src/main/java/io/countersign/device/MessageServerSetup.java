@@ -60,12 +60,8 @@ public record MessageServerSetup(
     }
   }
 
-  /**
-   * Returns the name of the device that it serves.
-   */
-  String device() {
-    return ring.servedBy(ring.party(name).orElseThrow()).name();
-  }
+ 
+
 
   @Override
   public String toString() {

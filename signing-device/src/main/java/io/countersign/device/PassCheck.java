@@ -41,7 +41,7 @@ final class PassCheck {
     this.setup = setup;
     this.lockOuts = lockOuts;
     this.line = line;
-    this.device = setup.device();
+    this.device = LineToDevice.deviceOf(setup);
   }
 
   /**

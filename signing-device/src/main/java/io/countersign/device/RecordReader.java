@@ -33,7 +33,7 @@ final class RecordReader {
           DeviceRecords.BAD_MESSAGE,
           DeviceRecords.OMITTED,
           DeviceRecords.LOCKED_OUT,
-          ThreatRule.KIND,
+          DeviceRecords.THREAT,
           HeadWitness.WITNESS,
           HeadWitness.FORK_SEEN);
 

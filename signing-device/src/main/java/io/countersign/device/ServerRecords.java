@@ -39,7 +39,7 @@ final class ServerRecords {
   ServerRecords(MessageServerSetup setup, Supplier<Logger> forOperator) {
     this.queue = new RecordedQueue(GroupCommitter.start(setup.log(), APPENDS_WAITING));
     this.setup = setup;
-    this.device = setup.device();
+    this.device = LineToDevice.deviceOf(setup);
     this.forOperator = forOperator;
   }
 

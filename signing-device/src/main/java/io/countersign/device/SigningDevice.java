@@ -1,5 +1,7 @@
 package io.countersign.device;
 
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -80,7 +82,7 @@ public final class SigningDevice {
         new DeviceCore(
             setup.ring(),
             setup.self(),
-            Holdings.of(setup.vault(), setup.shares()),
+            inventory(setup.vault(), setup.shares()),
             octets -> Octets.of(setup.identity().sign(octets.toByteArray())),
             setup.limits());
     this.compute =
@@ -336,5 +338,20 @@ public final class SigningDevice {
 
   private Instant now() {
     return setup.clock().instant();
+  }
+
+ /** Returns a view of the shares that tells the core only which ones exist. */
+  private static Holdings inventory(ShareVault vault, ShareSource shares) {
+    return new Holdings() {
+      @Override
+      public boolean isUsable(KeyId keyId) {
+        return vault.held(keyId).isPresent();
+      }
+
+      @Override
+      public boolean isAtRest(String key, PublicRecord record) {
+        return shares.has(key, record);
+      }
+    };
   }
 }

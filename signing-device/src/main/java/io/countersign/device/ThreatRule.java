@@ -16,10 +16,7 @@ import java.util.Map;
  */
 public record ThreatRule(
     ThreatEvent event, int count, Duration within, Action action, Duration hold) {
-  /**
-   * Kind of the log entry written when a rule fires.
-   */
-  static final String KIND = "threat";
+  
 
   /**
    * Upper bound of {@link #count}.
@@ -93,7 +90,7 @@ public record ThreatRule(
    */
   LogEntry entry() {
     return LogEntry.of(
-        KIND,
+        DeviceRecords.THREAT,
         Map.of(
             "event",
             event.label(),

@@ -224,7 +224,7 @@ final class VaultKeeper {
   private void endIfDone() {
     if (erasure.becomesDone(marks)) {
       context.pipeToSelf(
-          setup.log().append(List.of(erasure.described(entry(GuardRecords.ERASED)))),
+          setup.log().append(List.of(erasure.described(entry(DeviceRecords.ERASED)))),
           (records, failure) -> new GuardMessage.Dead());
     }
   }

@@ -112,7 +112,7 @@ class LockOutsTest {
   private void restartAfter(int seconds, LogRecord... log) {
     LockOutMemory memory = new LockOutMemory();
     List.of(log).forEach(memory);
-    lockOuts.recall(memory, Instant.EPOCH.plusSeconds(seconds), now);
+    lockOuts.recall(memory.senders(), Instant.EPOCH.plusSeconds(seconds), now);
   }
 
   @Test
@@ -135,7 +135,7 @@ class LockOutsTest {
     LockOuts later = new LockOuts(POLICY);
     LockOutMemory memory = new LockOutMemory();
     memory.accept(lockedOut(2, 20));
-    later.recall(memory, Instant.EPOCH.plusSeconds(56), now);
+    later.recall(memory.senders(), Instant.EPOCH.plusSeconds(56), now);
     later.failed("mallory", now);
     later.failed("mallory", now);
     assertThat(later.failed("mallory", now).orElseThrow().times()).isEqualTo(1);
