@@ -25,7 +25,7 @@ public final class DeviceOnBench {
   private final String name;
   private final ShareVault vault;
   private final DeviceCore core;
-  private final ShareWork work;
+  private final ShareSigner work;
   private final Map<Asked, Heard> known;
   private CoreState state = CoreState.EMPTY;
 
@@ -58,7 +58,7 @@ public final class DeviceOnBench {
             keyId -> vault.held(keyId).isPresent(),
             octets -> Octets.of(identity.sign(octets.toByteArray())),
             DeviceLimits.DEFAULT);
-    this.work = new ShareWork(name, vault, identity, new SecureRandom(), Gate.ALWAYS);
+    this.work = new ShareSigner(name, vault, identity, new SecureRandom(), Gate.ALWAYS);
     this.known = new ConcurrentHashMap<>();
   }
 

@@ -24,7 +24,7 @@ import java.util.Set;
  * @param proof the proof that was sent
  */
 record Attempt(
-    Basis basis,
+    VoteBasis basis,
     boolean released,
     Optional<Place> place,
     Optional<Hop> hop,
@@ -41,7 +41,7 @@ record Attempt(
    * @param ringRecord number of the configuration record being signed; 0 for any other document
    * @param votedAt time of the vote
    */
-  record Basis(
+  record VoteBasis(
       Plan plan,
       HeaderHash header,
       int index,
@@ -58,9 +58,9 @@ record Attempt(
    */
   record Place(int position, Octets earlier) {}
 
-  static Attempt of(DeviceRecord.Voted voted) {
-    Basis basis =
-        new Basis(
+  static Attempt of(DeviceEvent.Voted voted) {
+    VoteBasis basis =
+        new VoteBasis(
             voted.plan(),
             voted.header(),
             voted.index(),
@@ -72,18 +72,18 @@ record Attempt(
     return new Attempt(basis, false, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  Attempt with(DeviceRecord.Act act) {
-    if (act instanceof DeviceRecord.Released) {
+  Attempt with(DeviceEvent.Act act) {
+    if (act instanceof DeviceEvent.Released) {
       return new Attempt(basis, true, place, hop, proof);
     }
-    if (act instanceof DeviceRecord.HopStarted started) {
+    if (act instanceof DeviceEvent.HopStarted started) {
       Place begun = new Place(started.position(), started.earlier());
       return new Attempt(basis, released, Optional.of(begun), hop, proof);
     }
-    if (act instanceof DeviceRecord.HopAnswered answered) {
+    if (act instanceof DeviceEvent.HopAnswered answered) {
       return new Attempt(basis, released, place, Optional.of(answered.hop()), proof);
     }
-    if (act instanceof DeviceRecord.Proved proved) {
+    if (act instanceof DeviceEvent.Proved proved) {
       return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
     }
     return this;

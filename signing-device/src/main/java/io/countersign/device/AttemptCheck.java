@@ -17,12 +17,12 @@ import java.util.Optional;
  */
 final class AttemptCheck {
   private final Ring ring;
-  private final Sessions sessions;
-  private final Holdings holdings;
+  private final SessionHeaders sessions;
+  private final ShareInventory holdings;
 
-  AttemptCheck(Ring ring, Holdings holdings) {
+  AttemptCheck(Ring ring, ShareInventory holdings) {
     this.ring = ring;
-    this.sessions = new Sessions(ring);
+    this.sessions = new SessionHeaders(ring);
     this.holdings = holdings;
   }
 
@@ -39,7 +39,7 @@ final class AttemptCheck {
   /**
    * Looks up the attempt and checks it.
    * @param header H, as given in the message
-   * @throws Refusing {@code attempt:unknown}, {@code header:hash}, {@code header:mode}, {@code request:expired}, {@code request:revoked}, {@code approval:revoked}, {@code approval:expired}, {@code record:other}, {@code share}, {@code header:revoked}
+   * @throws RefusalException {@code attempt:unknown}, {@code header:hash}, {@code header:mode}, {@code request:expired}, {@code request:revoked}, {@code approval:revoked}, {@code approval:expired}, {@code record:other}, {@code share}, {@code header:revoked}
    */
   Known require(
       AttemptLedger ledger,
@@ -53,7 +53,7 @@ final class AttemptCheck {
             .attempt(request, number)
             .orElseThrow(
                 () ->
-                    new Refusing(
+                    new RefusalException(
                         Code.BAD_REQUEST,
                         "attempt:unknown",
                         "this device gave no vote for attempt "
@@ -61,26 +61,26 @@ final class AttemptCheck {
                             + " of request "
                             + request));
     if (!attempt.header().octets().equals(header)) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST, "header:hash", "got " + header + ", voted for " + attempt.header());
     }
     if (!attempt.plan().mode().equals(mode.label())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST,
           "header:mode",
           "the attempt is " + attempt.plan().mode() + ", the message wants " + mode.label());
     }
     SigningRequest asked = ledger.request(request).orElseThrow().request();
     requireValid(asked, now);
-    requireInForce(attempt, asked);
+    requireActive(attempt, asked);
     requireApproved(attempt, asked, now);
-    ledger.requirePromised(attempt.ringRecord(), asked, now);
+    ledger.requireCommitment(attempt.ringRecord(), asked, now);
     return known(request, attempt, asked, mode);
   }
 
   private static void requireValid(SigningRequest request, Instant now) {
     if (now.getEpochSecond() > request.notAfter()) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.EXPIRED,
           "request:expired",
           "was valid until " + Instant.ofEpochSecond(request.notAfter()));
@@ -93,11 +93,11 @@ final class AttemptCheck {
   Optional<Refusal> over(AttemptLedger ledger, Octets request, Attempt attempt) {
     try {
       SigningRequest asked = ledger.request(request).orElseThrow().request();
-      requireInForce(attempt, asked);
+      requireActive(attempt, asked);
       ring.key(asked.key())
-          .ifPresent(key -> sessions.requireInForce(key, attempt.plan().signers()));
+          .ifPresent(key -> sessions.requireActive(key, attempt.plan().signers()));
       return Optional.empty();
-    } catch (Refusing refusing) {
+    } catch (RefusalException refusing) {
       return Optional.of(refusing.refusal());
     }
   }
@@ -105,10 +105,10 @@ final class AttemptCheck {
   /**
    * Rejects the attempt if its requester or an approver was revoked after the vote, or if the configuration record being signed is no longer the next one.
    */
-  private void requireInForce(Attempt attempt, SigningRequest asked) {
+  private void requireActive(Attempt attempt, SigningRequest asked) {
     long record = attempt.ringRecord();
     if (record != 0 && record != ring.sequence() + 1) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.EXPIRED,
           "record:other",
           "record "
@@ -117,12 +117,12 @@ final class AttemptCheck {
               + ring.sequence());
     }
     if (ring.revokes(asked.requester())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.EXPIRED, "request:revoked", "the requester " + asked.requester() + " is revoked");
     }
     for (String name : attempt.basis().approvers()) {
       if (ring.agent(name).filter(ring::revokes).isPresent()) {
-        throw new Refusing(
+        throw new RefusalException(
             Code.ATTEMPT_USED, "approval:revoked", name + " or the node of his card is revoked");
       }
     }
@@ -138,7 +138,7 @@ final class AttemptCheck {
           Math.min(until, ring.agent(name).map(agent -> Renewal.cardEnd(agent, asked)).orElse(0L));
     }
     if (now.getEpochSecond() > until) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.ATTEMPT_USED,
           "approval:expired",
           "the approvals of the vote counted until " + Instant.ofEpochSecond(until));
@@ -150,7 +150,7 @@ final class AttemptCheck {
         ring.key(asked.key())
             .orElseThrow(
                 () ->
-                    new Refusing(
+                    new RefusalException(
                         Code.ATTEMPT_USED,
                         "request:key",
                         "the ring has no key named " + asked.key() + " any more"));
@@ -159,7 +159,7 @@ final class AttemptCheck {
             .filter(found -> holdings.isUsable(found.keyId()))
             .orElseThrow(
                 () ->
-                    new Refusing(
+                    new RefusalException(
                         Code.NOT_READY,
                         "share",
                         "the share of key "
@@ -167,10 +167,10 @@ final class AttemptCheck {
                             + " for mode "
                             + mode.label()
                             + ", cannot be used: log and status say why"));
-    sessions.requireInForce(key, attempt.plan().signers());
+    sessions.requireActive(key, attempt.plan().signers());
     SessionHeader header = sessions.header(key, asked, request, attempt.plan());
     if (!header.hash().equals(attempt.header())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.ATTEMPT_USED,
           "header:hash",
           "the ring's record changed since the vote for " + attempt.header());

@@ -1,7 +1,7 @@
 package io.countersign.device;
 
-import io.countersign.device.DeviceRecord.Act;
-import io.countersign.device.DeviceRecord.Voted;
+import io.countersign.device.DeviceEvent.Act;
+import io.countersign.device.DeviceEvent.Voted;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -17,11 +17,11 @@ import java.util.Optional;
  *
  * <p>A request is forgotten once it has expired, because no device votes or signs for it after that. If the clock then goes back, requests that expire no later than a forgotten one are still refused.
  *
- * <p>Before expiry, attempts are <em>retired</em> when {@link LedgerRoom} needs space: only their numbers are kept, so that they are still refused. Of a <em>finished</em> request only the highest attempt number is kept, and all numbers up to it are refused.
+ * <p>Before expiry, attempts are <em>retired</em> when {@link LedgerCapacity} needs space: only their numbers are kept, so that they are still refused. Of a <em>finished</em> request only the highest attempt number is kept, and all numbers up to it are refused.
  */
 final class AttemptLedger {
   static final AttemptLedger EMPTY =
-      new AttemptLedger(IdMap.empty(), 0, FinishedRequests.NONE, 0, RecordPromise.NONE);
+      new AttemptLedger(IdMap.empty(), 0, FinishedRequests.NONE, 0, ConfigCommitment.NONE);
 
   /**
    * Attempt numbers of an honest coordinator rarely exceed this.
@@ -31,20 +31,20 @@ final class AttemptLedger {
   /**
    * Maximum of retired attempts per request. Beyond it, no more space is freed for that request.
    */
-  static final int RETIRED_OF_ONE = 1_024;
+  static final int RETIRED_PER_REQUEST_MAX = 1_024;
 
   private final IdMap<OpenRequest> requests;
   private final int attempts;
   private final FinishedRequests finished;
   private final long forgottenUntil;
-  private final RecordPromise promise;
+  private final ConfigCommitment promise;
 
   private AttemptLedger(
       IdMap<OpenRequest> requests,
       int attempts,
       FinishedRequests finished,
       long forgottenUntil,
-      RecordPromise promise) {
+      ConfigCommitment promise) {
     this.promise = promise;
     this.requests = requests;
     this.attempts = attempts;
@@ -81,7 +81,7 @@ final class AttemptLedger {
     for (OpenRequest open : requests.values()) {
       OpenRequest retired = open.withAllRetired();
       boolean far = retired.highestRetired() > FEW_ATTEMPTS;
-      if (far && retired.retiredVotes() <= 2 * RETIRED_OF_ONE) {
+      if (far && retired.retiredVotes() <= 2 * RETIRED_PER_REQUEST_MAX) {
         apart = apart.with(open.id(), retired);
       } else {
         all = all.with(open.id(), open.request().notAfter(), retired.highestRetired());
@@ -108,7 +108,7 @@ final class AttemptLedger {
     return forgottenUntil;
   }
 
-  RecordPromise promise() {
+  ConfigCommitment promise() {
     return promise;
   }
 
@@ -148,7 +148,7 @@ final class AttemptLedger {
       return put(open.with(Attempt.of(voted)), added)
           .with(promise.voted(record, asked.dochash(), open.id(), asked.notAfter()));
     }
-    boolean gives = act instanceof DeviceRecord.Released || act instanceof DeviceRecord.HopStarted;
+    boolean gives = act instanceof DeviceEvent.Released || act instanceof DeviceEvent.HopStarted;
     return request(act.request())
         .flatMap(
             open ->
@@ -160,7 +160,7 @@ final class AttemptLedger {
         .orElseGet(() -> gives ? with(promise.given(act.request())) : this);
   }
 
-  private RecordPromise promised(OpenRequest open, Attempt attempt) {
+  private ConfigCommitment promised(OpenRequest open, Attempt attempt) {
     long record = binding(attempt.ringRecord(), open.request());
     return promise.given(record, open.request().dochash(), open.id());
   }
@@ -170,7 +170,7 @@ final class AttemptLedger {
     return SigningRule.isRingRecord(request) ? ringRecord : 0;
   }
 
-  AttemptLedger with(RecordPromise bound) {
+  AttemptLedger with(ConfigCommitment bound) {
     return bound.equals(promise)
         ? this
         : new AttemptLedger(requests, attempts, finished, forgottenUntil, bound);
@@ -208,9 +208,9 @@ final class AttemptLedger {
   /**
    * Checks that the device has not committed to a conflicting configuration record.
    * @param ringRecord number of the configuration record being signed; 0 for any other document
-   * @throws Refusing {@code record:other} if it has
+   * @throws RefusalException {@code record:other} if it has
    */
-  void requirePromised(long ringRecord, SigningRequest request, Instant now) {
+  void requireCommitment(long ringRecord, SigningRequest request, Instant now) {
     promise.require(ringRecord, request.dochash(), now);
   }
 
@@ -237,20 +237,20 @@ final class AttemptLedger {
   /**
    * Returns true if requests that are still valid were dropped while the clock was ahead. The audit log still has them.
    */
-  boolean hasForgottenTooMuch(Instant now) {
+  boolean lacksValidRequests(Instant now) {
     return forgottenUntil > now.getEpochSecond() + SignedRequest.CLOCK_SKEW_SECONDS;
   }
 
   /**
    * Returns the existing attempt if the device has already given this vote.
-   * @throws Refusing {@code header:session-reuse} if it voted for this attempt number with another header, {@code attempt:retired} if the attempt was retired
+   * @throws RefusalException {@code header:session-reuse} if it voted for this attempt number with another header, {@code attempt:retired} if the attempt was retired
    */
   Optional<Attempt> known(PrepareChecks.Checked checked) {
     Octets id = checked.request().id();
     int number = checked.plan().attempt();
     Optional<Attempt> known = attempt(id, number);
     if (known.isPresent() && !known.get().header().equals(checked.header())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.ATTEMPT_USED,
           "header:session-reuse",
           "attempt " + number + " was voted for with header " + known.get().header());
@@ -260,7 +260,7 @@ final class AttemptLedger {
             .map(open -> open.isRetired(number))
             .orElseGet(() -> number <= finished.highest(id));
     if (known.isEmpty() && retired) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.ATTEMPT_USED,
           "attempt:retired",
           "attempt " + number + " was given up: plan a new one");

@@ -15,15 +15,15 @@ sealed interface CoreMessage {
   /**
    * A decrypted request from the front.
    * @param from name of the sender
-   * @param octets bytes that it occupies in the sender's quota
+   * @param bytes bytes that it occupies in the sender's quota
    */
-  record Asked(String from, DeviceProtocol message, Instant now, long octets)
+  record Asked(String from, DeviceProtocol message, Instant now, long bytes)
       implements CoreMessage {}
 
   /**
    * The next configuration record, as received by the front and not yet verified.
    */
-  record RecordTold(String from, String record) implements CoreMessage {}
+  record RecordReceived(String from, String record) implements CoreMessage {}
 
   /**
    * The result of storing the next configuration record on disk.
@@ -39,12 +39,12 @@ sealed interface CoreMessage {
   /**
    * The result of reloading the shares after a configuration change.
    */
-  record OpenedAgain(@Nullable Throwable failure) implements CoreMessage {}
+  record SharesReloaded(@Nullable Throwable failure) implements CoreMessage {}
 
   /**
    * A signal to write the log entries queued so far as one batch.
    */
-  record Gathered() implements CoreMessage {}
+  record Flush() implements CoreMessage {}
 
   /**
    * The last batch of log entries is durable.

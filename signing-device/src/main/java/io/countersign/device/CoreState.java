@@ -17,11 +17,11 @@ import java.util.Map;
 record CoreState(
     AttemptLedger ledger,
     Map<Job.Id, List<String>> running,
-    Notices notices,
-    ClockRun clock,
+    NoticeLimiter notices,
+    ClockStability clock,
     HeadWitness heads) {
   static final CoreState EMPTY =
-      new CoreState(AttemptLedger.EMPTY, Map.of(), Notices.NONE, ClockRun.NONE, HeadWitness.NONE);
+      new CoreState(AttemptLedger.EMPTY, Map.of(), NoticeLimiter.NONE, ClockStability.NONE, HeadWitness.NONE);
 
   CoreState {
     running = Map.copyOf(running);
@@ -31,11 +31,11 @@ record CoreState(
     return new CoreState(other, running, notices, clock, heads);
   }
 
-  CoreState with(Notices other) {
+  CoreState with(NoticeLimiter other) {
     return new CoreState(ledger, running, other, clock, heads);
   }
 
-  CoreState with(ClockRun other) {
+  CoreState with(ClockStability other) {
     return new CoreState(ledger, running, notices, other, heads);
   }
 

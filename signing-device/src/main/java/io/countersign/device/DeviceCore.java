@@ -1,8 +1,8 @@
 package io.countersign.device;
 
-import io.countersign.device.DeviceRecord.HopAnswered;
-import io.countersign.device.DeviceRecord.Proved;
-import io.countersign.device.DeviceRecord.Voted;
+import io.countersign.device.DeviceEvent.HopAnswered;
+import io.countersign.device.DeviceEvent.Proved;
+import io.countersign.device.DeviceEvent.Voted;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -52,13 +52,13 @@ final class DeviceCore {
   private final Ring.Party self;
   private final UnaryOperator<Octets> identity;
   private final DeviceLimits limits;
-  private final Sessions sessions;
-  private final LedgerRoom room;
+  private final SessionHeaders sessions;
+  private final LedgerCapacity room;
   private final PrepareChecks prepareChecks;
   private final QuorumCheck quorum;
   private final AttemptCheck attempts;
-  private final Partials partials;
-  private final Chain chain;
+  private final ParallelSigning partials;
+  private final SerialSigning chain;
 
   /**
    * @param holdings tells which shares this device has
@@ -67,22 +67,22 @@ final class DeviceCore {
   DeviceCore(
       Ring ring,
       Ring.Party self,
-      Holdings holdings,
+      ShareInventory holdings,
       UnaryOperator<Octets> identity,
       DeviceLimits limits) {
-    this.sessions = new Sessions(ring);
+    this.sessions = new SessionHeaders(ring);
     this.ring = ring;
     this.self = self;
     this.identity = identity;
     this.limits = limits;
-    this.room = new LedgerRoom(limits);
+    this.room = new LedgerCapacity(limits);
     this.prepareChecks = new PrepareChecks(ring, self, holdings, limits);
     this.quorum = new QuorumCheck(ring, self, limits.approvals());
     this.attempts = new AttemptCheck(ring, holdings);
     VoteCheck votes = new VoteCheck(sessions);
-    Computations computations = new Computations(self.name(), limits);
-    this.partials = new Partials(attempts, votes, computations);
-    this.chain = new Chain(attempts, votes, new HopGate(sessions), computations);
+    ComputationLimiter computations = new ComputationLimiter(self.name(), limits);
+    this.partials = new ParallelSigning(attempts, votes, computations);
+    this.chain = new SerialSigning(attempts, votes, new HopCheck(sessions), computations);
   }
 
   /**
@@ -96,19 +96,19 @@ final class DeviceCore {
       return computed(state, computed);
     }
     if (input instanceof Input.Unreadable bad) {
-      DeviceRecord notice = new DeviceRecord.BadMessage(bad.check(), bad.detail());
+      DeviceEvent notice = new DeviceEvent.BadMessage(bad.check(), bad.detail());
       return notice(Step.of(state), notice, bad.check(), bad.now());
     }
     if (input instanceof Input.SenderLockedOut locked) {
-      return Step.of(state).log(new DeviceRecord.SenderLockedOut(locked.lockOut()));
+      return Step.of(state).log(new DeviceEvent.SenderLockedOut(locked.lockOut()));
     }
     if (input instanceof Input.RecordKept kept) {
       Ring.Next next = kept.next();
       return Step.of(state)
-          .log(new DeviceRecord.RecordTaken(next.sequence(), next.hash()))
-          .effect(new Effect.Obey(next));
+          .log(new DeviceEvent.RecordTaken(next.sequence(), next.hash()))
+          .effect(new Effect.ApplyConfig(next));
     }
-    if (input instanceof Input.Began began) {
+    if (input instanceof Input.Startup began) {
       return Step.of(state).log(began.notice());
     }
     return tick(state, (Input.Tick) input);
@@ -118,7 +118,7 @@ final class DeviceCore {
    * Drops expired requests if the wall clock is stable, and logs any summary of omitted notices.
    */
   private static Step tick(CoreState state, Input.Tick tick) {
-    ClockRun clock = state.clock().and(new ClockRun.Reading(tick.now(), tick.monotonic()));
+    ClockStability clock = state.clock().and(new ClockStability.Reading(tick.now(), tick.monotonic()));
     CoreState ticked = state.with(clock);
     if (clock.isTrusted()) {
       ticked = ticked.with(ticked.ledger().forget(tick.now()));
@@ -128,18 +128,18 @@ final class DeviceCore {
 
   private Step received(CoreState state, Input.Received received) {
     try {
-      Form.check(received.message());
+      MessageValidator.check(received.message());
       return answer(Step.of(state), received);
-    } catch (Refusing refusing) {
+    } catch (RefusalException refusing) {
       return refuse(state, received, refusing.refusal());
     } catch (EvidenceException failed) {
-      return refuse(state, received, Refusing.of(failed));
+      return refuse(state, received, RefusalException.of(failed));
     } catch (CheckFailed failed) {
-      return refuse(state, received, Refusing.of(failed));
+      return refuse(state, received, RefusalException.of(failed));
     } catch (RuntimeException lastResort) {
       // A check threw unexpectedly. The state is immutable and no effect has run, so nothing is
       // half done. Crashing here would let one message stop every device.
-      return refuse(state, received, Refusing.unexpected(self.name(), lastResort));
+      return refuse(state, received, RefusalException.unexpected(self.name(), lastResort));
     }
   }
 
@@ -148,7 +148,7 @@ final class DeviceCore {
     DeviceProtocol message = received.message();
     if (received.shut().isPresent() && !(message instanceof Probe || message instanceof Heads)) {
       Refusal shut = received.shut().get();
-      throw new Refusing(shut.code(), shut.check(), shut.detail());
+      throw new RefusalException(shut.code(), shut.check(), shut.detail());
     }
     if (message instanceof Prepare prepare) {
       return vote(step, from, prepare, received.now());
@@ -171,7 +171,7 @@ final class DeviceCore {
     if (message instanceof Heads heads) {
       return heads(step.effect(new Effect.TellHead(from)), from, heads, received.now());
     }
-    throw new Refusing(
+    throw new RefusalException(
         Code.BAD_REQUEST, "message:type", Wire.typeOf(message) + " is not for a device");
   }
 
@@ -183,13 +183,13 @@ final class DeviceCore {
         step.state().heads().take(told.heads(), ring, self.name(), now, limits.witnessEvery());
     Step seen = step.with(step.state().with(taken.witness()));
     for (HeadWitness.Finding finding : taken.findings()) {
-      seen = seen.log(new DeviceRecord.HeadSeen(finding));
+      seen = seen.log(new DeviceEvent.HeadSeen(finding));
     }
     if (taken.wrong().isEmpty()) {
       return seen;
     }
     String detail = from + " passed on " + taken.wrong().get();
-    DeviceRecord bad = new DeviceRecord.BadMessage("heads:statement", detail);
+    DeviceEvent bad = new DeviceEvent.BadMessage("heads:statement", detail);
     return notice(seen, bad, "heads:statement", now).effect(new Effect.Fault(from));
   }
 
@@ -200,7 +200,7 @@ final class DeviceCore {
     PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
     Optional<Attempt> known = step.state().ledger().known(checked);
     if (known.isPresent()) {
-      return step.send(from, Answers.voted(prepare.request(), known.get()));
+      return step.send(from, Replies.voted(prepare.request(), known.get()));
     }
     // Check the quorum first: parsing a configuration record is expensive, and this one may be
     // forged.
@@ -210,8 +210,8 @@ final class DeviceCore {
     SigningRequest request = checked.request().request();
     boolean repeated = step.state().ledger().promise().isFor(ringRecord, request.dochash());
     ProposedRecord.check(request, prepare.content(), ring, now, repeated);
-    step.state().ledger().requirePromised(ringRecord, request, now);
-    AttemptLedger roomy = room.require(step.state().ledger(), checked, ringRecord, now);
+    step.state().ledger().requireCommitment(ringRecord, request, now);
+    AttemptLedger withRoom = room.require(step.state().ledger(), checked, ringRecord, now);
     Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));
     Voted vote =
         new Voted(
@@ -224,10 +224,10 @@ final class DeviceCore {
             ringRecord,
             now);
     Step voted =
-        step.with(step.state().with(roomy))
+        step.with(step.state().with(withRoom))
             .act(vote)
-            .send(from, Answers.voted(prepare.request(), Attempt.of(vote)));
-    return Chain.expect(voted, sessions, checked);
+            .send(from, Replies.voted(prepare.request(), Attempt.of(vote)));
+    return SerialSigning.expect(voted, sessions, checked);
   }
 
   /**
@@ -238,28 +238,28 @@ final class DeviceCore {
     List<String> waiting = state.running().getOrDefault(id, List.of());
     Step step = Step.of(state.without(id));
     Optional<Attempt> attempt = state.ledger().attempt(id.request(), id.attempt());
-    if (computed.outcome() instanceof Job.NotMade notMade) {
-      Refusal named = named(state.ledger(), id, notMade);
-      return notMade(step, id, waiting, named, computed.now());
+    if (computed.outcome() instanceof Job.Failed failed) {
+      Refusal named = named(state.ledger(), id, failed);
+      return failed(step, id, waiting, named, computed.now());
     }
     if (attempt.isEmpty()) {
       Refusal expired = Refusal.of(Code.EXPIRED, "request:expired", "the request ended meanwhile");
-      return notMade(step, id, waiting, expired, computed.now());
+      return failed(step, id, waiting, expired, computed.now());
     }
     Optional<Refusal> over = attempts.over(state.ledger(), id.request(), attempt.get());
     if (over.isPresent()) {
-      return notMade(step, id, waiting, over.get(), computed.now());
+      return failed(step, id, waiting, over.get(), computed.now());
     }
     DeviceProtocol answer;
     if (computed.outcome() instanceof Job.HopMade made) {
       step = step.act(new HopAnswered(id.request(), id.attempt(), made.hop()));
-      answer = Answers.hopSigned(id.request(), attempt.get(), made.hop());
+      answer = Replies.hopSigned(id.request(), attempt.get(), made.hop());
     } else if (computed.outcome() instanceof Job.ProofMade made) {
       step = step.act(new Proved(id.request(), id.attempt(), made.proof()));
-      answer = Answers.proved(id.request(), attempt.get(), made.proof());
+      answer = Replies.proved(id.request(), attempt.get(), made.proof());
     } else {
       answer =
-          Answers.partiallySigned(
+          Replies.partiallySigned(
               id.request(), attempt.get(), (Job.PartialMade) computed.outcome());
     }
     for (String to : waiting) {
@@ -271,18 +271,18 @@ final class DeviceCore {
   /**
    * Adds the name of the device at fault to a refusal, if the computation identified one.
    */
-  private Refusal named(AttemptLedger ledger, Job.Id id, Job.NotMade notMade) {
-    Refusal refusal = notMade.refusal();
+  private Refusal named(AttemptLedger ledger, Job.Id id, Job.Failed failed) {
+    Refusal refusal = failed.refusal();
     return ledger
         .request(id.request())
-        .filter(open -> notMade.culprit() > 0)
+        .filter(open -> failed.culprit() > 0)
         .flatMap(open -> ring.key(open.request().key()))
-        .map(key -> key.device(notMade.culprit()).name())
+        .map(key -> key.device(failed.culprit()).name())
         .map(name -> Refusal.of(refusal.code(), refusal.check(), name + ": " + refusal.detail()))
         .orElse(refusal);
   }
 
-  private Step notMade(Step step, Job.Id id, List<String> waiting, Refusal refusal, Instant now) {
+  private Step failed(Step step, Job.Id id, List<String> waiting, Refusal refusal, Instant now) {
     Step refused = step;
     for (String to : waiting) {
       refused = refused(refused, id.request(), id.attempt(), to, id.kind().name(), refusal, now);
@@ -321,19 +321,19 @@ final class DeviceCore {
             refusal.have(),
             refusal.need(),
             refusal.retryAfterMillis());
-    DeviceRecord notice = new DeviceRecord.Refused(request, attempt, to, type, printable);
+    DeviceEvent notice = new DeviceEvent.Refused(request, attempt, to, type, printable);
     return notice(step, notice, printable.check(), now)
         .send(to, new DeviceProtocol.Refused(request, attempt, self.name(), printable));
   }
 
-  private Step notice(Step step, DeviceRecord notice, String check, Instant now) {
-    Notices notices = step.state().notices();
+  private Step notice(Step step, DeviceEvent notice, String check, Instant now) {
+    NoticeLimiter notices = step.state().notices();
     return noted(step, notices.note(notice, check, now, limits));
   }
 
-  private static Step noted(Step step, Notices.Noted noted) {
+  private static Step noted(Step step, NoticeLimiter.Noted noted) {
     Step logged = step.with(step.state().with(noted.notices()));
-    for (DeviceRecord record : noted.records()) {
+    for (DeviceEvent record : noted.records()) {
       logged = logged.log(record);
     }
     return logged;

@@ -38,7 +38,7 @@ import java.util.Set;
  *   the core fails                          fail with the same cause
  *   stopped                                 erase the session keys
  * </pre>
- * <p>A message may contain a document, so both queues are bounded in bytes: this actor's mailbox by a {@link Door}, and the core's queue by {@link Places}, which also caps each sender. A {@link WaitingLine} picks the next request.
+ * <p>A message may contain a document, so both queues are bounded in bytes: this actor's mailbox by a {@link AdmissionFilter}, and the core's queue by {@link SenderQuota}, which also caps each sender. A {@link FairQueue} picks the next request.
  */
 final class DeviceFront {
   /**
@@ -49,16 +49,16 @@ final class DeviceFront {
   /**
    * Maximum of requests in the core's mailbox. The others wait here, ordered by urgency.
    */
-  static final int WITH_CORE = 4;
+  static final int CORE_MAILBOX_MAX = 4;
 
   private final DeviceSetup setup;
   private final EnvelopeOpener opener;
   private final EnvelopeSealer sealer;
   private final ActorRef<CoreMessage> core;
-  private final Intake intake;
-  private final LockOuts lockOuts;
-  private final WaitingLine<CoreMessage.Asked> waiting = new WaitingLine<>();
-  private final Places places;
+  private final ByteBudget intake;
+  private final LockOutTracker lockOuts;
+  private final FairQueue<CoreMessage.Asked> waiting = new FairQueue<>();
+  private final SenderQuota places;
   private int withCore;
   private boolean recordWithCore;
 
@@ -82,7 +82,7 @@ final class DeviceFront {
   /**
    * The core has dequeued a request, so its bytes no longer count against the quota.
    */
-  record Taken(String from, long octets) implements FromCore {}
+  record Taken(String from, long bytes) implements FromCore {}
 
   /**
    * The core has verified or rejected a configuration record.
@@ -96,12 +96,12 @@ final class DeviceFront {
   record Faulted(String sender) implements FromCore {}
 
   private DeviceFront(
-      DeviceSetup setup, EnvelopeOpener opener, Intake intake, ActorRef<CoreMessage> core) {
+      DeviceSetup setup, EnvelopeOpener opener, ByteBudget intake, ActorRef<CoreMessage> core) {
     this.setup = setup;
     this.intake = intake;
-    this.places = new Places(setup.ring(), "in work");
-    this.lockOuts = new LockOuts(setup.limits().lockOut());
-    lockOuts.recall(setup.log().lockOuts().senders(), setup.clock().instant(), monotonic());
+    this.places = new SenderQuota(setup.ring(), "in work");
+    this.lockOuts = new LockOutTracker(setup.limits().lockOut());
+    lockOuts.restore(setup.log().lockOuts().senders(), setup.clock().instant(), monotonic());
     this.core = core;
     this.opener = opener;
     this.sealer =
@@ -119,7 +119,7 @@ final class DeviceFront {
    */
   static Behavior<SealedEnvelope> create(DeviceSetup setup) {
     EnvelopeOpener opener = opener(setup);
-    return Door.<Message>before(
+    return AdmissionFilter.<Message>before(
         setup.limits().octetsInWork(),
         "front",
         intake -> Behaviors.setup(own -> start(own, setup, opener, intake)),
@@ -127,7 +127,7 @@ final class DeviceFront {
   }
 
   private static Behavior<Message> start(
-      ActorContext<Message> context, DeviceSetup setup, EnvelopeOpener opener, Intake intake) {
+      ActorContext<Message> context, DeviceSetup setup, EnvelopeOpener opener, ByteBudget intake) {
     ActorRef<CoreMessage> core =
         context.spawn(
             SigningDevice.core(setup, context.getSelf().narrow()),
@@ -145,8 +145,8 @@ final class DeviceFront {
   /**
    * Creates only the front, connected to the given core. For tests.
    */
-  static Behavior<Message> behindTheDoor(
-      DeviceSetup setup, Intake intake, ActorRef<CoreMessage> core) {
+  static Behavior<Message> frontOnly(
+      DeviceSetup setup, ByteBudget intake, ActorRef<CoreMessage> core) {
     return new DeviceFront(setup, opener(setup), intake, core).open();
   }
 
@@ -157,7 +157,7 @@ final class DeviceFront {
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(RecordJudged.class, this::onRecordJudged)
         .onMessage(Faulted.class, this::onFaulted)
-        .onSignal(ChildFailed.class, Door::failed)
+        .onSignal(ChildFailed.class, AdmissionFilter::failed)
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
@@ -169,9 +169,9 @@ final class DeviceFront {
     try {
       EnvelopeOpener.Opened opened = opener.open(net.sealed());
       if (opened.message() instanceof DeviceProtocol.NextRecord next) {
-        tellRecord(opened.from(), next);
+        forwardRecord(opened.from(), next);
       } else if (opened.message() instanceof DeviceProtocol message) {
-        forward(opened.from(), message, Intake.cost(net.sealed()), now);
+        forward(opened.from(), message, ByteBudget.cost(net.sealed()), now);
       } else {
         unreadable("wire:type", "an agent's message from " + opened.from(), now);
       }
@@ -217,7 +217,7 @@ final class DeviceFront {
     }
   }
 
-  private void forward(String from, DeviceProtocol message, long octets, Instant now) {
+  private void forward(String from, DeviceProtocol message, long bytes, Instant now) {
     Optional<Refusal> lockedOut =
         message instanceof DeviceProtocol.Probe
             ? Optional.empty()
@@ -228,22 +228,22 @@ final class DeviceFront {
     }
     DeviceLimits limits = setup.limits();
     Optional<String> full =
-        places.whyFull(from, octets, limits.messagesInWork(), limits.octetsInWork());
+        places.reasonIfFull(from, bytes, limits.messagesInWork(), limits.octetsInWork());
     if (full.isPresent()) {
       send(from, busy(message, full.get()));
       return;
     }
-    places.take(from, octets);
-    CoreMessage.Asked asked = new CoreMessage.Asked(from, message, now, octets);
+    places.take(from, bytes);
+    CoreMessage.Asked asked = new CoreMessage.Asked(from, message, now, bytes);
     waiting.add(from, Urgency.of(message), asked);
-    handOn();
+    feedCore();
   }
 
   /**
    * Feeds the core a few requests at a time, so that an urgent one can overtake the queue.
    */
-  private void handOn() {
-    while (withCore < WITH_CORE) {
+  private void feedCore() {
+    while (withCore < CORE_MAILBOX_MAX) {
       Optional<CoreMessage.Asked> next = waiting.next();
       if (next.isEmpty()) {
         return;
@@ -256,10 +256,10 @@ final class DeviceFront {
   /**
    * Passes a configuration record to the core, one at a time so that no queue builds up. There is no reply: the coordinator sees the current record in the status report and resends if needed.
    */
-  private void tellRecord(String from, DeviceProtocol.NextRecord next) {
+  private void forwardRecord(String from, DeviceProtocol.NextRecord next) {
     if (!recordWithCore && lockOuts.left(from, monotonic()).isEmpty()) {
       recordWithCore = true;
-      core.tell(new CoreMessage.RecordTold(from, next.record()));
+      core.tell(new CoreMessage.RecordReceived(from, next.record()));
     }
   }
 
@@ -279,14 +279,14 @@ final class DeviceFront {
   }
 
   private Behavior<Message> onTaken(Taken taken) {
-    places.freeOctets(taken.from(), taken.octets());
+    places.freeBytes(taken.from(), taken.bytes());
     withCore--;
-    handOn();
+    feedCore();
     return Behaviors.same();
   }
 
   private Behavior<Message> onAnswer(Answer answer) {
-    places.freePlace(answer.to());
+    places.freeSlot(answer.to());
     if (answer.message() instanceof DeviceProtocol.Refused refused
         && isFailure(refused.refusal())) {
       setup.gate().threatened(ThreatEvent.ofRefusal(refused.refusal().check()));

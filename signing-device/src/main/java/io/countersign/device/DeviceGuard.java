@@ -5,7 +5,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.GuardMessage.Logged;
-import io.countersign.device.GuardMessage.MarkTried;
+import io.countersign.device.GuardMessage.MarkWritten;
 import io.countersign.device.GuardMessage.Opened;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.guard.Beat;
@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The actor that decides when a device may use its shares (I5). It monitors heartbeats, satellites and threat events, and has the {@link VaultKeeper} carry out its decisions.
+ * The actor that decides when a device may use its shares (I5). It monitors heartbeats, satellites and threat events, and has the {@link VaultController} carry out its decisions.
  * <pre>
- *   heartbeats   arm, disarm or erase, as the {@link HeartbeatKeeper} decides
+ *   heartbeats   arm, disarm or erase, as the {@link HeartbeatMonitor} decides
  *   satellites   disarm while too few permit operation
  *   threat rule  log and raise an alarm; optionally erase, or disarm for a time that survives restarts
  * </pre>
@@ -38,39 +38,39 @@ final class DeviceGuard {
   private final ActorContext<GuardMessage> context;
   private final GuardSetup setup;
   private final GuardGate gate;
-  private final BeatRefusals refused = new BeatRefusals();
-  private final ExpectedSoftware expected = new ExpectedSoftware();
-  private final ThreatWatch threats;
-  private final HeartbeatKeeper heartbeat;
-  private final SatelliteKeeper satellites;
-  private final OuterHeads outer;
-  private final MarkKeeper marks;
-  private final VaultKeeper vault;
-  private final Running running;
+  private final HeartbeatRefusals refused = new HeartbeatRefusals();
+  private final SoftwareMismatches expected = new SoftwareMismatches();
+  private final ThreatCounter threats;
+  private final HeartbeatMonitor heartbeat;
+  private final SatellitePoller satellites;
+  private final ExternalCheckpoints outer;
+  private final MarkWriter marks;
+  private final VaultController vault;
+  private final GuardResources running;
 
   /**
    * The policy applied last; empty before the first tick or if the configuration has none.
    */
-  private Optional<GuardPolicy> obeyed = Optional.empty();
+  private Optional<GuardPolicy> applied = Optional.empty();
 
   private DeviceGuard(
       ActorContext<GuardMessage> context,
       GuardSetup setup,
       GuardGate gate,
-      HeartbeatKeeper heartbeat,
+      HeartbeatMonitor heartbeat,
       Duration heldUntil) {
     this.context = context;
     this.setup = setup;
     this.gate = gate;
     // Akka names the logger after the first class that asks for it.
-    this.running = new Running(context.getLog());
+    this.running = new GuardResources(context.getLog());
     this.heartbeat = heartbeat;
-    this.threats = new ThreatWatch(setup.threats());
-    this.satellites = new SatelliteKeeper(setup.satellites(), gate, context.getLog());
+    this.threats = new ThreatCounter(setup.threats());
+    this.satellites = new SatellitePoller(setup.satellites(), gate, context.getLog());
     this.outer =
-        new OuterHeads(setup.device(), setup.ring(), setup.log().heads(), context.getLog());
-    this.marks = MarkKeeper.of(setup, context.getSelf()::tell, context.getLog());
-    this.vault = new VaultKeeper(context, setup, gate, heartbeat, satellites, marks);
+        new ExternalCheckpoints(setup.device(), setup.ring(), setup.log().heads(), context.getLog());
+    this.marks = MarkWriter.of(setup, context.getSelf()::tell, context.getLog());
+    this.vault = new VaultController(context, setup, gate, heartbeat, satellites, marks);
     vault.hold(heldUntil);
   }
 
@@ -80,7 +80,7 @@ final class DeviceGuard {
           Mark mark = setup.marks().read();
           setup.opener().accepted(mark.counters());
           Reading now = setup.clock().get();
-          HeartbeatKeeper heartbeat = new HeartbeatKeeper(setup.heartbeat(), mark, now);
+          HeartbeatMonitor heartbeat = new HeartbeatMonitor(setup.heartbeat(), mark, now);
           Duration heldUntil = now.boot().plus(mark.heldAt(now));
           return new DeviceGuard(context, setup, gate, heartbeat, heldUntil).begin();
         });
@@ -95,8 +95,8 @@ final class DeviceGuard {
     }
     if (!heartbeat.isErased()) {
       // One inbox per port, so that a flood on one does not starve the other.
-      running.add(setup.beats().listen(new BeatInbox(context.getSelf()::tell)::take));
-      running.add(satellites.listen(new BeatInbox(context.getSelf()::tell)::take));
+      running.add(setup.beats().listen(new DatagramInbox(context.getSelf()::tell)::take));
+      running.add(satellites.listen(new DatagramInbox(context.getSelf()::tell)::take));
       onTicked();
     }
     running.add(marks);
@@ -107,8 +107,8 @@ final class DeviceGuard {
         .onMessage(Logged.class, this::onLogged)
         .onMessage(Opened.class, this::onOpened)
         .onMessage(GuardMessage.Threatened.class, this::onThreatened)
-        .onMessage(MarkTried.class, this::onMarkTried)
-        .onMessage(GuardMessage.Dead.class, message -> onDead())
+        .onMessage(MarkWritten.class, this::onMarkWritten)
+        .onMessage(GuardMessage.ErasureFinished.class, message -> onErasureFinished())
         .onSignal(PostStop.class, signal -> onStopped())
         .build();
   }
@@ -122,13 +122,13 @@ final class DeviceGuard {
       Reading now = setup.clock().get();
       Optional<SatelliteAnswer> answer = satellites.take(message.datagram(), now.boot());
       if (answer.isPresent()) {
-        obeySatellites(now.boot());
+        applySatellites(now.boot());
         witness(answer.get().head(), now);
       } else if (BeatOpener.isHead(message.datagram().toByteArray())) {
         witness(setup.opener().head(message.datagram().toByteArray()), now);
       } else {
         Beat beat = setup.opener().open(message.datagram().toByteArray());
-        expected.judging(beat);
+        expected.select(beat);
         carryOut(heartbeat.take(beat, now));
         expected.agreed();
         setup.opener().accepted(heartbeat.counters());
@@ -136,7 +136,7 @@ final class DeviceGuard {
     } catch (BeatRefused e) {
       refused.add(e);
       ThreatEvent.ofBeat(e.check())
-          .filter(event -> event != ThreatEvent.WRONG_SOFTWARE || expected.differsAgain())
+          .filter(event -> event != ThreatEvent.WRONG_SOFTWARE || expected.countMismatch())
           .ifPresent(this::threatened);
     }
     return Behaviors.same();
@@ -151,18 +151,18 @@ final class DeviceGuard {
 
   private Behavior<GuardMessage> onTicked() {
     if (heartbeat.isErased()) {
-      vault.destroyAgain();
+      vault.retryDestruction();
       return Behaviors.same();
     }
     Reading now = setup.clock().get();
     setup
         .ring()
         .guard(setup.device())
-        .filter(policy -> !obeyed.equals(Optional.of(policy)))
-        .ifPresent(policy -> obey(policy, now));
+        .filter(policy -> !applied.equals(Optional.of(policy)))
+        .ifPresent(policy -> apply(policy, now));
     satellites.tick(now.boot());
     carryOut(heartbeat.tick(now));
-    obeySatellites(now.boot());
+    applySatellites(now.boot());
     vault.tick(now);
     refused
         .due(now.boot())
@@ -177,13 +177,13 @@ final class DeviceGuard {
   /**
    * Applies the guard policy of the current configuration record.
    */
-  private void obey(GuardPolicy policy, Reading now) {
-    if (heartbeat.obey(policy.heartbeat(), now)) {
+  private void apply(GuardPolicy policy, Reading now) {
+    if (heartbeat.apply(policy.heartbeat(), now)) {
       marks.follow(policy.heartbeat());
       context.getLog().info("{} needs to hear from now on: {}", setup.device(), policy);
     }
-    obeyed = Optional.of(policy);
-    if (satellites.obey(policy.asked()) && vault.isOpen() && !satellites.allow(now.boot())) {
+    applied = Optional.of(policy);
+    if (satellites.apply(policy.asked()) && vault.isOpen() && !satellites.allow(now.boot())) {
       vault.disarm("it asks other satellites from now on");
     }
   }
@@ -191,7 +191,7 @@ final class DeviceGuard {
   /**
    * Erases or disarms the device as the satellites demand. Their silence disarms but never erases.
    */
-  private void obeySatellites(Duration now) {
+  private void applySatellites(Duration now) {
     if (!heartbeat.isErased() && satellites.erase(now)) {
       heartbeat.erased();
       vault.erase("a quorum of its satellites says that it is switched off");
@@ -302,12 +302,12 @@ final class DeviceGuard {
     return Behaviors.same();
   }
 
-  private Behavior<GuardMessage> onMarkTried(MarkTried message) {
+  private Behavior<GuardMessage> onMarkWritten(MarkWritten message) {
     vault.marked(message);
     return Behaviors.same();
   }
 
-  private Behavior<GuardMessage> onDead() {
+  private Behavior<GuardMessage> onErasureFinished() {
     throw new DeviceErased(setup.device());
   }
 

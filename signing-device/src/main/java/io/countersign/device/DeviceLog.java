@@ -42,7 +42,7 @@ public final class DeviceLog implements AutoCloseable {
   private final HeadWitness heads;
   private final RecordMark records;
   private final LockOutMemory lockOuts;
-  private final Optional<DeviceMemory> memory;
+  private final Optional<LedgerSnapshot> memory;
   private @Nullable LedgerReplay replay;
 
   private DeviceLog(NodeLog log, LedgerReplay replay) {
@@ -148,8 +148,8 @@ public final class DeviceLog implements AutoCloseable {
   /**
    * Sets the ledger to snapshot at the next segment. It must include the entries appended next.
    */
-  void know(AttemptLedger ledger) {
-    memory.ifPresent(known -> known.know(ledger));
+  void setLedger(AttemptLedger ledger) {
+    memory.ifPresent(known -> known.setLedger(ledger));
   }
 
   /**

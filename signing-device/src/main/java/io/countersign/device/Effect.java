@@ -39,7 +39,7 @@ sealed interface Effect {
   /**
    * Makes the next configuration record the current one.
    */
-  record Obey(Ring.Next next) implements Effect {}
+  record ApplyConfig(Ring.Next next) implements Effect {}
 
   /**
    * Sends this device's log checkpoint.

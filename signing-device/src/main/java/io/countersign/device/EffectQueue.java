@@ -90,7 +90,7 @@ final class EffectQueue {
   /**
    * Removes and returns all waiting effects, after a failed write. They must not be carried out.
    */
-  List<Effect> giveUp() {
+  List<Effect> discardAll() {
     List<Effect> rest = List.copyOf(waiting);
     waiting.clear();
     return rest;

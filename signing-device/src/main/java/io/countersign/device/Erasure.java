@@ -34,7 +34,7 @@ final class Erasure {
   /**
    * Retries the destruction, unless the files are gone and the mark has not failed to save.
    */
-  void tryAgain(MarkKeeper marks) {
+  void tryAgain(MarkWriter marks) {
     if (gone && marks.isSaved()) {
       return;
     }
@@ -55,7 +55,7 @@ final class Erasure {
   /**
    * Returns true once: when the files are gone and the saved mark says "erased".
    */
-  boolean becomesDone(MarkKeeper marks) {
+  boolean becomesDone(MarkWriter marks) {
     boolean before = done;
     done = before || gone && marks.saysErased();
     return done && !before;
@@ -68,7 +68,7 @@ final class Erasure {
   /**
    * Counts a tick, and returns true if the erasure is done and the wait for its log entry timed out.
    */
-  boolean hasWaited() {
+  boolean logWaitTimedOut() {
     return done && ++waited > TICKS;
   }
 

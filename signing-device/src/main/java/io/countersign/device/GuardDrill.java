@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A test harness that runs the guard of a disposable device without the signing device. It uses shares on demand, through the same gate and {@link ShareWork} as real signing, and discards the results, so that no signature leaves.
+ * A test harness that runs the guard of a disposable device without the signing device. It uses shares on demand, through the same gate and {@link ShareSigner} as real signing, and discards the results, so that no signature leaves.
  *
  * <p>Secrets: the shares, in the guard's vault. Thread-safe.
  */
@@ -97,7 +97,7 @@ public final class GuardDrill {
                   DispatcherSelector.fromConfig(GuardedDevice.GUARD_DISPATCHER));
           context.watch(watcher);
           return Behaviors.receive(Void.class)
-              .onSignal(ChildFailed.class, Door::failed)
+              .onSignal(ChildFailed.class, AdmissionFilter::failed)
               .build();
         });
   }
@@ -120,10 +120,10 @@ public final class GuardDrill {
    */
   public Optional<Duration> act() {
     Asked asked = new Asked();
-    ShareWork work =
-        new ShareWork(guard.device(), guard.vault(), identity, new SecureRandom(), asked);
+    ShareSigner work =
+        new ShareSigner(guard.device(), guard.vault(), identity, new SecureRandom(), asked);
     Job.Outcome outcome = work.run(job);
-    if (outcome instanceof Job.NotMade not) {
+    if (outcome instanceof Job.Failed not) {
       // A gate that opened between two checks still causes a guard refusal.
       boolean byGuard = not.refusal().check().startsWith("guard:");
       if (!byGuard && asked.open.isPresent() && guard.vault().held(job.keyId()).isPresent()) {

@@ -102,7 +102,7 @@ final class GuardGate implements Gate {
   /**
    * Sets the receiver of threat events.
    */
-  void telling(Consumer<ThreatEvent> listener) {
+  void onThreat(Consumer<ThreatEvent> listener) {
     guard = listener;
   }
 

@@ -13,7 +13,7 @@ sealed interface GuardMessage {
    * A received datagram.
    * @param inbox the inbox whose slot it occupies
    */
-  record Arrived(Octets datagram, BeatInbox inbox) implements GuardMessage {}
+  record Arrived(Octets datagram, DatagramInbox inbox) implements GuardMessage {}
 
   /**
    * A periodic timer tick.
@@ -41,12 +41,12 @@ sealed interface GuardMessage {
    * The result of saving a mark.
    * @param problem the error, if the mark is not durable
    */
-  record MarkTried(Mark mark, Optional<String> problem) implements GuardMessage {}
+  record MarkWritten(Mark mark, Optional<String> problem) implements GuardMessage {}
 
   /**
    * The erasure is complete, and the write of its log entry has ended.
    */
-  record Dead() implements GuardMessage {}
+  record ErasureFinished() implements GuardMessage {}
 
   /**
    * A threat event reported by the device's front.

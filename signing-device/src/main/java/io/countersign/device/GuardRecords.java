@@ -33,9 +33,9 @@ public final class GuardRecords {
             folder,
             DeviceLog.owner(device, identity),
             clock,
-            record -> said.compareAndSet(false, record.kind().equals(DeviceRecords.ERASED)))) {
+            record -> said.compareAndSet(false, record.kind().equals(EventWriter.ERASED)))) {
       if (!said.get()) {
-        log.commit(List.of(LogEntry.of(DeviceRecords.ERASED, Map.of("interrupted", true))));
+        log.commit(List.of(LogEntry.of(EventWriter.ERASED, Map.of("interrupted", true))));
       }
     }
     return !said.get();

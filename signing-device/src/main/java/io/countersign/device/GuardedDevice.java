@@ -29,7 +29,7 @@ public final class GuardedDevice {
                   "guard",
                   DispatcherSelector.fromConfig(GUARD_DISPATCHER));
           context.watch(watcher);
-          gate.telling(event -> watcher.tell(new GuardMessage.Threatened(event)));
+          gate.onThreat(event -> watcher.tell(new GuardMessage.Threatened(event)));
           ActorRef<SealedEnvelope> guarded =
               context.spawn(SigningDevice.create(device.guardedBy(gate)), "guarded");
           context.watch(guarded);
@@ -40,7 +40,7 @@ public final class GuardedDevice {
                     guarded.tell(message);
                     return Behaviors.same();
                   })
-              .onSignal(ChildFailed.class, Door::failed)
+              .onSignal(ChildFailed.class, AdmissionFilter::failed)
               .build();
         });
   }

@@ -101,7 +101,7 @@ final class HaltedDevice {
   }
 
   private Behavior<CoreMessage> onAsked(Asked asked) {
-    front.tell(new DeviceFront.Taken(asked.from(), asked.octets()));
+    front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     DeviceProtocol message = asked.message();
     if (message instanceof DeviceProtocol.Probe probe) {
       answer(asked.from(), halted(probe.id()));

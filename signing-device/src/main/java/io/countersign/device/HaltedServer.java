@@ -26,18 +26,18 @@ import java.util.Optional;
 final class HaltedServer {
   private final ActorContext<Message> context;
   private final MessageServerSetup setup;
-  private final Intake intake;
+  private final ByteBudget intake;
   private final EnvelopeOpener opener;
   private final EnvelopeSealer sealer;
-  private final ServerRecords log;
+  private final ServerLog log;
 
   HaltedServer(
       ActorContext<Message> context,
       MessageServerSetup setup,
-      Intake intake,
+      ByteBudget intake,
       EnvelopeOpener opener,
       EnvelopeSealer sealer,
-      ServerRecords log) {
+      ServerLog log) {
     this.context = context;
     this.setup = setup;
     this.intake = intake;

@@ -20,7 +20,7 @@ sealed interface Input {
   /**
    * The start of the device.
    */
-  record Began(DeviceRecord.Started notice, Instant now) implements Input {}
+  record Startup(DeviceEvent.Started notice, Instant now) implements Input {}
 
   /**
    * A message from an authenticated sender.

@@ -111,5 +111,5 @@ sealed interface Job {
    * A failed job: a cryptographic check failed, or the engine did.
    * @param culprit index of the device whose contribution was wrong, or 0
    */
-  record NotMade(Refusal refusal, int culprit) implements Outcome {}
+  record Failed(Refusal refusal, int culprit) implements Outcome {}
 }

@@ -10,12 +10,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the core's jobs through {@link ShareWork} on the compute dispatcher, and sends the results to the device actor. While idle it precomputes the parts of proofs that do not depend on the message. Confined to the device actor, except for the submitted tasks.
+ * Runs the core's jobs through {@link ShareSigner} on the compute dispatcher, and sends the results to the device actor. While idle it precomputes the parts of proofs that do not depend on the message. Confined to the device actor, except for the submitted tasks.
  */
 final class JobRunner {
   private final ActorContext<CoreMessage> context;
   private final DeviceSetup setup;
-  private final ShareWork work;
+  private final ShareSigner work;
   private final Executor compute;
 
   /**
@@ -42,7 +42,7 @@ final class JobRunner {
     this.context = context;
     this.setup = setup;
     this.work =
-        new ShareWork(setup.name(), setup.vault(), setup.identity(), setup.random(), setup.gate());
+        new ShareSigner(setup.name(), setup.vault(), setup.identity(), setup.random(), setup.gate());
     this.compute = compute;
   }
 
@@ -78,7 +78,7 @@ final class JobRunner {
         .getSystem()
         .log()
         .error("request {}: {} was not computed", job.id().request(), job.id().kind(), failure);
-    return new Job.NotMade(
+    return new Job.Failed(
         Refusal.of(
             Code.NOT_READY,
             "compute",

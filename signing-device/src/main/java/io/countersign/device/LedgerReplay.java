@@ -22,18 +22,18 @@ final class LedgerReplay implements Consumer<LogRecord> {
    */
   static final int STRIDE = 1_000;
 
-  private final LedgerRoom room;
+  private final LedgerCapacity room;
   private final Clock clock;
   private AttemptLedger ledger = AttemptLedger.EMPTY;
   private HeadWitness heads = HeadWitness.NONE;
   private final RecordMark ringRecords = new RecordMark();
   private final LockOutMemory lockOuts = new LockOutMemory();
-  private final LatestRecords notices = new LatestRecords(DeviceMemory::topic);
+  private final LatestRecords notices = new LatestRecords(LedgerSnapshot::topic);
   private long records;
   private @Nullable IllegalStateException unreadable;
 
   LedgerReplay(DeviceLimits limits, Clock clock) {
-    this.room = new LedgerRoom(limits);
+    this.room = new LedgerCapacity(limits);
     this.clock = clock;
   }
 
@@ -60,13 +60,13 @@ final class LedgerReplay implements Consumer<LogRecord> {
   }
 
   private AttemptLedger after(LogRecord record) {
-    if (!record.kind().equals(DeviceMemory.KIND)) {
-      return RecordReader.read(record).map(ledger::with).orElse(ledger);
+    if (!record.kind().equals(LedgerSnapshot.KIND)) {
+      return EventReader.read(record).map(ledger::with).orElse(ledger);
     }
     try {
-      return DeviceMemory.recalled(ledger, record);
+      return LedgerSnapshot.restored(ledger, record);
     } catch (IllegalArgumentException | ArithmeticException | EvidenceException e) {
-      throw RecordReader.unreadable(record, e);
+      throw EventReader.unreadable(record, e);
     }
   }
 
@@ -88,8 +88,8 @@ final class LedgerReplay implements Consumer<LogRecord> {
   /**
    * Returns the source of segment snapshots; empty if an entry was unreadable.
    */
-  Optional<DeviceMemory> memory() {
-    return unreadable == null ? Optional.of(new DeviceMemory(ledger, notices)) : Optional.empty();
+  Optional<LedgerSnapshot> memory() {
+    return unreadable == null ? Optional.of(new LedgerSnapshot(ledger, notices)) : Optional.empty();
   }
 
   /**

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * The sender lock-outs recovered from an audit log, so that a restart neither shortens a lock-out nor resets its backoff. Not thread-safe.
  */
 public final class LockOutMemory implements Consumer<LogRecord> {
-  private final Map<String, LockOuts.Kept> bySender = new TreeMap<>();
+  private final Map<String, LockOutTracker.LastLockOut> bySender = new TreeMap<>();
 
  
 
@@ -20,17 +20,17 @@ public final class LockOutMemory implements Consumer<LogRecord> {
    * Returns the snapshot topic of a lock-out entry, which names its sender; empty for other entries.
    */
   public static Optional<String> sender(LogRecord record) {
-    return record.kind().equals(DeviceRecords.LOCKED_OUT)
+    return record.kind().equals(EventWriter.LOCKED_OUT)
         ? Optional.of("locked out " + record.text("sender"))
         : Optional.empty();
   }
 
   @Override
   public void accept(LogRecord record) {
-    if (record.kind().equals(DeviceRecords.LOCKED_OUT)) {
+    if (record.kind().equals(EventWriter.LOCKED_OUT)) {
       bySender.put(
           record.text("sender"),
-          new LockOuts.Kept(
+          new LockOutTracker.LastLockOut(
               (int) record.number("times"),
               record.at(),
               Duration.ofMillis(record.number("millis"))));
@@ -40,7 +40,7 @@ public final class LockOutMemory implements Consumer<LogRecord> {
   /**
    * Returns the latest lock-out of each sender.
    */
-  Map<String, LockOuts.Kept> senders() {
+  Map<String, LockOutTracker.LastLockOut> senders() {
     return Map.copyOf(bySender);
   }
 }

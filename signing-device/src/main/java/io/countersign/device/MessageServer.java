@@ -49,13 +49,13 @@ public final class MessageServer {
   private final MessageServerSetup setup;
   private final EnvelopeOpener opener;
   private final EnvelopeSealer sealer;
-  private final Intake intake;
-  private final LockOuts lockOuts;
-  private final ServerRecords log;
+  private final ByteBudget intake;
+  private final LockOutTracker lockOuts;
+  private final ServerLog log;
   private final HeadSpeaker speaker;
   private final String device;
-  private final LineToDevice line;
-  private final PassCheck check;
+  private final DeviceQueue line;
+  private final ForwardingCheck check;
   private final RecordTaker records;
   private boolean linked;
 
@@ -98,18 +98,18 @@ public final class MessageServer {
       ActorContext<Message> context,
       MessageServerSetup setup,
       EnvelopeOpener opener,
-      Intake intake) {
+      ByteBudget intake) {
     this.context = context;
     this.setup = setup;
     this.opener = opener;
     this.intake = intake;
-    this.device = LineToDevice.deviceOf(setup);
-    this.lockOuts = new LockOuts(setup.limits().lockOut());
-    lockOuts.recall(setup.lockOuts().senders(), setup.clock().instant(), monotonic());
+    this.device = DeviceQueue.deviceOf(setup);
+    this.lockOuts = new LockOutTracker(setup.limits().lockOut());
+    lockOuts.restore(setup.lockOuts().senders(), setup.clock().instant(), monotonic());
     context.setLoggerName(MessageServer.class);
-    this.log = new ServerRecords(setup, context::getLog);
-    this.line = new LineToDevice(setup.link(), setup.ring(), setup.limits());
-    this.check = new PassCheck(setup, lockOuts, line);
+    this.log = new ServerLog(setup, context::getLog);
+    this.line = new DeviceQueue(setup.link(), setup.ring(), setup.limits());
+    this.check = new ForwardingCheck(setup, lockOuts, line);
     this.sealer =
         new EnvelopeSealer(
             setup.name(),
@@ -135,7 +135,7 @@ public final class MessageServer {
   public static Behavior<SealedEnvelope> create(MessageServerSetup setup) {
     EnvelopeOpener opener =
         new EnvelopeOpener(setup.name(), setup.ring(), ADMITTED, setup.agreement(), setup.clock());
-    return Door.<Message>before(
+    return AdmissionFilter.<Message>before(
         setup.limits().octetsInWork(),
         "server",
         intake -> Behaviors.setup(own -> new MessageServer(own, setup, opener, intake).start()),
@@ -200,7 +200,7 @@ public final class MessageServer {
           .sentBy(from);
     }
     Duration now = monotonic();
-    LineToDevice.Waiting next = check.read(from, message, now);
+    DeviceQueue.Waiting next = check.read(from, message, now);
     Optional<Refusal> refusal = check.refusal(next, now);
     if (refusal.isPresent()) {
       turnAway(from, message, refusal.get());
@@ -294,7 +294,7 @@ public final class MessageServer {
     return Behaviors.same();
   }
 
-  private void toDevice(LineToDevice.Waiting next) {
+  private void toDevice(DeviceQueue.Waiting next) {
     line.add(next);
     pump();
   }

@@ -1,6 +1,6 @@
 package io.countersign.device;
 
-import io.countersign.device.DeviceRecord.Omitted;
+import io.countersign.device.DeviceEvent.Omitted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,13 +30,13 @@ record NoticeBudget(
   /**
    * The updated budget, and the events to log now.
    */
-  record Spent(NoticeBudget budget, List<DeviceRecord> records) {}
+  record Spent(NoticeBudget budget, List<DeviceEvent> records) {}
 
   /**
    * Admits or counts a notice.
    * @param check the code under which it is counted if suppressed
    */
-  Spent note(DeviceRecord notice, String check, Instant now, DeviceLimits limits) {
+  Spent note(DeviceEvent notice, String check, Instant now, DeviceLimits limits) {
     Spent turned = turn(now);
     NoticeBudget current = turned.budget;
     if (current.written >= limits.noticesPerMinute()
@@ -48,7 +48,7 @@ record NoticeBudget(
               current.since, current.written, counts, current.day, current.writtenInDay),
           turned.records);
     }
-    List<DeviceRecord> records = new ArrayList<>(turned.records);
+    List<DeviceEvent> records = new ArrayList<>(turned.records);
     records.add(notice);
     return new Spent(
         new NoticeBudget(

@@ -82,7 +82,7 @@ record OpenRequest(
   }
 
   /**
-   * Returns the attempts that {@link LedgerRoom} may retire, live or during replay. Attempts on a configuration record never qualify: if a release follows in the log, the device must know which record it was for (I3).
+   * Returns the attempts that {@link LedgerCapacity} may retire, live or during replay. Attempts on a configuration record never qualify: if a release follows in the log, the device must know which record it was for (I3).
    */
   Collection<Attempt> over(Instant before) {
     if (attempts.values().stream().anyMatch(attempt -> attempt.ringRecord() > 0)) {

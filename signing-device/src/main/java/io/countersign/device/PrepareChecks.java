@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class PrepareChecks {
   private final Ring ring;
   private final Ring.Party self;
-  private final Sessions sessions;
-  private final Holdings holdings;
+  private final SessionHeaders sessions;
+  private final ShareInventory holdings;
   private final DeviceLimits limits;
 
   /**
@@ -33,17 +33,17 @@ final class PrepareChecks {
    */
   record Checked(SignedRequest request, Ring.KeySet key, int index, Plan plan, HeaderHash header) {}
 
-  PrepareChecks(Ring ring, Ring.Party self, Holdings holdings, DeviceLimits limits) {
+  PrepareChecks(Ring ring, Ring.Party self, ShareInventory holdings, DeviceLimits limits) {
     this.ring = ring;
     this.self = self;
-    this.sessions = new Sessions(ring);
+    this.sessions = new SessionHeaders(ring);
     this.holdings = holdings;
     this.limits = limits;
   }
 
   /**
    * Runs all checks, in the order given in docs/cryptography.md.
-   * @throws Refusing or EvidenceException or CheckFailed, for the first check that fails
+   * @throws RefusalException or EvidenceException or CheckFailed, for the first check that fails
    */
   Checked check(Prepare prepare, Instant now) {
     SignedRequest request = SignedRequest.verified(prepare.signedRequest(), ring);
@@ -64,7 +64,7 @@ final class PrepareChecks {
   /**
    * Checks that a document for the admin key is the next configuration record (I3).
    * @return the record's number, or 0 for any other key
-   * @throws Refusing or EvidenceException or CheckFailed, for the first check that fails
+   * @throws RefusalException or EvidenceException or CheckFailed, for the first check that fails
    */
   long ringRecord(Checked checked, @Nullable Octets content) {
     if (!SigningRule.isRingRecord(checked.request().request()) || content == null) {
@@ -82,8 +82,8 @@ final class PrepareChecks {
   private void requireShares(Ring.KeySet further) {
     if (further.indexOf(self.name()).isPresent()) {
       for (PublicRecord record : further.families().values()) {
-        if (!holdings.isAtRest(further.name(), record)) {
-          throw new Refusing(
+        if (!holdings.isStored(further.name(), record)) {
+          throw new RefusalException(
               Code.NOT_READY,
               "share:further",
               "the record gives %s a share of key %s, family %s, which it has not: a ceremony deals it"
@@ -98,7 +98,7 @@ final class PrepareChecks {
    */
   private static void checkId(Octets claimed, SignedRequest request) {
     if (!claimed.equals(request.id())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST,
           "request:id",
           "the message names request " + claimed + ", its payload has " + request.id());
@@ -110,12 +110,12 @@ final class PrepareChecks {
         ring.key(request.key())
             .orElseThrow(
                 () ->
-                    new Refusing(
+                    new RefusalException(
                         Code.BAD_REQUEST,
                         "request:key",
                         "the ring has no key named '" + request.key() + "'"));
     if (key.deleted()) {
-      throw new Refusing(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted");
+      throw new RefusalException(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted");
     }
     return key;
   }
@@ -124,19 +124,19 @@ final class PrepareChecks {
     return key.indexOf(self.name())
         .orElseThrow(
             () ->
-                new Refusing(
+                new RefusalException(
                     Code.BAD_REQUEST,
                     "request:device",
                     self.name() + " holds no share of key " + key.name()));
   }
 
-  private static Refusing refusal(SigningRule.Violation violation) {
+  private static RefusalException refusal(SigningRule.Violation violation) {
     String detail = violation.detail();
     return switch (violation.reason()) {
-      case PURPOSE -> new Refusing(Code.NOT_AUTHORIZED, "request:purpose", detail);
-      case FORM -> new Refusing(Code.BAD_REQUEST, "content:missing", detail);
-      case DIGEST -> new Refusing(Code.NOT_AUTHORIZED, "content:digest-only", detail);
-      case KIND -> new Refusing(Code.NOT_AUTHORIZED, "content:kind", detail);
+      case PURPOSE -> new RefusalException(Code.NOT_AUTHORIZED, "request:purpose", detail);
+      case FORM -> new RefusalException(Code.BAD_REQUEST, "content:missing", detail);
+      case DIGEST -> new RefusalException(Code.NOT_AUTHORIZED, "content:digest-only", detail);
+      case KIND -> new RefusalException(Code.NOT_AUTHORIZED, "content:kind", detail);
     };
   }
 
@@ -146,7 +146,7 @@ final class PrepareChecks {
   private PublicRecord family(SigningRequest request, Ring.KeySet key, Plan plan) {
     SigningMode mode = mode(plan);
     if (!request.mode().equals(SigningRequest.MODE_ANY) && !request.mode().equals(mode.label())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.NOT_AUTHORIZED,
           "header:mode",
           "the plan is " + mode.label() + ", the request wants " + request.mode());
@@ -155,13 +155,13 @@ final class PrepareChecks {
         key.sharing(mode)
             .orElseThrow(
                 () ->
-                    new Refusing(
+                    new RefusalException(
                         Code.BAD_REQUEST,
                         "header:mode",
                         "key " + key.name() + " has no family for mode " + mode.label()));
     List<String> allowed = key.record().algorithms().getOrDefault(mode.label(), List.of());
     if (!allowed.contains(request.alg())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.NOT_AUTHORIZED,
           "header:alg",
           request.alg()
@@ -173,7 +173,7 @@ final class PrepareChecks {
               + allowed);
     }
     if (!holdings.isUsable(record.keyId())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.NOT_READY,
           "share",
           self.name()
@@ -190,7 +190,7 @@ final class PrepareChecks {
     try {
       return SigningMode.fromLabel(plan.mode());
     } catch (IllegalArgumentException e) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST, "header:mode", "need parallel or serial, got another mode");
     }
   }
@@ -199,24 +199,24 @@ final class PrepareChecks {
       SignedRequest request, Ring.KeySet key, int index, PublicRecord record, Prepare prepare) {
     Plan plan = prepare.plan();
     if (plan.attempt() < 1 || plan.attempt() > limits.largestAttempt()) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST,
           "header:attempt",
           "attempts count from 1 to " + limits.largestAttempt() + ", got " + plan.attempt());
     }
     checkIndices(key, plan.signers());
-    sessions.requireInForce(key, plan.signers());
+    sessions.requireActive(key, plan.signers());
     SessionHeader header = sessions.header(key, request.request(), request.id(), plan);
     record.checkHeader(header); // header:key, :epoch, :mode, :signers, :row
     if (!plan.signers().contains(index)) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST,
           "header:signers",
           self.name() + " (index " + index + ") is not among the signers " + plan.signers());
     }
     HeaderHash own = header.hash();
     if (!own.octets().equals(prepare.header())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST, "header:hash", "got " + prepare.header() + ", computed " + own);
     }
     return own;
@@ -228,7 +228,7 @@ final class PrepareChecks {
   private static void checkIndices(Ring.KeySet key, List<Integer> signers) {
     for (int signer : signers) {
       if (signer < 1 || signer > key.n()) {
-        throw new Refusing(
+        throw new RefusalException(
             Code.BAD_REQUEST,
             "header:signers",
             "need devices of 1 to " + key.n() + ", got " + signers);

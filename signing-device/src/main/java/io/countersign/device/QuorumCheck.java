@@ -28,12 +28,12 @@ final class QuorumCheck {
 
   /**
    * Returns exactly as many valid approvals as the quorum needs, one per approver, for the log.
-   * @throws Refusing {@code approvals} if too many were sent, {@code quorum} if too few are valid
+   * @throws RefusalException {@code approvals} if too many were sent, {@code quorum} if too few are valid
    */
   List<String> require(
       Ring.KeySet key, SignedRequest request, List<String> approvals, Instant now) {
     if (approvals.size() > approvalsMax) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST,
           "approvals",
           approvals.size() + " approvals came, at most " + approvalsMax);
@@ -52,7 +52,7 @@ final class QuorumCheck {
     }
     int need = key.record().quorums().getOrDefault(self.name(), Integer.MAX_VALUE);
     if (byAgent.size() < need) {
-      throw new Refusing(missing(key, byAgent, reasons, need));
+      throw new RefusalException(missing(key, byAgent, reasons, need));
     }
     return byAgent.values().stream().limit(need).toList();
   }

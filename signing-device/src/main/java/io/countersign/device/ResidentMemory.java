@@ -17,7 +17,7 @@ final class ResidentMemory {
   /**
    * Returns it in bytes, or the size of the Java heap if the system does not report it.
    */
-  static long octets() {
+  static long bytes() {
     try {
       for (String line : Files.readAllLines(STATUS, StandardCharsets.ISO_8859_1)) {
         if (line.startsWith(FIELD)) {

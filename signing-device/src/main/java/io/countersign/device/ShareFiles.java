@@ -31,7 +31,7 @@ final class ShareFiles {
   /**
    * File size limit, far above the size of an encrypted 4096-bit share.
    */
-  private static final long OCTETS_MAX = 16 * 1024;
+  private static final long BYTES_MAX = 16 * 1024;
 
   private static final int ID_DIGITS = 8;
 
@@ -74,7 +74,7 @@ final class ShareFiles {
    * Returns true if the file's label names another key. File names contain only a prefix of the id.
    */
   private static boolean isOfAnother(Path file, PublicRecord record) throws IOException {
-    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > OCTETS_MAX) {
+    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > BYTES_MAX) {
       return false;
     }
     try {
@@ -87,7 +87,7 @@ final class ShareFiles {
 
   private static void overwrite(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      DurableFiles.writeAndSync(channel, new byte[(int) Math.min(channel.size(), OCTETS_MAX)]);
+      DurableFiles.writeAndSync(channel, new byte[(int) Math.min(channel.size(), BYTES_MAX)]);
     }
   }
 
@@ -144,8 +144,8 @@ final class ShareFiles {
               + ", want rw-------): chmod 600 the file and find out who read it");
     }
     long size = Files.size(file);
-    if (size > OCTETS_MAX) {
-      throw new IOException("it has " + size + " octets, at most " + OCTETS_MAX);
+    if (size > BYTES_MAX) {
+      throw new IOException("it has " + size + " octets, at most " + BYTES_MAX);
     }
     return Files.readAllBytes(file);
   }

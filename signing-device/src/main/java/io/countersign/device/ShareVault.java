@@ -233,7 +233,7 @@ public final class ShareVault implements AutoCloseable {
    */
   public static ShareVault open(
       Path folder, Ring ring, String device, Passphrase passphrase, SecretArithmetic engine) {
-    return new VaultOpening(new ShareFiles(folder), ring, device, passphrase, engine).open();
+    return new VaultOpener(new ShareFiles(folder), ring, device, passphrase, engine).open();
   }
 
   /**

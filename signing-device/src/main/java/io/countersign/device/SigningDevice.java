@@ -10,12 +10,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.device.CoreMessage.Asked;
-import io.countersign.device.CoreMessage.Gathered;
+import io.countersign.device.CoreMessage.Flush;
 import io.countersign.device.CoreMessage.Happened;
-import io.countersign.device.CoreMessage.OpenedAgain;
+import io.countersign.device.CoreMessage.SharesReloaded;
 import io.countersign.device.CoreMessage.Prepared;
 import io.countersign.device.CoreMessage.RecordKept;
-import io.countersign.device.CoreMessage.RecordTold;
+import io.countersign.device.CoreMessage.RecordReceived;
 import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
 import io.countersign.device.CoreMessage.Unwritable;
@@ -43,12 +43,12 @@ import java.util.concurrent.Executor;
  * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each effect once the log entries before it are durable (I7).
  * <pre>
  *   Happened, Asked, Ticked   step the core, queue its effects
- *   Gathered                  write the queued log entries as one batch
+ *   Flush                     write the queued log entries as one batch
  *   Synced                    carry out the effects that waited for that batch
  *   Unwritable                halt: see HaltedDevice
- *   RecordTold                verify the next configuration record, store it on disk
+ *   RecordReceived            verify the next configuration record, store it on disk
  *   RecordKept                step the core, which logs the record and then applies it
- *   OpenedAgain               report the shares reloaded after a configuration change
+ *   SharesReloaded            report the shares reloaded after a configuration change
  * </pre>
  * <p>Exponentiations run on the compute dispatcher and writes on the log's thread, so that a busy device does not look dead to the cluster. This actor and the {@link DeviceFront} need at most a millisecond per message. They share the default dispatcher with the transport, because each switch between pools wakes a thread.
  */
@@ -69,9 +69,9 @@ public final class SigningDevice {
   private LogHead head;
 
   /**
-   * True while a {@link Gathered} message is pending.
+   * True while a {@link Flush} message is pending.
    */
-  private boolean gathering;
+  private boolean flushPending;
 
   private SigningDevice(
       ActorContext<CoreMessage> context, DeviceSetup setup, ActorRef<DeviceFront.FromCore> front) {
@@ -117,8 +117,8 @@ public final class SigningDevice {
     state = state.with(setup.log().handOverLedger()).with(setup.log().heads());
     setup.vault().problems().forEach(problem -> context.getLog().warn("{}", problem));
     step(
-        new Input.Began(
-            new DeviceRecord.Started(
+        new Input.Startup(
+            new DeviceEvent.Started(
                 setup.vault().engine().name(),
                 setup.vault().engine().eraseGuarantee(),
                 setup.vault().ready(),
@@ -128,11 +128,11 @@ public final class SigningDevice {
     return Behaviors.receive(CoreMessage.class)
         .onMessage(Happened.class, this::onHappened)
         .onMessage(Asked.class, this::onAsked)
-        .onMessage(Gathered.class, message -> onGathered())
+        .onMessage(Flush.class, message -> onFlush())
         .onMessage(Synced.class, message -> onSynced())
-        .onMessage(RecordTold.class, this::onRecordTold)
+        .onMessage(RecordReceived.class, this::onRecordReceived)
         .onMessage(RecordKept.class, this::onRecordKept)
-        .onMessage(OpenedAgain.class, this::onOpenedAgain)
+        .onMessage(SharesReloaded.class, this::onSharesReloaded)
         .onMessage(Unwritable.class, this::onUnwritable)
         .onMessage(Ticked.class, message -> onTicked())
         .onMessage(Prepared.class, this::onPrepared)
@@ -149,7 +149,7 @@ public final class SigningDevice {
   }
 
   private Behavior<CoreMessage> onTicked() {
-    if (state.clock().isTrusted() && state.ledger().hasForgottenTooMuch(now())) {
+    if (state.clock().isTrusted() && state.ledger().lacksValidRequests(now())) {
       throw new DeviceHalted(
           setup.name()
               + " begins anew: its clock was ahead and is not any more, and it had forgotten"
@@ -168,7 +168,7 @@ public final class SigningDevice {
    * Handles a request. Its bytes are freed at once, because no state or effect retains a document.
    */
   private Behavior<CoreMessage> onAsked(Asked asked) {
-    front.tell(new DeviceFront.Taken(asked.from(), asked.octets()));
+    front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     if (asked.message() instanceof DeviceProtocol.Heads told) {
       setup.log().requireOwnHead(asked.from(), told.heads(), setup.self());
     }
@@ -177,7 +177,7 @@ public final class SigningDevice {
             asked.from(), asked.message(), asked.now(), setup.gate().refusal(setup.name())));
   }
 
-  private Behavior<CoreMessage> onRecordTold(RecordTold told) {
+  private Behavior<CoreMessage> onRecordReceived(RecordReceived told) {
     try {
       records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
       front.tell(new DeviceFront.RecordJudged(told.from(), Optional.empty()));
@@ -212,21 +212,21 @@ public final class SigningDevice {
 
   private Behavior<CoreMessage> pump() {
     effects.release().forEach(this::carryOut);
-    if (!gathering && effects.wantsWriting()) {
-      gathering = true;
+    if (!flushPending && effects.wantsWriting()) {
+      flushPending = true;
       // Go through the dispatcher, so that the front can first deliver more requests for this
       // batch.
       ActorRef<CoreMessage> self = context.getSelf();
-      context.getExecutionContext().execute(() -> self.tell(new Gathered()));
+      context.getExecutionContext().execute(() -> self.tell(new Flush()));
     }
     return Behaviors.same();
   }
 
-  private Behavior<CoreMessage> onGathered() {
-    gathering = false;
+  private Behavior<CoreMessage> onFlush() {
+    flushPending = false;
     List<LogEntry> batch = effects.nextBatch();
     if (!batch.isEmpty()) {
-      setup.log().know(state.ledger());
+      setup.log().setLedger(state.ledger());
       context.pipeToSelf(
           setup.log().append(batch),
           (records, failure) -> failure == null ? new Synced() : new Unwritable(failure));
@@ -248,9 +248,9 @@ public final class SigningDevice {
       front.tell(new DeviceFront.Answer(tell.to(), told));
     } else if (effect instanceof Effect.Fault fault) {
       front.tell(new DeviceFront.Faulted(fault.of()));
-    } else if (effect instanceof Effect.Obey obey) {
+    } else if (effect instanceof Effect.ApplyConfig obey) {
       records.obey(obey.next());
-      openAgain();
+      reloadShares();
     } else if (effect instanceof Effect.Note note) {
       log(note);
     }
@@ -259,22 +259,22 @@ public final class SigningDevice {
   /**
    * Reloads the shares if a key was added or deleted. On a guarded device the guard does this.
    */
-  private void openAgain() {
+  private void reloadShares() {
     if (!setup.gate().isOfGuard() && !setup.vault().isOf(setup.ring(), setup.name())) {
       context.pipeToSelf(
           CompletableFuture.runAsync(() -> setup.vault().arm(setup.shares().open()), compute),
-          (done, failure) -> new OpenedAgain(failure));
+          (done, failure) -> new SharesReloaded(failure));
     }
   }
 
-  private Behavior<CoreMessage> onOpenedAgain(OpenedAgain opened) {
+  private Behavior<CoreMessage> onSharesReloaded(SharesReloaded opened) {
     if (opened.failure() != null) {
       context.getLog().error("the shares were not opened again, start it anew", opened.failure());
       return Behaviors.same();
     }
     setup.vault().problems().forEach(problem -> context.getLog().error("{}", problem));
     context.getLog().info("{} holds {}", setup.name(), setup.vault().ready());
-    openAgain(); // The configuration may have changed again meanwhile.
+    reloadShares(); // The configuration may have changed again meanwhile.
     return Behaviors.same();
   }
 
@@ -299,7 +299,7 @@ public final class SigningDevice {
         Octets.ofHex(head.hash()),
         report.inFlight(),
         setup.limits().computations(),
-        ResidentMemory.octets(),
+        ResidentMemory.bytes(),
         setup.gate().silentMillis(),
         List.of(),
         setup.gate().raised());
@@ -314,7 +314,7 @@ public final class SigningDevice {
         .map(
             halt ->
                 new HaltedDevice(context, setup, front, speaker, halt)
-                    .begin(effects.giveUp(), this::close))
+                    .begin(effects.discardAll(), this::close))
         .orElseThrow(() -> DeviceHalted.by(setup.name(), failed.cause()));
   }
 
@@ -341,15 +341,15 @@ public final class SigningDevice {
   }
 
  /** Returns a view of the shares that tells the core only which ones exist. */
-  private static Holdings inventory(ShareVault vault, ShareSource shares) {
-    return new Holdings() {
+  private static ShareInventory inventory(ShareVault vault, ShareSource shares) {
+    return new ShareInventory() {
       @Override
       public boolean isUsable(KeyId keyId) {
         return vault.held(keyId).isPresent();
       }
 
       @Override
-      public boolean isAtRest(String key, PublicRecord record) {
+      public boolean isStored(String key, PublicRecord record) {
         return shares.has(key, record);
       }
     };

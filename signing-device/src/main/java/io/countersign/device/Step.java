@@ -1,6 +1,6 @@
 package io.countersign.device;
 
-import io.countersign.device.DeviceRecord.Act;
+import io.countersign.device.DeviceEvent.Act;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +31,8 @@ record Step(CoreState state, List<Effect> effects) {
   /**
    * Appends an event to the audit log, and then a line to the operator log.
    */
-  Step log(DeviceRecord record) {
-    return effect(new Effect.Append(DeviceRecords.entry(record))).effect(NoteText.of(record));
+  Step log(DeviceEvent record) {
+    return effect(new Effect.Append(EventWriter.entry(record))).effect(OperatorMessages.of(record));
   }
 
   Step send(String to, DeviceProtocol message) {

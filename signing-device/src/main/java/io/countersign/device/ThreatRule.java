@@ -90,7 +90,7 @@ public record ThreatRule(
    */
   LogEntry entry() {
     return LogEntry.of(
-        DeviceRecords.THREAT,
+        EventWriter.THREAT,
         Map.of(
             "event",
             event.label(),

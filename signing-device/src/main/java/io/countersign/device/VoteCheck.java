@@ -10,20 +10,20 @@ import java.util.List;
  * Verifies that all t signers have signed the header hash H with their identity keys. A device releases nothing before that.
  */
 final class VoteCheck {
-  private final Sessions sessions;
+  private final SessionHeaders sessions;
 
-  VoteCheck(Sessions sessions) {
+  VoteCheck(SessionHeaders sessions) {
     this.sessions = sessions;
   }
 
   /**
    * Checks that there is exactly one valid vote from each signer of the attempt.
-   * @throws Refusing {@code votes} for a missing, duplicate or foreign voter; {@code vote:signature} for an invalid signature
+   * @throws RefusalException {@code votes} for a missing, duplicate or foreign voter; {@code vote:signature} for an invalid signature
    */
   void check(Ring.KeySet key, Attempt attempt, List<Vote> votes) {
     List<Integer> voters = votes.stream().map(Vote::device).sorted().toList();
     if (!voters.equals(attempt.plan().signers())) {
-      throw new Refusing(
+      throw new RefusalException(
           Code.BAD_REQUEST,
           "votes",
           "need one vote of each signer " + attempt.plan().signers() + ", got " + voters);
@@ -35,7 +35,7 @@ final class VoteCheck {
       Ring.Party voter = sessions.party(key, vote.device());
       byte[] signed = SignedOctets.vote(attempt.header(), vote.device()).toByteArray();
       if (!voter.verify(signed, vote.signature().toByteArray())) {
-        throw new Refusing(
+        throw new RefusalException(
             Code.BAD_CONTRIBUTION,
             "vote:signature",
             "the vote of " + voter.name() + " is not signed by its identity key");

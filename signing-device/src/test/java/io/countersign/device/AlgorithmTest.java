@@ -32,7 +32,7 @@ class AlgorithmTest {
     Prepare pkcs1 = prepare(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256);
 
     assertThatThrownBy(() -> checks.check(pkcs1, Bench.NOW))
-        .isInstanceOf(Refusing.class)
+        .isInstanceOf(RefusalException.class)
         .hasMessageStartingWith("header:alg")
         .hasMessageContaining("RSASSA-PSS-SHA256");
   }
@@ -50,7 +50,7 @@ class AlgorithmTest {
     SignedRequest request = PSS_ONLY.request(Bench.DOCUMENT, algorithm, "any", Bench.NOW);
     Plan plan = Bench.plan(record, SigningMode.PARALLEL, 1, 1, 2);
     Octets header =
-        new Sessions(ring).header(key, request.request(), request.id(), plan).hash().octets();
+        new SessionHeaders(ring).header(key, request.request(), request.id(), plan).hash().octets();
     return new Prepare(
         request.id(), request.jws().text(), Octets.of(Bench.DOCUMENT), plan, header, List.of());
   }

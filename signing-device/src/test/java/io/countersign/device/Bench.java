@@ -163,7 +163,7 @@ final class Bench {
   }
 
   static SessionHeader header(SignedRequest request, Plan plan) {
-    return new Sessions(RING).header(keyOf(request), request.request(), request.id(), plan);
+    return new SessionHeaders(RING).header(keyOf(request), request.request(), request.id(), plan);
   }
 
   static Octets hash(SignedRequest request, Plan plan) {

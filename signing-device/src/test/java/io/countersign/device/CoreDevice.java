@@ -26,7 +26,7 @@ final class CoreDevice {
 
   private final Ring ring;
   private final DeviceCore core;
-  private final ShareWork work;
+  private final ShareSigner work;
   private EffectQueue effects = new EffectQueue();
   private CoreState state = CoreState.EMPTY;
   private boolean computing = true;
@@ -72,7 +72,7 @@ final class CoreDevice {
             octets -> Octets.of(Bench.identity(index).sign(octets.toByteArray())),
             limits);
     this.work =
-        new ShareWork(
+        new ShareSigner(
             "device-" + index, vault, Bench.identity(index), new SecureRandom(), Gate.ALWAYS);
   }
 
@@ -138,7 +138,7 @@ final class CoreDevice {
     jobs.clear();
     AttemptLedger ledger = AttemptLedger.EMPTY;
     for (int i = 0; i < log.size(); i++) {
-      ledger = RecordReader.read(record(i)).map(ledger::with).orElse(ledger);
+      ledger = EventReader.read(record(i)).map(ledger::with).orElse(ledger);
     }
     state = CoreState.EMPTY.with(ledger);
   }
@@ -187,7 +187,7 @@ final class CoreDevice {
         answers.add(send.message());
       } else if (effect instanceof Effect.Compute compute) {
         jobs.add(compute.job());
-      } else if (effect instanceof Effect.Obey obey) {
+      } else if (effect instanceof Effect.ApplyConfig obey) {
         ring.take(obey.next());
       }
     }

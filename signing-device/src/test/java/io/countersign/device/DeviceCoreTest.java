@@ -153,8 +153,8 @@ class DeviceCoreTest {
 
     assertThat(device.kinds()).containsExactly("witness", "witness", "fork-seen");
     assertThat(HeadWitness.statements(device.record(0))).containsExactly(first);
-    assertThat(RecordReader.read(device.record(0))).isEmpty();
-    assertThat(RecordReader.read(device.record(2))).isEmpty();
+    assertThat(EventReader.read(device.record(0))).isEmpty();
+    assertThat(EventReader.read(device.record(2))).isEmpty();
   }
 
   @Test

@@ -336,7 +336,7 @@ class DeviceGuardTest {
     NodeLog.open(folder, DeviceLog.owner(Bench.device(1), Bench.identity(1)), wall(), records::add)
         .close();
     // The guard's log entries must not prevent a restart of the device.
-    assertThat(records).allSatisfy(record -> assertThat(RecordReader.read(record)).isEmpty());
+    assertThat(records).allSatisfy(record -> assertThat(EventReader.read(record)).isEmpty());
     return records;
   }
 
@@ -1121,7 +1121,7 @@ class DeviceGuardTest {
 
   @Test
   void threatsThatAreFarApartOrOfAnotherKindMeetNoRule() {
-    ThreatWatch watch = new ThreatWatch(List.of(rule(ThreatRule.Action.ALARM)));
+    ThreatCounter watch = new ThreatCounter(List.of(rule(ThreatRule.Action.ALARM)));
     Duration now = Duration.ofHours(1);
     for (int i = 0; i < 20; i++) {
       assertThat(watch.seen(ThreatEvent.REPLAY, now)).isEmpty();
@@ -1152,7 +1152,7 @@ class DeviceGuardTest {
     awaitArmed();
     try (BeatSealer source = sealer(2)) {
       // During a rolling upgrade a source names the two builds in turn.
-      for (int i = 0; i < ExpectedSoftware.ENOUGH; i++) {
+      for (int i = 0; i < SoftwareMismatches.ENOUGH; i++) {
         pass(Duration.ofMillis(1));
         sink.get().accept(beat(source, SOFTWARE));
         sink.get().accept(beat(source, OTHER_SOFTWARE));
@@ -1162,7 +1162,7 @@ class DeviceGuardTest {
       beatTaken();
       assertThat(gate.isOpen()).isTrue();
       pass(Duration.ofMillis(1));
-      for (int i = 0; i < ExpectedSoftware.ENOUGH; i++) {
+      for (int i = 0; i < SoftwareMismatches.ENOUGH; i++) {
         sink.get().accept(beat(source, OTHER_SOFTWARE));
       }
     }
@@ -1179,8 +1179,8 @@ class DeviceGuardTest {
   void shareWorkGivesNothingWhenTheGateShutsWhileItComputes() {
     AtomicInteger asked = new AtomicInteger();
     Gate shutting = () -> asked.incrementAndGet() < 2;
-    ShareWork work =
-        new ShareWork(
+    ShareSigner work =
+        new ShareSigner(
             Bench.device(1), Bench.vault(1), Bench.identity(1), new SecureRandom(), shutting);
     SignedRequest request = Bench.request("parallel");
     Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 3);
@@ -1192,8 +1192,8 @@ class DeviceGuardTest {
             Bench.header(request, plan));
     assertThat(work.run(job))
         .isInstanceOfSatisfying(
-            Job.NotMade.class,
-            notMade -> assertThat(notMade.refusal().check()).isEqualTo("guard:disarmed"));
+            Job.Failed.class,
+            failed -> assertThat(failed.refusal().check()).isEqualTo("guard:disarmed"));
     assertThat(asked).hasValue(2);
   }
 }

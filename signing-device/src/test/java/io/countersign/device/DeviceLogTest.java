@@ -121,7 +121,7 @@ class DeviceLogTest {
         SignedRequest request = request(Bench.NOW, i);
         requests.add(request);
         ledger = ledger.with(voted(request));
-        log.know(ledger);
+        log.setLedger(ledger);
         log.append(List.of(voteFor(request))).toCompletableFuture().join();
       }
     }
@@ -144,10 +144,10 @@ class DeviceLogTest {
   @Test
   void whatHasForgottenTooMuchIsNotRemembered() {
     AttemptLedger ledger = AttemptLedger.EMPTY.with(voted(ANY));
-    DeviceMemory memory = new DeviceMemory(ledger, new LatestRecords(DeviceMemory::topic));
+    LedgerSnapshot memory = new LedgerSnapshot(ledger, new LatestRecords(LedgerSnapshot::topic));
     assertThat(memory.records(Bench.NOW)).isPresent();
 
-    memory.know(ledger.forget(Bench.NOW.plusSeconds(864_000)));
+    memory.setLedger(ledger.forget(Bench.NOW.plusSeconds(864_000)));
     assertThat(memory.records(Bench.NOW)).isEmpty();
   }
 
@@ -156,7 +156,7 @@ class DeviceLogTest {
     AttemptLedger ledger =
         AttemptLedger.EMPTY
             .withForgotten(1_700_000_000)
-            .with(new RecordPromise(7, ANY.id(), ids(450), 1_800_000_000, true));
+            .with(new ConfigCommitment(7, ANY.id(), ids(450), 1_800_000_000, true));
     for (Octets id : ids(5_000)) {
       ledger = ledger.with(ledger.done().with(id, Bench.NOW.getEpochSecond() + 3600, 3));
     }
@@ -176,7 +176,7 @@ class DeviceLogTest {
    */
   @Test
   void aHighNumberOfAnAttemptTakesNoLowerOneFromOthersLater() {
-    DeviceRecord.Voted far = voted(ANY, 1_000_000);
+    DeviceEvent.Voted far = voted(ANY, 1_000_000);
     SignedRequest other = Bench.request("any");
 
     AttemptLedger read = reread(AttemptLedger.EMPTY.with(far).with(voted(other)));
@@ -190,10 +190,10 @@ class DeviceLogTest {
 
   private static AttemptLedger reread(AttemptLedger ledger) {
     AttemptLedger read = AttemptLedger.EMPTY;
-    for (LogEntry entry : DeviceMemory.entries(ledger).toList()) {
+    for (LogEntry entry : LedgerSnapshot.entries(ledger).toList()) {
       LogRecord record = LogRecord.of(Bench.NOW, entry);
       assertThat(record.line().length()).isLessThan(LogLimits.TEXT_CHARS);
-      read = DeviceMemory.recalled(read, record);
+      read = LedgerSnapshot.restored(read, record);
     }
     return read;
   }
@@ -245,15 +245,15 @@ class DeviceLogTest {
   }
 
   private static LogEntry voteFor(SignedRequest request) {
-    return DeviceRecords.entry(voted(request));
+    return EventWriter.entry(voted(request));
   }
 
-  private static DeviceRecord.Voted voted(SignedRequest request) {
+  private static DeviceEvent.Voted voted(SignedRequest request) {
     return voted(request, 1);
   }
 
-  private static DeviceRecord.Voted voted(SignedRequest request, int attempt) {
-    return new DeviceRecord.Voted(
+  private static DeviceEvent.Voted voted(SignedRequest request, int attempt) {
+    return new DeviceEvent.Voted(
         request,
         List.of(),
         Bench.plan(request, SigningMode.PARALLEL, attempt, 1, 2, 4),
@@ -267,7 +267,7 @@ class DeviceLogTest {
   private static List<LogEntry> notices(int count) {
     List<LogEntry> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      entries.add(DeviceRecords.entry(new DeviceRecord.BadMessage("envelope:form", "number " + i)));
+      entries.add(EventWriter.entry(new DeviceEvent.BadMessage("envelope:form", "number " + i)));
     }
     return entries;
   }

@@ -38,7 +38,7 @@ class FurtherKeyCheckTest {
     Prepare prepare = prepareRecord();
 
     assertThatThrownBy(() -> ringRecord(false, prepare))
-        .isInstanceOf(Refusing.class)
+        .isInstanceOf(RefusalException.class)
         .hasMessageStartingWith("share:further");
     assertThat(ringRecord(true, prepare)).isEqualTo(1);
   }
@@ -64,7 +64,7 @@ class FurtherKeyCheckTest {
     Bench.TEST_RING.take(ring, RingChange.of(ring).deleteKey(TestRing.MAIN));
 
     assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
-        .isInstanceOf(Refusing.class)
+        .isInstanceOf(RefusalException.class)
         .hasMessageContaining("was deleted");
   }
 
@@ -82,13 +82,13 @@ class FurtherKeyCheckTest {
     int row = Bench.plan(Bench.request("any"), SigningMode.PARALLEL, 1, 1, 2, 4).row();
     Plan plan = new Plan(1, "parallel", shared.keyId().octets(), 0, row, signers);
     Octets header =
-        new Sessions(ring).header(key, request.request(), request.id(), plan).hash().octets();
+        new SessionHeaders(ring).header(key, request.request(), request.id(), plan).hash().octets();
     Prepare prepare =
         new Prepare(
             request.id(), request.jws().text(), Octets.of(document), plan, header, List.of());
 
     assertThatThrownBy(() -> checks(ring, true).check(prepare, Bench.NOW))
-        .isInstanceOf(Refusing.class)
+        .isInstanceOf(RefusalException.class)
         .hasMessageStartingWith("request:purpose");
   }
 
@@ -97,8 +97,8 @@ class FurtherKeyCheckTest {
     SigningRequest other = Bench.request("any").request();
 
     assertThatNoException()
-        .isThrownBy(() -> afterVote("second").requirePromised(1, other, Bench.NOW));
-    assertThatThrownBy(() -> afterVote("swa").requirePromised(1, other, Bench.NOW))
+        .isThrownBy(() -> afterVote("second").requireCommitment(1, other, Bench.NOW));
+    assertThatThrownBy(() -> afterVote("swa").requireCommitment(1, other, Bench.NOW))
         .hasMessageStartingWith("record:other");
   }
 
@@ -109,7 +109,7 @@ class FurtherKeyCheckTest {
     Plan plan = Bench.plan(Bench.request("any"), SigningMode.PARALLEL, 1, 1, 2, 4);
     HeaderHash header = new HeaderHash(Octets.of(new byte[32]));
     return AttemptLedger.EMPTY.with(
-        new DeviceRecord.Voted(
+        new DeviceEvent.Voted(
             request, List.of(), plan, header, 1, Octets.of(new byte[64]), 1, Bench.NOW));
   }
 
@@ -132,15 +132,15 @@ class FurtherKeyCheckTest {
   }
 
   private static PrepareChecks checks(Ring ring, boolean hasShares) {
-    Holdings holdings =
-        new Holdings() {
+    ShareInventory holdings =
+        new ShareInventory() {
           @Override
           public boolean isUsable(KeyId keyId) {
             return true;
           }
 
           @Override
-          public boolean isAtRest(String key, PublicRecord record) {
+          public boolean isStored(String key, PublicRecord record) {
             return hasShares && record.keyId().equals(RELEASE.shared().keyId());
           }
         };

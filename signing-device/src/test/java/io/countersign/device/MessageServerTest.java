@@ -293,7 +293,7 @@ class MessageServerTest {
     link.slow = true;
     pass(Urgency.PROBE, inner(new DeviceProtocol.NextRecord("x".repeat(12 * 1024))));
     assertThat(receive(TurnedAway.class).refusal().check()).isEqualTo("sender:locked-out");
-    for (int i = 0; i < LineToDevice.MOST_PROBES; i++) {
+    for (int i = 0; i < DeviceQueue.PROBES_MAX; i++) {
       pass(Urgency.PROBE, inner(prove(1)));
       assertThat(receive(ServerState.class).waiting()).isEqualTo(i + 1);
     }
@@ -303,7 +303,7 @@ class MessageServerTest {
     link.sent.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     assertThat(link.sent.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).as("the next").isNotNull();
     pass(Urgency.PROBE, inner(prove(1)));
-    assertThat(receive(ServerState.class).waiting()).isEqualTo(LineToDevice.MOST_PROBES);
+    assertThat(receive(ServerState.class).waiting()).isEqualTo(DeviceQueue.PROBES_MAX);
   }
 
   @Test
@@ -312,7 +312,7 @@ class MessageServerTest {
         new HeadStatement("n".repeat(32), Long.MAX_VALUE, REQUEST, Octets.of(new byte[64]));
     SealedEnvelope most =
         inner(new DeviceProtocol.Heads(Collections.nCopies(HeadStatement.MOST, longest)));
-    assertThat(most.length()).isBetween(10_000, LineToDevice.MOST_PROBE_OCTETS);
+    assertThat(most.length()).isBetween(10_000, DeviceQueue.PROBE_BYTES_MAX);
   }
 
   @Test

@@ -543,9 +543,9 @@ class PrepareTest {
       AttemptLedger ledger = device.state().ledger();
       Instant later = Bench.NOW.plusSeconds(request.request().notAfter());
 
-      assertThat(ledger.forget(later).hasForgottenTooMuch(Bench.NOW)).isTrue();
-      assertThat(ledger.forget(later).hasForgottenTooMuch(later)).isFalse();
-      assertThat(ledger.forget(Bench.NOW).hasForgottenTooMuch(Bench.NOW)).isFalse();
+      assertThat(ledger.forget(later).lacksValidRequests(Bench.NOW)).isTrue();
+      assertThat(ledger.forget(later).lacksValidRequests(later)).isFalse();
+      assertThat(ledger.forget(Bench.NOW).lacksValidRequests(Bench.NOW)).isFalse();
     }
 
     /**

@@ -186,7 +186,7 @@ class RevocationTest {
     DeviceLimits ofOne = Bench.limits(1, 100, 64);
 
     AttemptLedger settled =
-        new LedgerRoom(ofOne).settledIfOver(device.state().ledger(), Bench.NOW.plusSeconds(3_000));
+        new LedgerCapacity(ofOne).settledIfOver(device.state().ledger(), Bench.NOW.plusSeconds(3_000));
 
     assertThat(settled.finished()).isEqualTo(1);
     assertThat(settled.attempts()).isEqualTo(1);

@@ -35,7 +35,7 @@ class SeveralSendersTest {
   private static final DeviceLimits LIMITS = DeviceLimits.DEFAULT;
 
   private final Clock clock = Clock.systemUTC();
-  private final Places places = new Places(RING.ring(), "in work");
+  private final SenderQuota places = new SenderQuota(RING.ring(), "in work");
 
   @AfterAll
   static void shutDown() {
@@ -45,9 +45,9 @@ class SeveralSendersTest {
   /**
    * Fills the quota with messages of one size, and returns how many fit.
    */
-  private static int fill(Places places, String sender, long octets) {
+  private static int fill(SenderQuota places, String sender, long octets) {
     int taken = 0;
-    while (places.whyFull(sender, octets, 16, 1000).isEmpty()) {
+    while (places.reasonIfFull(sender, octets, 16, 1000).isEmpty()) {
       places.take(sender, octets);
       taken++;
     }
@@ -57,22 +57,22 @@ class SeveralSendersTest {
   @Test
   void oneOfSeveralGetsHalfThePlacesAndTheOthersTheRest() {
     assertThat(fill(places, MALLORY, 1)).isEqualTo(8);
-    assertThat(places.whyFull(MALLORY, 1, 16, 1000))
+    assertThat(places.reasonIfFull(MALLORY, 1, 16, 1000))
         .contains("has 8 messages of coordinator-3 in work, its limit is 8");
     assertThat(fill(places, ALICE, 1)).isEqualTo(8);
-    assertThat(places.whyFull(BOB, 1, 16, 1000))
+    assertThat(places.reasonIfFull(BOB, 1, 16, 1000))
         .contains("has 16 messages in work, its limit is 16");
-    places.freePlace(MALLORY);
+    places.freeSlot(MALLORY);
     assertThat(fill(places, BOB, 1)).isEqualTo(1);
   }
 
   @Test
   void oneOfSeveralGetsHalfTheOctetsOrOneMessage() {
     assertThat(fill(places, MALLORY, 300)).isEqualTo(1);
-    assertThat(places.whyFull(MALLORY, 300, 16, 1000))
+    assertThat(places.reasonIfFull(MALLORY, 300, 16, 1000))
         .contains("has messages of coordinator-3 of 300 octets in work, its limit is 500");
     assertThat(fill(places, ALICE, 700)).isEqualTo(1);
-    places.freeOctets(ALICE, 700);
+    places.freeBytes(ALICE, 700);
     assertThat(fill(places, ALICE, 500)).isEqualTo(1);
   }
 
@@ -80,7 +80,7 @@ class SeveralSendersTest {
   void theOnlyOneGetsAll() {
     Ring ring = RING.freshRing();
     RING.take(ring, RingChange.of(ring).revoke(ALICE).revoke(BOB));
-    assertThat(fill(new Places(ring, "in work"), MALLORY, 1)).isEqualTo(16);
+    assertThat(fill(new SenderQuota(ring, "in work"), MALLORY, 1)).isEqualTo(16);
   }
 
   /**
@@ -101,24 +101,24 @@ class SeveralSendersTest {
 
   @Test
   void theLineToADeviceHasRoomForTheOthers() {
-    LineToDevice line = new LineToDevice(new DeafLink(), RING.ring(), LIMITS);
+    DeviceQueue line = new DeviceQueue(new DeafLink(), RING.ring(), LIMITS);
     SealedEnvelope large =
         new SealedEnvelope(
             Octets.EMPTY, Octets.EMPTY, 1, 1, 1, Octets.of(new byte[SealedEnvelope.MAX_OCTETS]));
-    LineToDevice.Waiting his =
-        new LineToDevice.Waiting(MALLORY, Urgency.ATTEMPT, Subject.NONE, large);
+    DeviceQueue.Waiting his =
+        new DeviceQueue.Waiting(MALLORY, Urgency.ATTEMPT, Subject.NONE, large);
     int taken = 0;
-    while (line.whyFull(his).isEmpty()) {
+    while (line.reasonIfFull(his).isEmpty()) {
       line.reserve(his);
       line.add(his);
       line.next();
       taken++;
     }
     assertThat(taken).isEqualTo(6);
-    assertThat(line.whyFull(new LineToDevice.Waiting(ALICE, Urgency.NEW, Subject.NONE, large)))
+    assertThat(line.reasonIfFull(new DeviceQueue.Waiting(ALICE, Urgency.NEW, Subject.NONE, large)))
         .isEmpty();
     line.sent();
-    assertThat(line.whyFull(his)).isEmpty();
+    assertThat(line.reasonIfFull(his)).isEmpty();
   }
 
   @Test
@@ -145,7 +145,7 @@ class SeveralSendersTest {
             Gate.ALWAYS,
             next -> {});
     ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.behindTheDoor(setup, new Intake(10_000_000), core.ref()));
+        KIT.spawn(DeviceFront.frontOnly(setup, new ByteBudget(10_000_000), core.ref()));
     EnvelopeSealer his = sealer(MALLORY);
     int share = LIMITS.messagesInWork() / 2;
     for (int i = 1; i <= share + 1; i++) {
@@ -154,9 +154,9 @@ class SeveralSendersTest {
     assertThat(sent.receiveMessage()).isEqualTo(MALLORY);
     front.tell(new DeviceFront.FromNet(sealer(ALICE).seal("device-1", new Probe(1000))));
 
-    for (int i = 0; i < DeviceFront.WITH_CORE; i++) {
+    for (int i = 0; i < DeviceFront.CORE_MAILBOX_MAX; i++) {
       CoreMessage.Asked asked = core.expectMessageClass(CoreMessage.Asked.class);
-      front.tell(new DeviceFront.Taken(asked.from(), asked.octets()));
+      front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     }
     for (int i = 0; i < 2; i++) {
       answered.add(core.expectMessageClass(CoreMessage.Asked.class).from());

@@ -277,15 +277,15 @@ class ShareVaultTest {
   @Test
   void doesNotPrintWhatItOpens() {
     assertThat(
-            new VaultOpening(
+            new VaultOpener(
                 new ShareFiles(folder), Bench.RING, "device-1", PASSPHRASE, Bench.ENGINE))
-        .hasToString("VaultOpening[device-1, redacted]");
+        .hasToString("VaultOpener[device-1, redacted]");
   }
 
-  private void assertOneProblem(String unusable, String... words) {
+  private void assertOneProblem(String unusable, String... statuses) {
     try (ShareVault vault = open()) {
       assertThat(vault.ready()).hasSize(2).doesNotContain(unusable);
-      assertThat(vault.problems()).singleElement().asString().contains(words);
+      assertThat(vault.problems()).singleElement().asString().contains(statuses);
     }
   }
 

@@ -411,7 +411,7 @@ class SigningDeviceTest {
     GatedLogStore store = new GatedLogStore();
     DeviceLog log = store.newLog(1, clock);
     store.open();
-    int probeOctets = (int) Intake.cost(coordinator.seal("device-1", new Probe(0)));
+    int probeOctets = (int) ByteBudget.cost(coordinator.seal("device-1", new Probe(0)));
     ActorRef<SealedEnvelope> device =
         spawn(setup(1, log, limitsOf(256, 8, probeOctets + probeOctets / 2)));
     devices.put(1, device);
@@ -436,10 +436,10 @@ class SigningDeviceTest {
     DeviceLog log = store.newLog(1, clock);
     store.open();
     TestProbe<CoreMessage> core = KIT.createTestProbe();
-    int octets = (int) Intake.cost(coordinator.seal("device-1", new Probe(0)));
+    int octets = (int) ByteBudget.cost(coordinator.seal("device-1", new Probe(0)));
     DeviceSetup setup = setup(1, log, limitsOf(256, 8, 2 * octets + octets / 2));
     ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.behindTheDoor(setup, new Intake(1_000_000), core.ref()));
+        KIT.spawn(DeviceFront.frontOnly(setup, new ByteBudget(1_000_000), core.ref()));
 
     for (int i = 1; i <= 3; i++) {
       front.tell(new DeviceFront.FromNet(coordinator.seal("device-1", new Probe(i))));
@@ -450,7 +450,7 @@ class SigningDeviceTest {
     assertThat(busy.refusal().detail()).contains("octets in work");
     CoreMessage.Asked first = core.expectMessageClass(CoreMessage.Asked.class);
     core.expectMessageClass(CoreMessage.Asked.class);
-    front.tell(new DeviceFront.Taken(first.from(), first.octets()));
+    front.tell(new DeviceFront.Taken(first.from(), first.bytes()));
     front.tell(new DeviceFront.FromNet(coordinator.seal("device-1", new Probe(4))));
     assertThat(core.expectMessageClass(CoreMessage.Asked.class).message()).isEqualTo(new Probe(4));
     log.close();
@@ -465,7 +465,7 @@ class SigningDeviceTest {
     TestProbe<CoreMessage> core = KIT.createTestProbe();
     DeviceSetup setup = setup(1, log, DeviceLimits.DEFAULT).guardedBy(open::get);
     ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.behindTheDoor(setup, new Intake(1_000_000), core.ref()));
+        KIT.spawn(DeviceFront.frontOnly(setup, new ByteBudget(1_000_000), core.ref()));
     TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 4);
     Octets id = attempt.request().id();
     Voted vote = new Voted(id, 1, attempt.header().hash().octets(), 1, Octets.EMPTY);
@@ -555,11 +555,11 @@ class SigningDeviceTest {
     assertThat(coordinator.receive(Refused.class).refusal().check()).isEqualTo("log:unwritable");
     Job job =
         new Job.Partial(attempt.request().id(), 1, attempt.record().keyId(), attempt.header());
-    ShareWork work =
-        new ShareWork("amber", vault, Bench.identity(1), new SecureRandom(), Gate.ALWAYS);
+    ShareSigner work =
+        new ShareSigner("amber", vault, Bench.identity(1), new SecureRandom(), Gate.ALWAYS);
     assertThat(work.run(job))
         .isInstanceOfSatisfying(
-            Job.NotMade.class, notMade -> assertThat(notMade.refusal().check()).isEqualTo("share"));
+            Job.Failed.class, failed -> assertThat(failed.refusal().check()).isEqualTo("share"));
 
     store.mend();
     String reason = "";

@@ -111,8 +111,8 @@ public final class SeatWorker {
           switch (task.kind()) {
             case REVEAL -> reveal(messages);
             case DEALT ->
-                new LeadDealing(messages, places.secrets(), engine, random, primes).deal();
-            case HOLDS -> new ShareTaking(messages, places, engine, cost).take();
+                new LeadDealer(messages, places.secrets(), engine, random, primes).deal();
+            case HOLDS -> new ShareReceiver(messages, places, engine, cost).take();
             case PARTIALS -> partials(messages, task.round());
             default -> throw new IllegalArgumentException(task + " is no work");
           });
@@ -126,14 +126,14 @@ public final class SeatWorker {
     List<SealedOctets> sealed = new ArrayList<>();
     try (SeatSecrets secrets = SeatSecrets.read(places.secrets());
         AgreementKey own = secrets.key()) {
-      for (String lead : LeadDealing.othersThan(places.name(), plan)) {
+      for (String lead : LeadDealer.othersThan(places.name(), plan)) {
         byte[] seed = secrets.seed(lead);
         try {
           sealed.add(
               SealedOctets.seal(
-                  messages.to(lead, LeadDealing.SEED),
+                  messages.to(lead, LeadDealer.SEED),
                   own,
-                  LeadDealing.publicKey(members.of(lead)),
+                  LeadDealer.publicKey(members.of(lead)),
                   seed));
         } finally {
           Arrays.fill(seed, (byte) 0);

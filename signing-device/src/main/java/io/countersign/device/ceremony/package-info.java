@@ -3,7 +3,7 @@
  * <ul>
  * <li>{@link io.countersign.device.ceremony.SeatCore} is a participant ("seat"). Every party of the ring runs one.
  * <li>{@link io.countersign.device.ceremony.TableCore} is the relay ("table"), which forwards messages and keeps the transcript.
- * <li>{@link io.countersign.device.ceremony.SeatWorker} runs the tasks that need secrets: {@code LeadDealing} deals the keys, and {@code ShareTaking} verifies and stores a device's shares.
+ * <li>{@link io.countersign.device.ceremony.SeatWorker} runs the tasks that need secrets: {@code LeadDealer} deals the keys, and {@code ShareReceiver} verifies and stores a device's shares.
  * </ul>
  * <p>The messages are in {@code io.countersign.protocol.ceremony}.
  */

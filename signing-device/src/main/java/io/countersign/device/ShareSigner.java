@@ -1,0 +1,139 @@
+package io.countersign.device;
+
+import io.countersign.device.Job.NextHop;
+import io.countersign.device.Job.Outcome;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.EncodedMessage;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.Hop;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PartialSignature;
+import io.countersign.protocol.thresholdrsa.PartialSigner;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SerialSigner;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
+import io.countersign.protocol.thresholdrsa.SignedOctets;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.security.SecureRandom;
+
+/**
+ * Performs the computations that the core has authorized. This is the only place where a running device exponentiates with a share.
+ *
+ * <p>Secrets: the shares, in the vault's engine, and the identity key. Thread-safe. A call costs one or more exponentiations, so it belongs on the compute dispatcher.
+ */
+final class ShareSigner {
+  private final String device;
+  private final ShareVault vault;
+  private final IdentitySigner identity;
+  private final SecureRandom random;
+  private final Gate gate;
+
+  ShareSigner(
+      String device, ShareVault vault, IdentitySigner identity, SecureRandom random, Gate gate) {
+    this.device = device;
+    this.gate = gate;
+    this.vault = vault;
+    this.identity = identity;
+    this.random = random;
+  }
+
+  /**
+   * Runs a job, and withholds its result unless the gate is open before and after. A failed cryptographic check is an outcome; any exception is a bug or an engine failure.
+   */
+  Outcome run(Job job) {
+    Outcome outcome = vault.using(() -> gate.isOpen() ? computed(job) : shut());
+    return gate.isOpen() ? outcome : shut();
+  }
+
+  /**
+   * Precomputes one proof for a serial-mode share. Only serial mode needs proofs routinely.
+   * @return true if more can be precomputed
+   */
+  boolean prepare() {
+    return vault.using(
+        () ->
+            gate.isOpen()
+                && vault.held().stream()
+                    .filter(held -> held.record().family().mode() == SigningMode.SERIAL)
+                    .anyMatch(held -> held.share().prepareProof(held.record(), vault.engine())));
+  }
+
+  /**
+   * Calls {@link SerialSigner#expect}, unless the share is no longer loaded.
+   */
+  void expect(SessionHeader header) {
+    vault
+        .held(header.keyId())
+        .ifPresent(held -> serialSigner(held).expect(held.record().encode(header)));
+  }
+
+  private Outcome shut() {
+    return new Job.Failed(gate.shut(device), 0);
+  }
+
+  private Outcome computed(Job job) {
+    try {
+      ShareVault.Held held =
+          vault
+              .held(job.keyId())
+              .orElseThrow(() -> new CheckFailed("share", "no share of key " + job.keyId()));
+      EncodedMessage em = held.record().encode(job.header());
+      if (job instanceof NextHop next) {
+        return hop(held, em, next);
+      }
+      if (job instanceof Job.HopProof asked) {
+        return new Job.ProofMade(
+            serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record()));
+      }
+      return job instanceof Job.Partial ? partial(held, em, job) : proof(held, em, job);
+    } catch (CheckFailed failed) {
+      return new Job.Failed(RefusalException.of(failed), failed.culprit().orElse(0));
+    }
+  }
+
+  /**
+   * Computes {@code y = |u^a|} and signs {@code Enc("countersign/partial", H, i, y)}.
+   */
+  private Outcome partial(ShareVault.Held held, EncodedMessage em, Job job) {
+    PublicRecord record = held.record();
+    PartialSignature partial = partialSigner(held).partial(job.header(), em);
+    Octets signature = sign(SignedOctets.partial(record, job.header().hash(), partial));
+    return new Job.PartialMade(partial.encode(record), signature);
+  }
+
+  private Outcome proof(ShareVault.Held held, EncodedMessage em, Job job) {
+    return new Job.ProofMade(partialSigner(held).prove(job.header(), em).encode(held.record()));
+  }
+
+  /**
+   * Computes the hop and signs {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)}.
+   */
+  private Outcome hop(ShareVault.Held held, EncodedMessage em, NextHop job) {
+    PublicRecord record = held.record();
+    HeaderHash header = job.header().hash();
+    Hop hop = serialSigner(held).hop(job.header(), em, job.earlier());
+    Octets y = new PartialSignature(hop.device(), hop.y()).encode(record);
+    Octets proof = hop.proof().map(made -> made.encode(record)).orElse(Octets.EMPTY);
+    Octets signature = sign(SignedOctets.hop(record, header, hop));
+    return new Job.HopMade(new DeviceProtocol.Hop(hop.device(), y, proof, signature));
+  }
+
+  private PartialSigner partialSigner(ShareVault.Held held) {
+    return new PartialSigner(held.record(), held.share(), vault.engine(), random);
+  }
+
+  private SerialSigner serialSigner(ShareVault.Held held) {
+    return new SerialSigner(held.record(), held.share(), vault.engine(), random);
+  }
+
+  private Octets sign(Octets signed) {
+    return Octets.of(identity.sign(signed.toByteArray()));
+  }
+
+  @Override
+  public String toString() {
+    return "ShareSigner[redacted]";
+  }
+}
