@@ -1,5 +1,11 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.core.CoreState;
+import io.countersign.device.internal.core.DeviceCore;
+import io.countersign.device.internal.core.Effect;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.core.Job;
+import io.countersign.device.internal.core.Step;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;

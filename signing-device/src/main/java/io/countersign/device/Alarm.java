@@ -3,7 +3,9 @@ package io.countersign.device;
 import java.time.Duration;
 
 /**
- * An alert for operators: a threat rule fired, or the device was erased or cannot write its audit log.
+ * An alert for operators: a threat rule fired, or the device was erased or cannot write its audit
+ * log.
+ *
  * @param device name of the device
  * @param event the event that caused the alarm
  * @param severity severity of the event and of the action taken
@@ -17,14 +19,4 @@ public record Alarm(
     Severity severity,
     int count,
     Duration within,
-    String action) {
-
- 
-
-
- 
-
-
- 
-
-}
+    String action) {}

@@ -4,13 +4,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/**
- * A listener for heartbeat datagrams.
- */
+/** A listener for heartbeat datagrams. */
 @FunctionalInterface
 public interface Beats {
   /**
    * Starts listening.
+   *
    * @param sink receives each datagram, on the listener's thread
    * @return a handle that stops the listener
    * @throws IOException if the address cannot be bound

@@ -1,63 +1,50 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Messages of the {@link SigningDevice} core actor.
- */
+/** Messages of the {@link SigningDevice} core actor. */
 sealed interface CoreMessage {
   /** An input for the core. */
   record Happened(Input input) implements CoreMessage {}
 
   /**
    * A decrypted request from the front.
+   *
    * @param from name of the sender
    * @param bytes bytes that it occupies in the sender's quota
    */
   record Asked(String from, DeviceProtocol message, Instant now, long bytes)
       implements CoreMessage {}
 
-  /**
-   * The next configuration record, as received by the front and not yet verified.
-   */
+  /** The next configuration record, as received by the front and not yet verified. */
   record RecordReceived(String from, String record) implements CoreMessage {}
 
-  /**
-   * The result of storing the next configuration record on disk.
-   */
+  /** The result of storing the next configuration record on disk. */
   record RecordKept(Ring.@Nullable Next next, @Nullable Throwable failure) implements CoreMessage {}
 
   /**
    * The end of one proof precomputation.
+   *
    * @param more true if more can be precomputed
    */
   record Prepared(boolean more) implements CoreMessage {}
 
-  /**
-   * The result of reloading the shares after a configuration change.
-   */
+  /** The result of reloading the shares after a configuration change. */
   record SharesReloaded(@Nullable Throwable failure) implements CoreMessage {}
 
-  /**
-   * A signal to write the log entries queued so far as one batch.
-   */
+  /** A signal to write the log entries queued so far as one batch. */
   record Flush() implements CoreMessage {}
 
-  /**
-   * The last batch of log entries is durable.
-   */
+  /** The last batch of log entries is durable. */
   record Synced() implements CoreMessage {}
 
-  /**
-   * The last batch of log entries could not be written.
-   */
+  /** The last batch of log entries could not be written. */
   record Unwritable(Throwable cause) implements CoreMessage {}
 
-  /**
-   * A periodic timer tick.
-   */
+  /** A periodic timer tick. */
   record Ticked() implements CoreMessage {}
 }

@@ -7,6 +7,12 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.device.internal.admission.AdmissionFilter;
+import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.device.internal.admission.FairQueue;
+import io.countersign.device.internal.admission.LockOutTracker;
+import io.countersign.device.internal.admission.SenderQuota;
+import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -23,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The network-facing actor of a device. It decrypts envelopes from the coordinators listed in the configuration record, bounds the work queued for the core, and encrypts the replies. It has no durable state.
+ * The network-facing actor of a device. It decrypts envelopes from the coordinators listed in the
+ * configuration record, bounds the work queued for the core, and encrypts the replies. It has no
+ * durable state.
+ *
  * <pre>
  *   envelope      too many bytes queued     drop and count it
  *   FromNet       valid                     queue it; pass the next request to the core
@@ -38,17 +47,16 @@ import java.util.Set;
  *   the core fails                          fail with the same cause
  *   stopped                                 erase the session keys
  * </pre>
- * <p>A message may contain a document, so both queues are bounded in bytes: this actor's mailbox by a {@link AdmissionFilter}, and the core's queue by {@link SenderQuota}, which also caps each sender. A {@link FairQueue} picks the next request.
+ *
+ * <p>A message may contain a document, so both queues are bounded in bytes: this actor's mailbox by
+ * a {@link AdmissionFilter}, and the core's queue by {@link SenderQuota}, which also caps each
+ * sender. A {@link FairQueue} picks the next request.
  */
 final class DeviceFront {
-  /**
-   * Roles that may send messages to a device.
-   */
+  /** Roles that may send messages to a device. */
   private static final Set<Role> ADMITTED = Set.of(Role.COORDINATOR);
 
-  /**
-   * Maximum of requests in the core's mailbox. The others wait here, ordered by urgency.
-   */
+  /** Maximum of requests in the core's mailbox. The others wait here, ordered by urgency. */
   static final int CORE_MAILBOX_MAX = 4;
 
   private final DeviceSetup setup;
@@ -64,35 +72,26 @@ final class DeviceFront {
 
   sealed interface Message {}
 
-  /**
-   * Messages from the core actor.
-   */
+  /** Messages from the core actor. */
   sealed interface FromCore extends Message {}
 
-  /**
-   * An envelope from the network.
-   */
+  /** An envelope from the network. */
   record FromNet(SealedEnvelope sealed) implements Message {}
 
-  /**
-   * The core's reply to one request.
-   */
+  /** The core's reply to one request. */
   record Answer(String to, DeviceProtocol message) implements FromCore {}
 
-  /**
-   * The core has dequeued a request, so its bytes no longer count against the quota.
-   */
+  /** The core has dequeued a request, so its bytes no longer count against the quota. */
   record Taken(String from, long bytes) implements FromCore {}
 
   /**
    * The core has verified or rejected a configuration record.
+   *
    * @param wrong code of the failed check, if the record is invalid
    */
   record RecordJudged(String from, Optional<String> wrong) implements FromCore {}
 
-  /**
-   * A protocol violation that gets no refusal but counts towards lock-out.
-   */
+  /** A protocol violation that gets no refusal but counts towards lock-out. */
   record Faulted(String sender) implements FromCore {}
 
   private DeviceFront(
@@ -115,7 +114,8 @@ final class DeviceFront {
   }
 
   /**
-   * Creates the device's behavior. Envelopes sealed after this call are accepted, even if the actor starts later.
+   * Creates the device's behavior. Envelopes sealed after this call are accepted, even if the actor
+   * starts later.
    */
   static Behavior<SealedEnvelope> create(DeviceSetup setup) {
     EnvelopeOpener opener = opener(setup);
@@ -142,9 +142,7 @@ final class DeviceFront {
         setup.name(), setup.ring(), ADMITTED, setup.agreement(), setup.clock());
   }
 
-  /**
-   * Creates only the front, connected to the given core. For tests.
-   */
+  /** Creates only the front, connected to the given core. For tests. */
   static Behavior<Message> frontOnly(
       DeviceSetup setup, ByteBudget intake, ActorRef<CoreMessage> core) {
     return new DeviceFront(setup, opener(setup), intake, core).open();
@@ -182,9 +180,7 @@ final class DeviceFront {
     return Behaviors.same();
   }
 
-  /**
-   * Counts a failure towards lock-out. The sender must have been authenticated by its key.
-   */
+  /** Counts a failure towards lock-out. The sender must have been authenticated by its key. */
   private void failed(String sender, Instant now) {
     lockOuts
         .failed(sender, monotonic())
@@ -239,9 +235,7 @@ final class DeviceFront {
     feedCore();
   }
 
-  /**
-   * Feeds the core a few requests at a time, so that an urgent one can overtake the queue.
-   */
+  /** Feeds the core a few requests at a time, so that an urgent one can overtake the queue. */
   private void feedCore() {
     while (withCore < CORE_MAILBOX_MAX) {
       Optional<CoreMessage.Asked> next = waiting.next();
@@ -254,7 +248,8 @@ final class DeviceFront {
   }
 
   /**
-   * Passes a configuration record to the core, one at a time so that no queue builds up. There is no reply: the coordinator sees the current record in the status report and resends if needed.
+   * Passes a configuration record to the core, one at a time so that no queue builds up. There is
+   * no reply: the coordinator sees the current record in the status report and resends if needed.
    */
   private void forwardRecord(String from, DeviceProtocol.NextRecord next) {
     if (!recordWithCore && lockOuts.left(from, monotonic()).isEmpty()) {

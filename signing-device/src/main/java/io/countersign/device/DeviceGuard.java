@@ -4,9 +4,20 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.countersign.device.GuardMessage.Logged;
-import io.countersign.device.GuardMessage.MarkWritten;
-import io.countersign.device.GuardMessage.Opened;
+import io.countersign.device.internal.guard.DatagramInbox;
+import io.countersign.device.internal.guard.ExternalCheckpoints;
+import io.countersign.device.internal.guard.GuardGate;
+import io.countersign.device.internal.guard.GuardMessage;
+import io.countersign.device.internal.guard.GuardMessage.Logged;
+import io.countersign.device.internal.guard.GuardMessage.MarkWritten;
+import io.countersign.device.internal.guard.GuardMessage.Opened;
+import io.countersign.device.internal.guard.GuardResources;
+import io.countersign.device.internal.guard.HeartbeatMonitor;
+import io.countersign.device.internal.guard.HeartbeatRefusals;
+import io.countersign.device.internal.guard.MarkWriter;
+import io.countersign.device.internal.guard.SatellitePoller;
+import io.countersign.device.internal.guard.SoftwareMismatches;
+import io.countersign.device.internal.guard.ThreatCounter;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatOpener;
@@ -24,13 +35,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The actor that decides when a device may use its shares (I5). It monitors heartbeats, satellites and threat events, and has the {@link VaultController} carry out its decisions.
+ * The actor that decides when a device may use its shares (I5). It monitors heartbeats, satellites
+ * and threat events, and has the {@link VaultController} carry out its decisions.
+ *
  * <pre>
  *   heartbeats   arm, disarm or erase, as the {@link HeartbeatMonitor} decides
  *   satellites   disarm while too few permit operation
  *   threat rule  log and raise an alarm; optionally erase, or disarm for a time that survives restarts
  * </pre>
- * <p>The actor, its timer and its state file each have a dedicated thread, so that load, clock changes and a slow disk cannot delay it.
+ *
+ * <p>The actor, its timer and its state file each have a dedicated thread, so that load, clock
+ * changes and a slow disk cannot delay it.
  */
 final class DeviceGuard {
   private static final Duration TICK = Duration.ofMillis(500);
@@ -48,9 +63,7 @@ final class DeviceGuard {
   private final VaultController vault;
   private final GuardResources running;
 
-  /**
-   * The policy applied last; empty before the first tick or if the configuration has none.
-   */
+  /** The policy applied last; empty before the first tick or if the configuration has none. */
   private Optional<GuardPolicy> applied = Optional.empty();
 
   private DeviceGuard(
@@ -68,7 +81,8 @@ final class DeviceGuard {
     this.threats = new ThreatCounter(setup.threats());
     this.satellites = new SatellitePoller(setup.satellites(), gate, context.getLog());
     this.outer =
-        new ExternalCheckpoints(setup.device(), setup.ring(), setup.log().heads(), context.getLog());
+        new ExternalCheckpoints(
+            setup.device(), setup.ring(), setup.log().heads(), context.getLog());
     this.marks = MarkWriter.of(setup, context.getSelf()::tell, context.getLog());
     this.vault = new VaultController(context, setup, gate, heartbeat, satellites, marks);
     vault.hold(heldUntil);
@@ -174,9 +188,7 @@ final class DeviceGuard {
     return Behaviors.same();
   }
 
-  /**
-   * Applies the guard policy of the current configuration record.
-   */
+  /** Applies the guard policy of the current configuration record. */
   private void apply(GuardPolicy policy, Reading now) {
     if (heartbeat.apply(policy.heartbeat(), now)) {
       marks.follow(policy.heartbeat());
@@ -237,9 +249,7 @@ final class DeviceGuard {
     append(rule.entry());
   }
 
-  /**
-   * Raises the alarm for an erasure, whatever the threat rules say.
-   */
+  /** Raises the alarm for an erasure, whatever the threat rules say. */
   private void alarmErased(ThreatEvent event) {
     gate.alarms().raise(setup.device(), event, "erase");
   }

@@ -1,7 +1,10 @@
 package io.countersign.device;
 
 /**
- * Signals that a device or message server stopped because it could not write its audit log (I7). Decisions that were not logged are void, and after a restart the state is rebuilt from the log. The actor of {@link SigningDevice#create} fails with this cause; its watcher receives {@code akka.actor.typed.ChildFailed} and ends the process.
+ * Signals that a device or message server stopped because it could not write its audit log (I7).
+ * Decisions that were not logged are void, and after a restart the state is rebuilt from the log.
+ * The actor of {@link SigningDevice#create} fails with this cause; its watcher receives {@code
+ * akka.actor.typed.ChildFailed} and ends the process.
  */
 public final class DeviceHalted extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,9 +17,7 @@ public final class DeviceHalted extends RuntimeException {
     super(message, cause);
   }
 
-  /**
-   * Creates the exception for a log failure that retrying cannot fix.
-   */
+  /** Creates the exception for a log failure that retrying cannot fix. */
   static DeviceHalted by(String name, Throwable cause) {
     return new DeviceHalted(name + " stops: " + cause.getMessage(), cause);
   }

@@ -5,13 +5,17 @@ import java.time.Duration;
 
 /**
  * Resource limits of a device (I8).
+ *
  * @param messagesInWork requests that may be queued or in progress; more are refused as busy
- * @param octetsInWork bytes that may wait for the core, above which requests are refused as busy; the same number may wait for the front, above which they are dropped
+ * @param octetsInWork bytes that may wait for the core, above which requests are refused as busy;
+ *     the same number may wait for the front, above which they are dropped
  * @param computations computations that may run or wait at once; more are refused as busy
  * @param retryAfter the delay that a busy refusal recommends
- * @param openRequests requests kept in full until they expire; signed ones make room for others, and requests to sign a configuration record are exempt
+ * @param openRequests requests kept in full until they expire; signed ones make room for others,
+ *     and requests to sign a configuration record are exempt
  * @param openAttempts attempts kept in full, over all requests
- * @param finishedRequests signed or abandoned requests of which only the highest attempt number is kept until they expire, at 16 bytes each
+ * @param finishedRequests signed or abandoned requests of which only the highest attempt number is
+ *     kept until they expire, at 16 bytes each
  * @param attemptsPerRequest attempts kept in full per request; unused votes make room for others
  * @param largestAttempt highest attempt number accepted
  * @param approvals approvals accepted with one request
@@ -39,9 +43,7 @@ public record DeviceLimits(
     Duration witnessEvery,
     LockOutPolicy lockOut,
     boolean preparesProofs) {
-  /**
-   * The default limits.
-   */
+  /** The default limits. */
   public static final DeviceLimits DEFAULT =
       new DeviceLimits(
           256,
@@ -63,6 +65,7 @@ public record DeviceLimits(
 
   /**
    * Validates the limits.
+   *
    * @throws IllegalArgumentException naming the first that is not positive
    */
   public DeviceLimits {
@@ -82,16 +85,12 @@ public record DeviceLimits(
     positive("witnessEvery in milliseconds", witnessEvery.toMillis());
   }
 
-  /**
-   * Returns a copy with another lock-out policy.
-   */
+  /** Returns a copy with another lock-out policy. */
   public DeviceLimits with(LockOutPolicy policy) {
     return with(policy, preparesProofs);
   }
 
-  /**
-   * Returns a copy that disables precomputation of proofs.
-   */
+  /** Returns a copy that disables precomputation of proofs. */
   public DeviceLimits unprepared() {
     return with(lockOut, /* prepares= */ false);
   }

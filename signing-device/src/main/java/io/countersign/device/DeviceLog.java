@@ -1,5 +1,8 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.log.LedgerReplay;
+import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.Ring;
@@ -27,14 +30,14 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's audit log, together with the state rebuilt from it at startup (I7). Entries are not kept in memory, and are written on a dedicated thread.
+ * A device's audit log, together with the state rebuilt from it at startup (I7). Entries are not
+ * kept in memory, and are written on a dedicated thread.
  *
- * <p>Threading: the device actor has at most one {@link #append} outstanding, so its calls to {@link #head} never wait for the disk.
+ * <p>Threading: the device actor has at most one {@link #append} outstanding, so its calls to
+ * {@link #head} never wait for the disk.
  */
 public final class DeviceLog implements AutoCloseable {
-  /**
-   * Queue bound of the writer. The device has one append outstanding and its guard a few.
-   */
+  /** Queue bound of the writer. The device has one append outstanding and its guard a few. */
   private static final int APPENDS_WAITING = 16;
 
   private final NodeLog log;
@@ -57,7 +60,9 @@ public final class DeviceLog implements AutoCloseable {
   }
 
   /**
-   * Creates the log of a new device, once, at installation. This is separate from {@link #open} so that a device that lost its log cannot start an empty one and forget its votes.
+   * Creates the log of a new device, once, at installation. This is separate from {@link #open} so
+   * that a device that lost its log cannot start an empty one and forget its votes.
+   *
    * @param folder the log directory; its parent must exist
    * @throws java.nio.file.FileAlreadyExistsException if a log exists already
    */
@@ -78,7 +83,8 @@ public final class DeviceLog implements AutoCloseable {
   }
 
   /**
-   * Opens a log like {@link #open(Path, String, IdentitySigner, Clock)}, but from a store. Closes the store on failure.
+   * Opens a log like {@link #open(Path, String, IdentitySigner, Clock)}, but from a store. Closes
+   * the store on failure.
    */
   public static DeviceLog open(LogStore store, String device, IdentitySigner identity, Clock clock)
       throws IOException {
@@ -87,7 +93,9 @@ public final class DeviceLog implements AutoCloseable {
 
   /**
    * Opens a log from a store, with a custom segment size.
-   * @param segmentOctets size in bytes at which a new segment starts; {@link LogLimits#SEGMENT_OCTETS} except in a simulator
+   *
+   * @param segmentOctets size in bytes at which a new segment starts; {@link
+   *     LogLimits#SEGMENT_OCTETS} except in a simulator
    */
   public static DeviceLog open(
       LogStore store, String device, IdentitySigner identity, Clock clock, long segmentOctets)
@@ -97,9 +105,7 @@ public final class DeviceLog implements AutoCloseable {
     return new DeviceLog(log, replay);
   }
 
-  /**
-   * Wraps an open log that contains no signing action, and takes ownership of it.
-   */
+  /** Wraps an open log that contains no signing action, and takes ownership of it. */
   static DeviceLog ofNew(NodeLog log, Clock clock) {
     return new DeviceLog(log, new LedgerReplay(DeviceLimits.DEFAULT, clock));
   }
@@ -112,15 +118,14 @@ public final class DeviceLog implements AutoCloseable {
   }
 
   /**
-   * Returns the remains of an interrupted write that were set aside on opening. They were never acknowledged.
+   * Returns the remains of an interrupted write that were set aside on opening. They were never
+   * acknowledged.
    */
   public Optional<TornEnd> torn() {
     return log.torn();
   }
 
-  /**
-   * Returns the log's latest signed checkpoint.
-   */
+  /** Returns the log's latest signed checkpoint. */
   public LogHead head() {
     return log.head();
   }
@@ -133,7 +138,9 @@ public final class DeviceLog implements AutoCloseable {
   }
 
   /**
-   * Returns the replayed ledger, once. The reference is dropped so that the ledger can shrink later.
+   * Returns the replayed ledger, once. The reference is dropped so that the ledger can shrink
+   * later.
+   *
    * @throws IllegalStateException if this version cannot read a log entry, or on a second call
    */
   AttemptLedger handOverLedger() {
@@ -145,15 +152,14 @@ public final class DeviceLog implements AutoCloseable {
     return ready.ledger();
   }
 
-  /**
-   * Sets the ledger to snapshot at the next segment. It must include the entries appended next.
-   */
+  /** Sets the ledger to snapshot at the next segment. It must include the entries appended next. */
   void setLedger(AttemptLedger ledger) {
     memory.ifPresent(known -> known.setLedger(ledger));
   }
 
   /**
    * Reconciles the log with the current configuration record. Call it before the device acts.
+   *
    * @throws IllegalArgumentException as {@link RecordMark#agree}
    * @throws IOException if it cannot be written
    */
@@ -161,30 +167,22 @@ public final class DeviceLog implements AutoCloseable {
     records.agree(ring, log);
   }
 
-  /**
-   * Returns the lock-outs logged before this start.
-   */
+  /** Returns the lock-outs logged before this start. */
   LockOutMemory lockOuts() {
     return lockOuts;
   }
 
-  /**
-   * Returns the checkpoints of other nodes logged before this start.
-   */
+  /** Returns the checkpoints of other nodes logged before this start. */
   HeadWitness heads() {
     return heads;
   }
 
-  /**
-   * Appends entries. The result completes when they are durable, and fails if the write failed.
-   */
+  /** Appends entries. The result completes when they are durable, and fails if the write failed. */
   CompletionStage<List<LogRecord>> append(List<LogEntry> entries) {
     return committer.submit(entries);
   }
 
-  /**
-   * Waits for pending appends, then closes the log.
-   */
+  /** Waits for pending appends, then closes the log. */
   @Override
   public void close() throws IOException {
     committer.close();

@@ -13,7 +13,9 @@ import java.time.Clock;
 /**
  * The dependencies and settings of a signing device.
  *
- * <p>Secrets: identity, agreement and vault hold them, and none prints them. The device closes vault and log when it stops; the caller closes identity and agreement afterwards.
+ * <p>Secrets: identity, agreement and vault hold them, and none prints them. The device closes
+ * vault and log when it stops; the caller closes identity and agreement afterwards.
+ *
  * @param name name of a party with role {@code device}
  * @param ring the ring's verified configuration
  * @param identity the device's signature key, as listed in the configuration record
@@ -44,6 +46,7 @@ public record DeviceSetup(
     RecordTaker.Keeper records) {
   /**
    * Checks that the identity and agreement keys match the configuration record.
+   *
    * @throws IllegalArgumentException if the ring has no such device, or another key for it
    */
   public DeviceSetup {
@@ -70,9 +73,7 @@ public record DeviceSetup(
     }
   }
 
-  /**
-   * Returns a copy that uses the guard's gate.
-   */
+  /** Returns a copy that uses the guard's gate. */
   DeviceSetup guardedBy(Gate guard) {
     return new DeviceSetup(
         name, ring, identity, agreement, vault, shares, log, outbox, clock, random, limits, guard,

@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The switch that permits or forbids a device to act (I5). It is consulted when a message is checked, before and after a share is used, and when a reply is sent. Thread-safe.
+ * The switch that permits or forbids a device to act (I5). It is consulted when a message is
+ * checked, before and after a share is used, and when a reply is sent. Thread-safe.
  */
 public interface Gate {
-  /**
-   * The always-open gate of a device without a guard.
-   */
+  /** The always-open gate of a device without a guard. */
   Gate ALWAYS = () -> true;
 
   /**
@@ -21,15 +20,14 @@ public interface Gate {
    */
   boolean isOpen();
 
-  /**
-   * Returns the refusal to send while the gate is closed; empty while it is open.
-   */
+  /** Returns the refusal to send while the gate is closed; empty while it is open. */
   default Optional<Refusal> refusal(String device) {
     return isOpen() ? Optional.empty() : Optional.of(shut(device));
   }
 
   /**
-   * Filters an outgoing message: replaces a vote, signature or proof with a refusal if the gate has closed since it was produced.
+   * Filters an outgoing message: replaces a vote, signature or proof with a refusal if the gate has
+   * closed since it was produced.
    */
   default DeviceProtocol leaving(String device, DeviceProtocol message) {
     return message instanceof DeviceProtocol.Act act && !isOpen()
@@ -37,47 +35,39 @@ public interface Gate {
         : message;
   }
 
-  /**
-   * Returns true if a guard controls the vault, so that nothing else may open it.
-   */
+  /** Returns true if a guard controls the vault, so that nothing else may open it. */
   default boolean isOfGuard() {
     return false;
   }
 
-  /**
-   * Reports a possible threat to the device's guard, if it has one.
-   */
+  /** Reports a possible threat to the device's guard, if it has one. */
   default void threatened(ThreatEvent event) {}
 
-  /**
-   * Reports that the device halted because it cannot write its audit log (I7).
-   */
+  /** Reports that the device halted because it cannot write its audit log (I7). */
   default void halted(String device) {}
 
   /**
-   * Returns true if the guard's latest mark (its saved state) is durable, so that a restarted device knows how long its heartbeat sources were silent.
+   * Returns true if the guard's latest mark (its saved state) is durable, so that a restarted
+   * device knows how long its heartbeat sources were silent.
    */
   default boolean isMarked() {
     return true;
   }
 
   /**
-   * Returns the milliseconds since the guard last heard enough heartbeat sources, or since it started; -1 without a guard.
+   * Returns the milliseconds since the guard last heard enough heartbeat sources, or since it
+   * started; -1 without a guard.
    */
   default long silentMillis() {
     return -1;
   }
 
-  /**
-   * Returns the alarms raised since this process started.
-   */
+  /** Returns the alarms raised since this process started. */
   default List<AlarmCount> raised() {
     return List.of();
   }
 
-  /**
-   * Returns the refusal that explains why the gate is closed.
-   */
+  /** Returns the refusal that explains why the gate is closed. */
   default Refusal shut(String device) {
     return Refusal.of(
         Code.NOT_READY,

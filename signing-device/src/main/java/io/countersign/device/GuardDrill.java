@@ -5,6 +5,10 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.device.internal.admission.AdmissionFilter;
+import io.countersign.device.internal.core.Job;
+import io.countersign.device.internal.guard.GuardGate;
+import io.countersign.device.internal.guard.GuardMessage;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -20,7 +24,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A test harness that runs the guard of a disposable device without the signing device. It uses shares on demand, through the same gate and {@link ShareSigner} as real signing, and discards the results, so that no signature leaves.
+ * A test harness that runs the guard of a disposable device without the signing device. It uses
+ * shares on demand, through the same gate and {@link ShareSigner} as real signing, and discards the
+ * results, so that no signature leaves.
  *
  * <p>Secrets: the shares, in the guard's vault. Thread-safe.
  */
@@ -32,9 +38,7 @@ public final class GuardDrill {
   private final IdentitySigner identity;
   private final Job job;
 
-  /**
-   * A view of the gate that records the time of its last check, if that found it open.
-   */
+  /** A view of the gate that records the time of its last check, if that found it open. */
   private final class Asked implements Gate {
     private Optional<Duration> open = Optional.empty();
 
@@ -49,6 +53,7 @@ public final class GuardDrill {
 
   /**
    * Creates a drill.
+   *
    * @param ring a ring in which the device holds a share of the admin key
    * @param identity the device's identity key
    * @throws IllegalArgumentException if the device holds no such share
@@ -60,9 +65,7 @@ public final class GuardDrill {
     this.job = job(ring.swa(), guard.device());
   }
 
-  /**
-   * Builds a job for an all-zero digest and session id, which no real vote can lead to.
-   */
+  /** Builds a job for an all-zero digest and session id, which no real vote can lead to. */
   private static Job job(Ring.KeySet key, String device) {
     PublicRecord record = key.sharing(SigningMode.PARALLEL).orElseThrow();
     int own =
@@ -84,9 +87,7 @@ public final class GuardDrill {
     return new Job.Partial(NOTHING, 1, record.keyId(), header);
   }
 
-  /**
-   * Returns the guard actor, which fails with {@link DeviceErased} after an erasure.
-   */
+  /** Returns the guard actor, which fails with {@link DeviceErased} after an erasure. */
   public Behavior<Void> behavior() {
     return Behaviors.setup(
         context -> {
@@ -104,6 +105,7 @@ public final class GuardDrill {
 
   /**
    * Checks the gate before and after looking up the share, as signing does, but computes nothing.
+   *
    * @return the boot-clock time of the last check; empty if the device may not act
    */
   public Optional<Duration> ask() {
@@ -115,6 +117,7 @@ public final class GuardDrill {
 
   /**
    * Computes a partial signature as the device does, and discards it.
+   *
    * @return the boot-clock time of the final gate check; empty if the device may not act
    * @throws IllegalStateException if the share is available but the computation failed
    */
@@ -134,9 +137,7 @@ public final class GuardDrill {
     return asked.open;
   }
 
-  /**
-   * Returns true if no share is in memory.
-   */
+  /** Returns true if no share is in memory. */
   public boolean isEmpty() {
     return guard.vault().ready().isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.log.EventWriter;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
@@ -10,16 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Repairs the guard's entries in the audit log after an interrupted erasure (I7).
- */
+/** Repairs the guard's entries in the audit log after an interrupted erasure (I7). */
 public final class GuardRecords {
-  
 
   private GuardRecords() {}
 
   /**
    * Adds the missing log entry of an erasure whose process ended after destroying the shares.
+   *
    * @param folder the device's log directory, which no other process may have open
    * @param identity the device's identity key, which survives erasure in order to sign the log
    * @return true if the entry was missing
@@ -40,7 +39,4 @@ public final class GuardRecords {
     }
     return !said.get();
   }
-
- 
-
 }

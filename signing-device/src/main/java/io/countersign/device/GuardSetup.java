@@ -12,6 +12,7 @@ import java.util.function.Supplier;
  * The dependencies and settings of a device's guard.
  *
  * <p>Secrets: the opener's keys; the guard closes the opener.
+ *
  * @param device name of the device
  * @param ring the configuration that lists its heartbeat sources and satellites
  * @param heartbeat the heartbeat state machine, with its policy
@@ -45,9 +46,7 @@ public record GuardSetup(
     AlarmSink alarms,
     Ticks ticks) {
 
-  /**
-   * Creates a setup whose timer has a dedicated thread.
-   */
+  /** Creates a setup whose timer has a dedicated thread. */
   public GuardSetup(
       String device,
       Ring ring,
@@ -81,13 +80,12 @@ public record GuardSetup(
         Ticks.OWN_THREAD);
   }
 
-  /**
-   * The destruction of an erased device's files.
-   */
+  /** The destruction of an erased device's files. */
   @FunctionalInterface
   public interface Destruction {
     /**
      * Overwrites and deletes the files.
+     *
      * @return the files deleted without being overwritten, in this or an earlier call, with reasons
      * @throws java.io.IOException naming the files that remain
      */

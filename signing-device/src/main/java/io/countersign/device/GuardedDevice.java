@@ -5,10 +5,15 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.device.internal.admission.AdmissionFilter;
+import io.countersign.device.internal.guard.AlarmBoard;
+import io.countersign.device.internal.guard.GuardGate;
+import io.countersign.device.internal.guard.GuardMessage;
 import io.countersign.protocol.wire.SealedEnvelope;
 
 /**
- * A signing device combined with its guard. Only the guard opens the vault, and its {@link Gate} is checked before every action.
+ * A signing device combined with its guard. Only the guard opens the vault, and its {@link Gate} is
+ * checked before every action.
  */
 public final class GuardedDevice {
   static final String GUARD_DISPATCHER = "countersign.device.guard-dispatcher";
@@ -16,8 +21,11 @@ public final class GuardedDevice {
   private GuardedDevice() {}
 
   /**
-   * Creates the device and its guard as one behavior. It fails with {@link DeviceErased} after the guard has destroyed the shares, and otherwise as {@link SigningDevice#create} does.
-   * @param device a setup with the same log and the same, still empty, vault as the guard's; its gate is replaced by the guard's
+   * Creates the device and its guard as one behavior. It fails with {@link DeviceErased} after the
+   * guard has destroyed the shares, and otherwise as {@link SigningDevice#create} does.
+   *
+   * @param device a setup with the same log and the same, still empty, vault as the guard's; its
+   *     gate is replaced by the guard's
    */
   public static Behavior<SealedEnvelope> create(GuardSetup guard, DeviceSetup device) {
     return Behaviors.setup(
@@ -44,5 +52,4 @@ public final class GuardedDevice {
               .build();
         });
   }
-
 }

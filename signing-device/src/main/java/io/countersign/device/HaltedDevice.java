@@ -9,6 +9,7 @@ import io.countersign.device.CoreMessage.Asked;
 import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
 import io.countersign.device.CoreMessage.Unwritable;
+import io.countersign.device.internal.core.Effect;
 import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -19,7 +20,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The state of a device that cannot write its audit log (I7). It erases its shares from memory, refuses all work and retries the log. Its unlogged decisions are void, so it does not resume: once the log is writable it fails with {@link DeviceHalted}, and restarts from the log.
+ * The state of a device that cannot write its audit log (I7). It erases its shares from memory,
+ * refuses all work and retries the log. Its unlogged decisions are void, so it does not resume:
+ * once the log is writable it fails with {@link DeviceHalted}, and restarts from the log.
+ *
  * <pre>
  *   Asked, a probe      reply Halted, with the reason
  *   Asked, Heads        reply with the log checkpoint
@@ -32,9 +36,7 @@ import java.util.List;
  * </pre>
  */
 final class HaltedDevice {
-  /**
-   * Interval between attempts to write the log.
-   */
+  /** Interval between attempts to write the log. */
   static final Duration RETRY = Duration.ofSeconds(1);
 
   private final ActorContext<CoreMessage> context;
@@ -60,6 +62,7 @@ final class HaltedDevice {
 
   /**
    * Enters the halted state.
+   *
    * @param undone effects whose log entries were not written; their recipients get refusals
    * @param stopped releases the device's resources
    */

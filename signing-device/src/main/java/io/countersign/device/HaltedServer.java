@@ -10,6 +10,8 @@ import io.countersign.device.MessageServer.Message;
 import io.countersign.device.MessageServer.Retry;
 import io.countersign.device.MessageServer.Synced;
 import io.countersign.device.MessageServer.Unwritable;
+import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.device.internal.server.ServerLog;
 import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.EnvelopeSealer;
@@ -21,7 +23,9 @@ import io.countersign.protocol.wire.WireException;
 import java.util.Optional;
 
 /**
- * The state of a message server that cannot write its audit log (I7). It forwards nothing, answers probes with the reason and other messages with busy, and retries the log. Once that succeeds it fails with {@link DeviceHalted}, to be restarted.
+ * The state of a message server that cannot write its audit log (I7). It forwards nothing, answers
+ * probes with the reason and other messages with busy, and retries the log. Once that succeeds it
+ * fails with {@link DeviceHalted}, to be restarted.
  */
 final class HaltedServer {
   private final ActorContext<Message> context;
@@ -48,6 +52,7 @@ final class HaltedServer {
 
   /**
    * Enters the halted state.
+   *
    * @param failure the log's failure
    * @param stopped releases the server's resources
    * @throws DeviceHalted if retrying cannot fix the failure
@@ -86,9 +91,7 @@ final class HaltedServer {
     return Behaviors.same();
   }
 
-  /**
-   * Opens an envelope. An invalid one is dropped, with a line in the operator log only.
-   */
+  /** Opens an envelope. An invalid one is dropped, with a line in the operator log only. */
   private Optional<EnvelopeOpener.Opened> open(FromNet net) {
     try {
       return Optional.of(opener.open(net.sealed()));
@@ -108,9 +111,7 @@ final class HaltedServer {
     setup.outbox().send(to, sealer.seal(to, answer));
   }
 
-  /**
-   * Tries to log the halt. If the writer's queue is full, that counts as another failed write.
-   */
+  /** Tries to log the halt. If the writer's queue is full, that counts as another failed write. */
   private Behavior<Message> onRetry(Halt halt) {
     context.pipeToSelf(
         log.afterFailure(halt.entry()),

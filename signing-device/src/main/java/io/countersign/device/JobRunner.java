@@ -3,6 +3,9 @@ package io.countersign.device;
 import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.device.CoreMessage.Happened;
 import io.countersign.device.CoreMessage.Prepared;
+import io.countersign.device.internal.core.Effect;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.core.Job;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +13,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the core's jobs through {@link ShareSigner} on the compute dispatcher, and sends the results to the device actor. While idle it precomputes the parts of proofs that do not depend on the message. Confined to the device actor, except for the submitted tasks.
+ * Runs the core's jobs through {@link ShareSigner} on the compute dispatcher, and sends the results
+ * to the device actor. While idle it precomputes the parts of proofs that do not depend on the
+ * message. Confined to the device actor, except for the submitted tasks.
  */
 final class JobRunner {
   private final ActorContext<CoreMessage> context;
@@ -18,9 +23,7 @@ final class JobRunner {
   private final ShareSigner work;
   private final Executor compute;
 
-  /**
-   * Number of jobs in progress.
-   */
+  /** Number of jobs in progress. */
   private int computing;
 
   private boolean preparing;
@@ -30,9 +33,7 @@ final class JobRunner {
    */
   private boolean workedAhead;
 
-  /**
-   * True if nothing is left to precompute until a proof has been used.
-   */
+  /** True if nothing is left to precompute until a proof has been used. */
   private boolean prepared;
 
   /**
@@ -42,13 +43,12 @@ final class JobRunner {
     this.context = context;
     this.setup = setup;
     this.work =
-        new ShareSigner(setup.name(), setup.vault(), setup.identity(), setup.random(), setup.gate());
+        new ShareSigner(
+            setup.name(), setup.vault(), setup.identity(), setup.random(), setup.gate());
     this.compute = compute;
   }
 
-  /**
-   * Starts a job. Its result arrives as {@link Input.Computed}.
-   */
+  /** Starts a job. Its result arrives as {@link Input.Computed}. */
   void start(Job job) {
     computing++;
     prepared &= job instanceof Job.Partial;
@@ -61,7 +61,8 @@ final class JobRunner {
   }
 
   /**
-   * Precomputes for a proof check while the votes and earlier hops are on their way. Skipped under load.
+   * Precomputes for a proof check while the votes and earlier hops are on their way. Skipped under
+   * load.
    */
   void workAhead(Effect.ExpectProof expected) {
     if (computing == 0 && setup.limits().preparesProofs() && !workedAhead) {
@@ -86,27 +87,21 @@ final class JobRunner {
         0);
   }
 
-  /**
-   * Notes that a job's result has been handled.
-   */
+  /** Notes that a job's result has been handled. */
   void ended() {
     computing--;
     workedAhead = false;
     prepareWhileIdle();
   }
 
-  /**
-   * Resumes precomputation on a timer tick.
-   */
+  /** Resumes precomputation on a timer tick. */
   void tick() {
     workedAhead = false;
     prepared = false; // A new share may have been loaded.
     prepareWhileIdle();
   }
 
-  /**
-   * Precomputes one proof, but only while no job runs.
-   */
+  /** Precomputes one proof, but only while no job runs. */
   private void prepareWhileIdle() {
     if (computing == 0 && !preparing && !prepared && setup.limits().preparesProofs()) {
       preparing = true;
@@ -116,9 +111,7 @@ final class JobRunner {
     }
   }
 
-  /**
-   * Handles the end of a precomputation, and starts the next if there is one.
-   */
+  /** Handles the end of a precomputation, and starts the next if there is one. */
   void prepared(Prepared made) {
     preparing = false;
     prepared = !made.more();

@@ -1,5 +1,7 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.admission.LockOutTracker;
+import io.countersign.device.internal.log.EventWriter;
 import io.countersign.protocol.log.LogRecord;
 import java.time.Duration;
 import java.util.Map;
@@ -8,16 +10,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The sender lock-outs recovered from an audit log, so that a restart neither shortens a lock-out nor resets its backoff. Not thread-safe.
+ * The sender lock-outs recovered from an audit log, so that a restart neither shortens a lock-out
+ * nor resets its backoff. Not thread-safe.
  */
 public final class LockOutMemory implements Consumer<LogRecord> {
   private final Map<String, LockOutTracker.LastLockOut> bySender = new TreeMap<>();
 
- 
-
-
   /**
-   * Returns the snapshot topic of a lock-out entry, which names its sender; empty for other entries.
+   * Returns the snapshot topic of a lock-out entry, which names its sender; empty for other
+   * entries.
    */
   public static Optional<String> sender(LogRecord record) {
     return record.kind().equals(EventWriter.LOCKED_OUT)
@@ -37,9 +38,7 @@ public final class LockOutMemory implements Consumer<LogRecord> {
     }
   }
 
-  /**
-   * Returns the latest lock-out of each sender.
-   */
+  /** Returns the latest lock-out of each sender. */
   Map<String, LockOutTracker.LastLockOut> senders() {
     return Map.copyOf(bySender);
   }

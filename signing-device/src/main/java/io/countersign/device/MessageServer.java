@@ -6,6 +6,12 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.device.internal.admission.AdmissionFilter;
+import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.device.internal.admission.LockOutTracker;
+import io.countersign.device.internal.server.DeviceQueue;
+import io.countersign.device.internal.server.ForwardingCheck;
+import io.countersign.device.internal.server.ServerLog;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -29,7 +35,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A separate node that relays messages between the network and one device, which accepts no other connection. It opens the outer envelope with its own keys to authenticate the sender. The inner envelope is encrypted for the device, which checks it independently, so a compromised message server cannot make the device sign.
+ * A separate node that relays messages between the network and one device, which accepts no other
+ * connection. It opens the outer envelope with its own keys to authenticate the sender. The inner
+ * envelope is encrypted for the device, which checks it independently, so a compromised message
+ * server cannot make the device sign.
+ *
  * <pre>
  *   envelope    too many bytes queued    drop and count it
  *   FromNet     valid, fits the queue    log it, then forward it to the device
@@ -40,7 +50,9 @@ import org.jspecify.annotations.Nullable;
  *   Synced                               forward the messages that waited for this batch (I7)
  *   Unwritable                           halt: forward nothing in either direction
  * </pre>
- * <p>Each sender's messages stay in order, because the device rejects a late one as a replay. Urgency therefore decides only which messages are refused here; the device reorders them.
+ *
+ * <p>Each sender's messages stay in order, because the device rejects a late one as a replay.
+ * Urgency therefore decides only which messages are refused here; the device reorders them.
  */
 public final class MessageServer {
   private static final Set<Role> ADMITTED = Set.of(Role.COORDINATOR);
@@ -61,9 +73,7 @@ public final class MessageServer {
 
   sealed interface Message {}
 
-  /**
-   * An envelope from the network.
-   */
+  /** An envelope from the network. */
   record FromNet(SealedEnvelope sealed) implements Message {}
 
   private record Answered(String to, SealedEnvelope sealed, Subject about) implements Message {}
@@ -77,19 +87,13 @@ public final class MessageServer {
   private record RecordKept(Ring.@Nullable Next next, @Nullable Throwable failure)
       implements Message {}
 
-  /**
-   * The last batch of log entries is durable.
-   */
+  /** The last batch of log entries is durable. */
   record Synced() implements Message {}
 
-  /**
-   * The last batch of log entries could not be written.
-   */
+  /** The last batch of log entries could not be written. */
   record Unwritable(Throwable cause) implements Message {}
 
-  /**
-   * The timer tick on which a halted server retries its log.
-   */
+  /** The timer tick on which a halted server retries its log. */
   enum Retry implements Message {
     LOG
   }
@@ -130,7 +134,9 @@ public final class MessageServer {
   }
 
   /**
-   * Creates a message server, which accepts envelopes sealed after this call. While its log is unwritable it forwards nothing and reports why; once the log is writable again it fails with {@link DeviceHalted}, to be restarted. It closes link and log when it stops.
+   * Creates a message server, which accepts envelopes sealed after this call. While its log is
+   * unwritable it forwards nothing and reports why; once the log is writable again it fails with
+   * {@link DeviceHalted}, to be restarted. It closes link and log when it stops.
    */
   public static Behavior<SealedEnvelope> create(MessageServerSetup setup) {
     EnvelopeOpener opener =
@@ -214,7 +220,8 @@ public final class MessageServer {
   }
 
   /**
-   * Verifies and stores the next configuration record. There is no reply: the coordinator sees the current record in the status report.
+   * Verifies and stores the next configuration record. There is no reply: the coordinator sees the
+   * current record in the status report.
    */
   private void take(String from, ServerProtocol.ServerNextRecord told) {
     if (lockOuts.left(from, monotonic()).isPresent()) {
@@ -255,9 +262,7 @@ public final class MessageServer {
     setup.outbox().send(to, sealer.seal(to, message));
   }
 
-  /**
-   * Counts a failure towards lock-out. The sender must have been authenticated by its key.
-   */
+  /** Counts a failure towards lock-out. The sender must have been authenticated by its key. */
   private void failed(String sender) {
     lockOuts.failed(sender, monotonic()).ifPresent(log::lockedOut);
   }

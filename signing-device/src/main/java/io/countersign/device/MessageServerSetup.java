@@ -14,7 +14,9 @@ import java.time.Clock;
 /**
  * The dependencies and settings of a message server. It has its own keys and none of its device's.
  *
- * <p>Secrets: identity and agreement hold them, and neither prints them. The server closes link and log when it stops; the caller closes identity and agreement afterwards.
+ * <p>Secrets: identity and agreement hold them, and neither prints them. The server closes link and
+ * log when it stops; the caller closes identity and agreement afterwards.
+ *
  * @param name name of a party with role {@code message-server}
  * @param ring the ring's verified configuration
  * @param identity its signature key, as listed in the configuration record
@@ -43,6 +45,7 @@ public record MessageServerSetup(
     LockOutMemory lockOuts) {
   /**
    * Checks that the identity and agreement keys match the configuration record.
+   *
    * @throws IllegalArgumentException if the ring has no such message server, or another key for it
    */
   public MessageServerSetup {
@@ -59,9 +62,6 @@ public record MessageServerSetup(
           "the keys of " + name + " are not those that the ring's record names");
     }
   }
-
- 
-
 
   @Override
   public String toString() {

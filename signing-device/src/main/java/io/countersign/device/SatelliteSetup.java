@@ -10,6 +10,7 @@ import java.util.function.Supplier;
  * The dependencies of a guard that polls satellites.
  *
  * <p>Secrets: the asker's keys; the guard closes the asker.
+ *
  * @param policy the required satellite quorum; empty while none is required
  * @param asker encrypts queries and verifies answers
  * @param link transports them

@@ -1,9 +1,9 @@
 package io.countersign.device;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.internal.LocalizedNames;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * File access for a share vault. Files are named {@code KEY-FAMILY-ROW-ID.share}, have mode 0600 and are written once. ID is a prefix of the key id, because a key name can be reused. The contents are encrypted, so this class handles no secret.
+ * File access for a share vault. Files are named {@code KEY-FAMILY-ROW-ID.share}, have mode 0600
+ * and are written once. ID is a prefix of the key id, because a key name can be reused. The
+ * contents are encrypted, so this class handles no secret.
  */
 final class ShareFiles {
   private static final Set<PosixFilePermission> OWNER =
@@ -28,9 +30,7 @@ final class ShareFiles {
           PosixFilePermission.OWNER_WRITE,
           PosixFilePermission.OWNER_EXECUTE);
 
-  /**
-   * File size limit, far above the size of an encrypted 4096-bit share.
-   */
+  /** File size limit, far above the size of an encrypted 4096-bit share. */
   private static final long BYTES_MAX = 16 * 1024;
 
   private static final int ID_DIGITS = 8;
@@ -54,7 +54,10 @@ final class ShareFiles {
   }
 
   /**
-   * Overwrites and deletes all share files of a deleted key. The storage medium may keep copies, which only the vault's passphrase protects. A file with the same name but another key id is kept.
+   * Overwrites and deletes all share files of a deleted key. The storage medium may keep copies,
+   * which only the vault's passphrase protects. A file with the same name but another key id is
+   * kept.
+   *
    * @throws IOException naming the file that remains
    */
   void destroy(String key, PublicRecord record) throws IOException {
@@ -91,9 +94,7 @@ final class ShareFiles {
     }
   }
 
-  /**
-   * Creates the directory durably with mode 0700, unless it exists.
-   */
+  /** Creates the directory durably with mode 0700, unless it exists. */
   void createFolder() throws IOException {
     if (!Files.isDirectory(folder)) {
       Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
@@ -103,6 +104,7 @@ final class ShareFiles {
 
   /**
    * Checks that the file does not exist.
+   *
    * @throws FileAlreadyExistsException if it does
    */
   void requireAbsent(Path file) throws IOException {
@@ -112,9 +114,7 @@ final class ShareFiles {
     }
   }
 
-  /**
-   * Writes a new file atomically and durably. Fails if the file exists.
-   */
+  /** Writes a new file atomically and durably. Fails if the file exists. */
   void write(Path file, byte[] sealed) throws IOException {
     Path temporary = folder.resolve(".share-" + UUID.randomUUID());
     try {
@@ -128,6 +128,7 @@ final class ShareFiles {
 
   /**
    * Reads an encrypted share.
+   *
    * @throws java.nio.file.NoSuchFileException if it is missing
    * @throws IOException if it is a symbolic link, too large, or accessible to other users
    */
@@ -149,5 +150,4 @@ final class ShareFiles {
     }
     return Files.readAllBytes(file);
   }
-
 }

@@ -1,7 +1,9 @@
 package io.countersign.device;
 
-import io.countersign.device.Job.NextHop;
-import io.countersign.device.Job.Outcome;
+import io.countersign.device.internal.core.Job;
+import io.countersign.device.internal.core.Job.NextHop;
+import io.countersign.device.internal.core.Job.Outcome;
+import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -19,9 +21,11 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import java.security.SecureRandom;
 
 /**
- * Performs the computations that the core has authorized. This is the only place where a running device exponentiates with a share.
+ * Performs the computations that the core has authorized. This is the only place where a running
+ * device exponentiates with a share.
  *
- * <p>Secrets: the shares, in the vault's engine, and the identity key. Thread-safe. A call costs one or more exponentiations, so it belongs on the compute dispatcher.
+ * <p>Secrets: the shares, in the vault's engine, and the identity key. Thread-safe. A call costs
+ * one or more exponentiations, so it belongs on the compute dispatcher.
  */
 final class ShareSigner {
   private final String device;
@@ -40,7 +44,8 @@ final class ShareSigner {
   }
 
   /**
-   * Runs a job, and withholds its result unless the gate is open before and after. A failed cryptographic check is an outcome; any exception is a bug or an engine failure.
+   * Runs a job, and withholds its result unless the gate is open before and after. A failed
+   * cryptographic check is an outcome; any exception is a bug or an engine failure.
    */
   Outcome run(Job job) {
     Outcome outcome = vault.using(() -> gate.isOpen() ? computed(job) : shut());
@@ -49,6 +54,7 @@ final class ShareSigner {
 
   /**
    * Precomputes one proof for a serial-mode share. Only serial mode needs proofs routinely.
+   *
    * @return true if more can be precomputed
    */
   boolean prepare() {
@@ -60,9 +66,7 @@ final class ShareSigner {
                     .anyMatch(held -> held.share().prepareProof(held.record(), vault.engine())));
   }
 
-  /**
-   * Calls {@link SerialSigner#expect}, unless the share is no longer loaded.
-   */
+  /** Calls {@link SerialSigner#expect}, unless the share is no longer loaded. */
   void expect(SessionHeader header) {
     vault
         .held(header.keyId())
@@ -93,9 +97,7 @@ final class ShareSigner {
     }
   }
 
-  /**
-   * Computes {@code y = |u^a|} and signs {@code Enc("countersign/partial", H, i, y)}.
-   */
+  /** Computes {@code y = |u^a|} and signs {@code Enc("countersign/partial", H, i, y)}. */
   private Outcome partial(ShareVault.Held held, EncodedMessage em, Job job) {
     PublicRecord record = held.record();
     PartialSignature partial = partialSigner(held).partial(job.header(), em);
@@ -107,9 +109,7 @@ final class ShareSigner {
     return new Job.ProofMade(partialSigner(held).prove(job.header(), em).encode(held.record()));
   }
 
-  /**
-   * Computes the hop and signs {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)}.
-   */
+  /** Computes the hop and signs {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)}. */
   private Outcome hop(ShareVault.Held held, EncodedMessage em, NextHop job) {
     PublicRecord record = held.record();
     HeaderHash header = job.header().hash();

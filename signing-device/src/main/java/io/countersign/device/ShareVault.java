@@ -33,22 +33,25 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * A device's key shares. On disk there is one encrypted, write-once file per key, family and row. At startup they are decrypted into the arithmetic engine and verified against the configuration record (I1). The vault of a guarded device holds shares only between {@link #arm} and {@link #disarm}.
+ * A device's key shares. On disk there is one encrypted, write-once file per key, family and row.
+ * At startup they are decrypted into the arithmetic engine and verified against the configuration
+ * record (I1). The vault of a guarded device holds shares only between {@link #arm} and {@link
+ * #disarm}.
  *
- * <p>Secrets: the shares, inside the engine; erased by {@link #disarm()} and {@link #close()}. Thread-safe.
+ * <p>Secrets: the shares, inside the engine; erased by {@link #disarm()} and {@link #close()}.
+ * Thread-safe.
  */
 public final class ShareVault implements AutoCloseable {
   private final SecretArithmetic engine;
   private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
   private volatile Content content;
 
-  /**
-   * True once permanently closed. Written under the write lock.
-   */
+  /** True once permanently closed. Written under the write lock. */
   private volatile boolean closed;
 
   /**
    * The loaded shares.
+   *
    * @param wanted ids of the keys for which shares were expected
    */
   private record Content(Map<KeyId, Held> held, Set<KeyId> wanted, List<String> problems) {
@@ -59,9 +62,7 @@ public final class ShareVault implements AutoCloseable {
     }
   }
 
-  /**
-   * A verified share.
-   */
+  /** A verified share. */
   record Held(String key, PublicRecord record, KeyShare share) {
     String label() {
       return key + "/" + record.family().label();
@@ -79,15 +80,14 @@ public final class ShareVault implements AutoCloseable {
         new Content(Collections.unmodifiableMap(held), Set.copyOf(wanted), List.copyOf(problems));
   }
 
-  /**
-   * Creates an empty vault, to be filled by {@link #arm}.
-   */
+  /** Creates an empty vault, to be filled by {@link #arm}. */
   public static ShareVault closed(SecretArithmetic engine) {
     return new ShareVault(engine, List.of(), Set.of(), List.of());
   }
 
   /**
    * Creates a vault from in-memory shares.
+   *
    * @param shares returns this device's share for each sharing; the caller keeps ownership
    */
   public static ShareVault dealt(
@@ -104,9 +104,7 @@ public final class ShareVault implements AutoCloseable {
     return new ShareVault(engine, held, wanted(ring, device), List.of());
   }
 
-  /**
-   * Returns the ids of the keys of which the configuration gives the device a share.
-   */
+  /** Returns the ids of the keys of which the configuration gives the device a share. */
   static Set<KeyId> wanted(Ring ring, String device) {
     return ring.keysOf(device).stream()
         .flatMap(key -> key.families().values().stream())
@@ -122,13 +120,17 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Writes a device's share of one key and family, one file per row. A crash never leaves a partial file under a final name, and files are never overwritten.
-   * @param folder the device's share directory, created with mode 0700 if missing; its parent must exist
+   * Writes a device's share of one key and family, one file per row. A crash never leaves a partial
+   * file under a final name, and files are never overwritten.
+   *
+   * @param folder the device's share directory, created with mode 0700 if missing; its parent must
+   *     exist
    * @param key name of the key set
    * @param deviceSerial serial of the device's identity key
    * @param share the dealt share; the caller closes it
    * @param vaultKey the key that encrypts the files; the caller closes it
-   * @throws java.nio.file.FileAlreadyExistsException if one of the files exists; then nothing is written
+   * @throws java.nio.file.FileAlreadyExistsException if one of the files exists; then nothing is
+   *     written
    */
   public static void write(
       Path folder, String key, String deviceSerial, DealtShare share, VaultKey vaultKey)
@@ -152,6 +154,7 @@ public final class ShareVault implements AutoCloseable {
 
   /**
    * Derives the key that encrypts a directory's shares, with one scrypt run.
+   *
    * @param key name of a key set that has a share there
    * @param passphrase the vault's passphrase; the caller closes it
    * @return the key, which the caller closes
@@ -165,7 +168,9 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Returns true if a directory has all rows of a share. It compares the full key id inside the files, because an attacker could match the prefix in their names.
+   * Returns true if a directory has all rows of a share. It compares the full key id inside the
+   * files, because an attacker could match the prefix in their names.
+   *
    * @param key name of the key set
    */
   public static boolean has(Path folder, String key, PublicRecord record) {
@@ -187,11 +192,14 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Loads one share into the engine and verifies it against its public sharing data. For use before a ring lists the key.
+   * Loads one share into the engine and verifies it against its public sharing data. For use before
+   * a ring lists the key.
+   *
    * @param key name of the key set
    * @param device the device's index in that key, from 1
    * @return the share, which the caller closes
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code share:value} if the share does not match
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code share:value} if the share does
+   *     not match
    * @throws ShareFileException.Damaged if a file was altered
    */
   public static KeyShare load(
@@ -227,7 +235,10 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Loads all shares that the configuration assigns to the device, and verifies {@code v^s = v_s} for each. Missing or damaged shares are listed in {@link #problems()}; the others are usable. Also destroys the share files of deleted keys.
+   * Loads all shares that the configuration assigns to the device, and verifies {@code v^s = v_s}
+   * for each. Missing or damaged shares are listed in {@link #problems()}; the others are usable.
+   * Also destroys the share files of deleted keys.
+   *
    * @param passphrase the vault's passphrase; the caller closes it
    * @throws ShareFileException.WrongPassphrase if the passphrase is wrong
    */
@@ -236,51 +247,37 @@ public final class ShareVault implements AutoCloseable {
     return new VaultOpener(new ShareFiles(folder), ring, device, passphrase, engine).open();
   }
 
-  /**
-   * Returns {@code name/family} for each usable share.
-   */
+  /** Returns {@code name/family} for each usable share. */
   public List<String> ready() {
     return content.held().values().stream().map(Held::label).toList();
   }
 
-  /**
-   * Returns one sentence per unusable share, with the cause and the remedy.
-   */
+  /** Returns one sentence per unusable share, with the cause and the remedy. */
   public List<String> problems() {
     return content.problems();
   }
 
-  /**
-   * Returns the engine that holds the shares.
-   */
+  /** Returns the engine that holds the shares. */
   public SecretArithmetic engine() {
     return engine;
   }
 
-  /**
-   * Returns true if the vault is permanently closed.
-   */
+  /** Returns true if the vault is permanently closed. */
   boolean isClosed() {
     return closed;
   }
 
-  /**
-   * Returns all usable shares.
-   */
+  /** Returns all usable shares. */
   Collection<Held> held() {
     return content.held().values();
   }
 
-  /**
-   * Returns the usable share with the given key id.
-   */
+  /** Returns the usable share with the given key id. */
   Optional<Held> held(KeyId keyId) {
     return Optional.ofNullable(content.held().get(keyId));
   }
 
-  /**
-   * Runs the work under the read lock, so that no share is erased meanwhile.
-   */
+  /** Runs the work under the read lock, so that no share is erased meanwhile. */
   <T> T using(Supplier<T> work) {
     lock.readLock().lock();
     try {
@@ -291,7 +288,9 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Replaces this vault's shares with those of a freshly opened one, and erases the old ones. If this vault is closed, it erases the new ones too.
+   * Replaces this vault's shares with those of a freshly opened one, and erases the old ones. If
+   * this vault is closed, it erases the new ones too.
+   *
    * @param opened a vault with the same engine; the caller must not use or close it afterwards
    */
   public void arm(ShareVault opened) {
@@ -301,9 +300,7 @@ public final class ShareVault implements AutoCloseable {
     replace(opened.content, false);
   }
 
-  /**
-   * Waits for running computations, then erases the shares as thoroughly as the engine can.
-   */
+  /** Waits for running computations, then erases the shares as thoroughly as the engine can. */
   public void disarm() {
     replace(Content.NONE, false);
   }
@@ -324,7 +321,8 @@ public final class ShareVault implements AutoCloseable {
   }
 
   /**
-   * Erases the shares as thoroughly as the engine can, and closes the vault permanently. Idempotent.
+   * Erases the shares as thoroughly as the engine can, and closes the vault permanently.
+   * Idempotent.
    */
   @Override
   public void close() {

@@ -1,7 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.thresholdrsa.PublicRecord;
-import io.countersign.protocol.thresholdrsa.KeyId;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -12,19 +10,29 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.device.CoreMessage.Asked;
 import io.countersign.device.CoreMessage.Flush;
 import io.countersign.device.CoreMessage.Happened;
-import io.countersign.device.CoreMessage.SharesReloaded;
 import io.countersign.device.CoreMessage.Prepared;
 import io.countersign.device.CoreMessage.RecordKept;
 import io.countersign.device.CoreMessage.RecordReceived;
+import io.countersign.device.CoreMessage.SharesReloaded;
 import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
 import io.countersign.device.CoreMessage.Unwritable;
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.core.CoreState;
+import io.countersign.device.internal.core.DeviceCore;
+import io.countersign.device.internal.core.Effect;
+import io.countersign.device.internal.core.EffectQueue;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.core.Step;
+import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.NodeIdentity;
+import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
@@ -40,7 +48,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each effect once the log entries before it are durable (I7).
+ * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each
+ * effect once the log entries before it are durable (I7).
+ *
  * <pre>
  *   Happened, Asked, Ticked   step the core, queue its effects
  *   Flush                     write the queued log entries as one batch
@@ -50,7 +60,11 @@ import java.util.concurrent.Executor;
  *   RecordKept                step the core, which logs the record and then applies it
  *   SharesReloaded            report the shares reloaded after a configuration change
  * </pre>
- * <p>Exponentiations run on the compute dispatcher and writes on the log's thread, so that a busy device does not look dead to the cluster. This actor and the {@link DeviceFront} need at most a millisecond per message. They share the default dispatcher with the transport, because each switch between pools wakes a thread.
+ *
+ * <p>Exponentiations run on the compute dispatcher and writes on the log's thread, so that a busy
+ * device does not look dead to the cluster. This actor and the {@link DeviceFront} need at most a
+ * millisecond per message. They share the default dispatcher with the transport, because each
+ * switch between pools wakes a thread.
  */
 public final class SigningDevice {
   static final String CORE_DISPATCHER = "countersign.device.core-dispatcher";
@@ -68,9 +82,7 @@ public final class SigningDevice {
   private CoreState state = CoreState.EMPTY;
   private LogHead head;
 
-  /**
-   * True while a {@link Flush} message is pending.
-   */
+  /** True while a {@link Flush} message is pending. */
   private boolean flushPending;
 
   private SigningDevice(
@@ -97,15 +109,16 @@ public final class SigningDevice {
   }
 
   /**
-   * Creates a device without a guard. While its log is unwritable it refuses all work; once the log is writable again it fails with {@link DeviceHalted}, to be restarted. It fails with {@link OwnHead.RolledBack} if its log turns out to be an older copy. When it stops, it finishes running work and closes vault and log.
+   * Creates a device without a guard. While its log is unwritable it refuses all work; once the log
+   * is writable again it fails with {@link DeviceHalted}, to be restarted. It fails with {@link
+   * OwnHead.RolledBack} if its log turns out to be an older copy. When it stops, it finishes
+   * running work and closes vault and log.
    */
   public static Behavior<SealedEnvelope> create(DeviceSetup setup) {
     return DeviceFront.create(setup);
   }
 
-  /**
-   * Creates the core actor, which the front spawns.
-   */
+  /** Creates the core actor, which the front spawns. */
   static Behavior<CoreMessage> core(DeviceSetup setup, ActorRef<DeviceFront.FromCore> front) {
     return Behaviors.setup(
         context ->
@@ -256,9 +269,7 @@ public final class SigningDevice {
     }
   }
 
-  /**
-   * Reloads the shares if a key was added or deleted. On a guarded device the guard does this.
-   */
+  /** Reloads the shares if a key was added or deleted. On a guarded device the guard does this. */
   private void reloadShares() {
     if (!setup.gate().isOfGuard() && !setup.vault().isOf(setup.ring(), setup.name())) {
       context.pipeToSelf(
@@ -305,9 +316,7 @@ public final class SigningDevice {
         setup.gate().raised());
   }
 
-  /**
-   * Halts the device: nothing may happen without a log entry (I7).
-   */
+  /** Halts the device: nothing may happen without a log entry (I7). */
   private Behavior<CoreMessage> onUnwritable(Unwritable failed) {
     setup.gate().halted(setup.name());
     return Halt.of(failed.cause(), now())
@@ -340,7 +349,7 @@ public final class SigningDevice {
     return setup.clock().instant();
   }
 
- /** Returns a view of the shares that tells the core only which ones exist. */
+  /** Returns a view of the shares that tells the core only which ones exist. */
   private static ShareInventory inventory(ShareVault vault, ShareSource shares) {
     return new ShareInventory() {
       @Override

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.log.EventWriter;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
 import java.util.List;
@@ -8,24 +9,21 @@ import java.util.Map;
 
 /**
  * A rule that triggers a guard's response when an event occurs too often.
+ *
  * @param event the event to count
  * @param count number of occurrences that fire the rule, 1 to {@link #MOST_COUNT}
  * @param within time window in which they are counted
  * @param action the response; each action includes the milder ones
- * @param hold for {@link Action#DISARM}, the time for which the device stays disarmed, even across restarts
+ * @param hold for {@link Action#DISARM}, the time for which the device stays disarmed, even across
+ *     restarts
  */
 public record ThreatRule(
     ThreatEvent event, int count, Duration within, Action action, Duration hold) {
-  
 
-  /**
-   * Upper bound of {@link #count}.
-   */
+  /** Upper bound of {@link #count}. */
   public static final int MOST_COUNT = 100_000;
 
-  /**
-   * The default rules, which only raise alarms.
-   */
+  /** The default rules, which only raise alarms. */
   public static final List<ThreatRule> DEFAULT =
       List.of(
           alarm(ThreatEvent.LOCKED_OUT, 1),
@@ -40,30 +38,18 @@ public record ThreatRule(
   /** The rule for a long absence on a node that has none of its own. */
   static final ThreatRule LONG_ABSENCE = alarm(ThreatEvent.LONG_ABSENCE, 1);
 
-  /**
-   * The response to a rule that fires.
-   */
+  /** The response to a rule that fires. */
   public enum Action {
-    /**
-     * Writes an audit log entry.
-     */
+    /** Writes an audit log entry. */
     RECORD,
-    /**
-     * Also raises an {@link Alarm}.
-     */
+    /** Also raises an {@link Alarm}. */
     ALARM,
-    /**
-     * Also disarms the device for a time, regardless of heartbeats.
-     */
+    /** Also disarms the device for a time, regardless of heartbeats. */
     DISARM,
-    /**
-     * Destroys the device's shares.
-     */
+    /** Destroys the device's shares. */
     ERASE;
 
-    /**
-     * Returns the name used in node.conf and in the log.
-     */
+    /** Returns the name used in node.conf and in the log. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -71,6 +57,7 @@ public record ThreatRule(
 
   /**
    * Validates the rule.
+   *
    * @throws IllegalArgumentException naming what is out of range
    */
   public ThreatRule {
@@ -85,9 +72,7 @@ public record ThreatRule(
     }
   }
 
-  /**
-   * Returns the log entry to write when the rule fires.
-   */
+  /** Returns the log entry to write when the rule fires. */
   LogEntry entry() {
     return LogEntry.of(
         EventWriter.THREAT,

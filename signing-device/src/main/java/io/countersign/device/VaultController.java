@@ -2,9 +2,16 @@ package io.countersign.device;
 
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import io.countersign.device.GuardMessage.Logged;
-import io.countersign.device.GuardMessage.MarkWritten;
-import io.countersign.device.GuardMessage.Opened;
+import io.countersign.device.internal.guard.Erasure;
+import io.countersign.device.internal.guard.GuardGate;
+import io.countersign.device.internal.guard.GuardMessage;
+import io.countersign.device.internal.guard.GuardMessage.Logged;
+import io.countersign.device.internal.guard.GuardMessage.MarkWritten;
+import io.countersign.device.internal.guard.GuardMessage.Opened;
+import io.countersign.device.internal.guard.HeartbeatMonitor;
+import io.countersign.device.internal.guard.MarkWriter;
+import io.countersign.device.internal.guard.SatellitePoller;
+import io.countersign.device.internal.log.EventWriter;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
@@ -15,13 +22,17 @@ import java.util.concurrent.Executor;
 
 /**
  * Carries out the guard's decisions on the share vault and the gate (I5).
+ *
  * <pre>
  *   arm      sync the log entry, load the shares, open the gate; again if a key is added or deleted
  *   disarm   close the gate, erase the shares from memory, save the mark, log
  *   erase    close the gate, erase the shares from memory, save the mark, destroy the files
  *            (with retries), log, then fail with DeviceErased even if logging failed
  * </pre>
- * <p>The gate is also closed while the mark cannot be saved in time. Closing never waits for the disk; opening always does (I7). Confined to the guard actor, which passes on the results of asynchronous writes and loads.
+ *
+ * <p>The gate is also closed while the mark cannot be saved in time. Closing never waits for the
+ * disk; opening always does (I7). Confined to the guard actor, which passes on the results of
+ * asynchronous writes and loads.
  */
 final class VaultController {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -35,17 +46,13 @@ final class VaultController {
   private final Erasure erasure;
   private final Executor compute;
 
-  /**
-   * Number of the current arming. Results of earlier armings are discarded.
-   */
+  /** Number of the current arming. Results of earlier armings are discarded. */
   private long arming = Logged.OF_NONE;
 
   private boolean open;
   private Duration nextTry = Duration.ZERO;
 
-  /**
-   * Boot-clock time until which a threat rule keeps the device disarmed.
-   */
+  /** Boot-clock time until which a threat rule keeps the device disarmed. */
   private Duration heldUntil = Duration.ZERO;
 
   VaultController(
@@ -73,9 +80,7 @@ final class VaultController {
     return open;
   }
 
-  /**
-   * Arms again if the vault lacks shares, and saves the mark if it is due.
-   */
+  /** Arms again if the vault lacks shares, and saves the mark if it is due. */
   void tick(Reading now) {
     boolean hasAll =
         setup.vault().isClosed() || (open && setup.vault().isOf(setup.ring(), setup.device()));
@@ -87,18 +92,14 @@ final class VaultController {
     }
   }
 
-  /**
-   * Updates the gate from the heartbeat state, the vault and the mark.
-   */
+  /** Updates the gate from the heartbeat state, the vault and the mark. */
   void setGate() {
     heartbeat.heardAt().ifPresent(gate::heard);
     gate.marked(marks.isSaved());
     gate.openUntil(open && marks.isSaved() ? heartbeat.armedUntil() : Optional.empty());
   }
 
-  /**
-   * Starts arming, unless a threat rule or the satellites forbid it.
-   */
+  /** Starts arming, unless a threat rule or the satellites forbid it. */
   void arm() {
     Duration now = setup.clock().get().boot();
     if (now.compareTo(heldUntil) < 0) {
@@ -115,9 +116,7 @@ final class VaultController {
     append("node-guard-armed", arming);
   }
 
-  /**
-   * Starts loading the shares once the log entry of the current arming is durable.
-   */
+  /** Starts loading the shares once the log entry of the current arming is durable. */
   void logged(Logged message) {
     boolean waitsForIt = message.arming() != Logged.OF_NONE && message.arming() == arming;
     if (!waitsForIt || !heartbeat.isArmed()) {
@@ -133,9 +132,7 @@ final class VaultController {
         (vault, failure) -> new Opened(message.arming(), vault, failure));
   }
 
-  /**
-   * Installs the loaded shares and opens the gate, if arming is still permitted.
-   */
+  /** Installs the loaded shares and opens the gate, if arming is still permitted. */
   void opened(Opened message) {
     ShareVault opened = message.vault();
     if (opened == null) {
@@ -159,9 +156,7 @@ final class VaultController {
     context.getLog().info("{} is armed with {}", setup.device(), setup.vault().ready());
   }
 
-  /**
-   * Closes the gate and erases the shares from memory, without waiting for the disk.
-   */
+  /** Closes the gate and erases the shares from memory, without waiting for the disk. */
   void shut() {
     arming++;
     gate.openUntil(Optional.empty());
@@ -177,9 +172,7 @@ final class VaultController {
     context.getLog().warn("{} is disarmed: {}", setup.device(), why);
   }
 
-  /**
-   * Forbids arming before the given boot-clock time.
-   */
+  /** Forbids arming before the given boot-clock time. */
   void hold(Duration until) {
     heldUntil = until.compareTo(heldUntil) > 0 ? until : heldUntil;
   }
@@ -194,6 +187,7 @@ final class VaultController {
 
   /**
    * Retries the destruction of an erased device's files.
+   *
    * @throws DeviceErased if they are gone and the wait for the log entry has timed out
    */
   void retryDestruction() {
@@ -212,9 +206,7 @@ final class VaultController {
     endIfDone();
   }
 
-  /**
-   * Handles the result of saving a mark.
-   */
+  /** Handles the result of saving a mark. */
   void marked(MarkWritten message) {
     marks.tried(message);
     setGate();

@@ -23,7 +23,8 @@ import java.util.Set;
 /**
  * Loads and verifies a device's share files into a new {@link ShareVault}. Single use.
  *
- * <p>Secrets: the passphrase, which the caller closes; vault keys, closed at the end; and shares, which are handed to the vault or closed.
+ * <p>Secrets: the passphrase, which the caller closes; vault keys, closed at the end; and shares,
+ * which are handed to the vault or closed.
  */
 final class VaultOpener {
   private final ShareFiles files;
@@ -115,9 +116,7 @@ final class VaultOpener {
     return unseal(sealed);
   }
 
-  /**
-   * Decrypts a file with a key derived earlier, or else derives its key with one scrypt run.
-   */
+  /** Decrypts a file with a key derived earlier, or else derives its key with one scrypt run. */
   private SecretInteger unseal(byte[] sealed) {
     for (VaultKey known : keys) {
       Optional<SecretInteger> share = unseal(known, sealed);

@@ -3,6 +3,9 @@ package io.countersign.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.check.PrepareChecks;
+import io.countersign.device.internal.check.SessionHeaders;
+import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.TestRing;
@@ -15,9 +18,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Prepare;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a key restricted to PSS signs with no other algorithm.
- */
+/** Tests that a key restricted to PSS signs with no other algorithm. */
 class AlgorithmTest {
   private static final TestRing PSS_ONLY =
       TestRing.of(2, 2, 2, 2, List.of(SignatureAlgorithm.RSASSA_PSS_SHA256));

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.SessionHeaders;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -31,9 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A shared 3-of-5 test ring, with factories for the messages of an honest coordinator.
- */
+/** A shared 3-of-5 test ring, with factories for the messages of an honest coordinator. */
 final class Bench {
   static final TestRing TEST_RING = TestRing.of(3, 5);
   static final Ring RING = TEST_RING.ring();
@@ -63,9 +62,7 @@ final class Bench {
     return TEST_RING.agreement(device(index));
   }
 
-  /**
-   * Returns a node's signed log checkpoint at entry n.
-   */
+  /** Returns a node's signed log checkpoint at entry n. */
   static HeadStatement head(String node, long n) {
     IdentitySigner identity = TEST_RING.identity(node);
     return HeadStatement.sign(
@@ -90,16 +87,12 @@ final class Bench {
     return key.sharing(mode).orElseThrow();
   }
 
-  /**
-   * Returns a vault with all shares of one device.
-   */
+  /** Returns a vault with all shares of one device. */
   static ShareVault vault(int index) {
     return vault(index, RING);
   }
 
-  /**
-   * Returns a vault with the device's shares of the keys in the given configuration.
-   */
+  /** Returns a vault with the device's shares of the keys in the given configuration. */
   static ShareVault vault(int index, Ring ring) {
     List<ShareVault.Held> held = new ArrayList<>();
     for (Ring.KeySet key : ring.keysOf(device(index))) {
@@ -115,9 +108,7 @@ final class Bench {
     return new ShareVault(ENGINE, held, ShareVault.wanted(ring, device(index)), List.of());
   }
 
-  /**
-   * A share source for a ring whose keys never change.
-   */
+  /** A share source for a ring whose keys never change. */
   static final ShareSource SAME_SHARES =
       new ShareSource() {
         @Override
@@ -131,9 +122,7 @@ final class Bench {
         }
       };
 
-  /**
-   * Returns a valid next configuration record for the admin key to sign.
-   */
+  /** Returns a valid next configuration record for the admin key to sign. */
   static byte[] nextRecord() {
     return RingChange.unsigned(RING, RingChange.of(RING).revoke("agent-5-1").record(NOW)).octets();
   }
@@ -170,9 +159,7 @@ final class Bench {
     return header(request, plan).hash().octets();
   }
 
-  /**
-   * Builds an honest Prepare message, with two approvals from the device's approvers.
-   */
+  /** Builds an honest Prepare message, with two approvals from the device's approvers. */
   static Prepare prepare(SignedRequest request, Plan plan, int index) {
     return prepare(request, plan, approvals(request, index));
   }
@@ -233,9 +220,7 @@ final class Bench {
         .text();
   }
 
-  /**
-   * Returns the default limits with a different ledger capacity.
-   */
+  /** Returns the default limits with a different ledger capacity. */
   static DeviceLimits limits(int requests, int attempts, int perRequest) {
     return limits(requests, attempts, perRequest, DeviceLimits.DEFAULT.finishedRequests());
   }

@@ -27,9 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests serial mode, in which each device exponentiates the previous device's result.
- */
+/** Tests serial mode, in which each device exponentiates the previous device's result. */
 class ChainTest {
   private final TestAttempt attempt = TestAttempt.serial(1, 1, 2, 4);
   private final CoreDevice one = new CoreDevice(1);
@@ -69,9 +67,7 @@ class ChainTest {
     assertThat(four.kinds()).containsExactly("vote", "hop-start", "hop-answer");
   }
 
-  /**
-   * Otherwise the device could produce a second hop for the attempt after a restart (I7).
-   */
+  /** Otherwise the device could produce a second hop for the attempt after a restart (I7). */
   @Test
   void sendsNoHopBeforeItsAnswerIsDurable() {
     one.kill = Optional.of(new Kill(3, Moment.BEFORE_IT_IS_DURABLE));
@@ -194,9 +190,7 @@ class ChainTest {
     }
   }
 
-  /**
-   * Attacks in which t-1 corrupt devices choose the input of an honest one.
-   */
+  /** Attacks in which t-1 corrupt devices choose the input of an honest one. */
   @Nested
   class UnboundInput {
     private final BigInteger harmful =
@@ -264,9 +258,7 @@ class ChainTest {
     }
   }
 
-  /**
-   * The proof of hop t-1, which is needed only to assign blame.
-   */
+  /** The proof of hop t-1, which is needed only to assign blame. */
   @Nested
   class ProofOnDemand {
     private final DeviceProtocol.Hop first = hop(one);
@@ -353,9 +345,7 @@ class ChainTest {
     return device.ask(attempt.signHop(earlier), HopSigned.class).hop();
   }
 
-  /**
-   * Builds a corrupt device's hop: an arbitrary value without proof, validly signed.
-   */
+  /** Builds a corrupt device's hop: an arbitrary value without proof, validly signed. */
   private DeviceProtocol.Hop forged(int device, BigInteger y, int position) {
     return forged(device, y, position, attempt.record().base(attempt.em()));
   }

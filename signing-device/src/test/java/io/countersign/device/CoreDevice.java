@@ -1,5 +1,14 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.core.CoreState;
+import io.countersign.device.internal.core.DeviceCore;
+import io.countersign.device.internal.core.Effect;
+import io.countersign.device.internal.core.EffectQueue;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.core.Job;
+import io.countersign.device.internal.core.Step;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.log.EventReader;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
@@ -13,7 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A synchronous harness around a device's core, with real shares and an in-memory log that loses unsynced entries when the device is killed.
+ * A synchronous harness around a device's core, with real shares and an in-memory log that loses
+ * unsynced entries when the device is killed.
  */
 final class CoreDevice {
   final int index;
@@ -31,18 +41,14 @@ final class CoreDevice {
   private CoreState state = CoreState.EMPTY;
   private boolean computing = true;
 
-  /**
-   * The moment of a crash, relative to one log entry.
-   */
+  /** The moment of a crash, relative to one log entry. */
   enum Moment {
     BEFORE_IT_IS_DURABLE,
     DURABLE_BUT_NOT_ACKNOWLEDGED,
     AFTER_WHAT_FOLLOWS_IT
   }
 
-  /**
-   * A crash at the given log entry, counted from 1.
-   */
+  /** A crash at the given log entry, counted from 1. */
   record Kill(int record, Moment moment) {}
 
   /** The process ended. */
@@ -98,9 +104,7 @@ final class CoreDevice {
     return state;
   }
 
-  /**
-   * Sends a message and returns the replies.
-   */
+  /** Sends a message and returns the replies. */
   List<DeviceProtocol> ask(DeviceProtocol message) {
     return happens(new Input.Received(Bench.COORDINATOR, message, now, Optional.empty()));
   }
@@ -129,9 +133,7 @@ final class CoreDevice {
     return List.copyOf(answers.subList(before, answers.size()));
   }
 
-  /**
-   * Simulates a restart, which keeps only the synced log entries.
-   */
+  /** Simulates a restart, which keeps only the synced log entries. */
   void restart() {
     kill = Optional.empty();
     effects = new EffectQueue();

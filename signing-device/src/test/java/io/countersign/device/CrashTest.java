@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Kills and restarts a device around each of its log entries. The request must always end up signed, and no device may give two different answers for one attempt (I6).
+ * Kills and restarts a device around each of its log entries. The request must always end up
+ * signed, and no device may give two different answers for one attempt (I6).
  */
 class CrashTest {
   private static final List<Integer> SIGNERS = List.of(1, 2, 4);
@@ -152,9 +153,7 @@ class CrashTest {
     }
   }
 
-  /**
-   * Sends a message, retries after a crash, and checks that all replies sent are consistent.
-   */
+  /** Sends a message, retries after a crash, and checks that all replies sent are consistent. */
   private DeviceProtocol ask(int index, DeviceProtocol message) {
     CoreDevice device = device(index);
     int before = device.answers.size();

@@ -2,6 +2,12 @@ package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.device.internal.core.CoreState;
+import io.countersign.device.internal.core.DeviceCore;
+import io.countersign.device.internal.core.Effect;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.core.Step;
+import io.countersign.device.internal.log.EventReader;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
@@ -26,9 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that no message, however malformed, crashes a device (I8).
- */
+/** Tests that no message, however malformed, crashes a device (I8). */
 class DeviceCoreTest {
   private final SignedRequest request = Bench.request("any");
   private final Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 4);
@@ -122,9 +126,7 @@ class DeviceCoreTest {
     assertThat(step.state().ledger()).isSameAs(CoreState.EMPTY.ledger());
   }
 
-  /**
-   * Forges an approval of agent-1-2 with the given times and an all-zero signature.
-   */
+  /** Forges an approval of agent-1-2 with the given times and an all-zero signature. */
   private String forged(String issued, String expires) {
     Approval honest = Bench.approvalOf("agent-1-2", request, 1);
     String json =

@@ -9,6 +9,13 @@ import akka.actor.typed.ActorRef;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.countersign.device.internal.core.Job;
+import io.countersign.device.internal.guard.AlarmBoard;
+import io.countersign.device.internal.guard.GuardGate;
+import io.countersign.device.internal.guard.GuardMessage;
+import io.countersign.device.internal.guard.SoftwareMismatches;
+import io.countersign.device.internal.guard.ThreatCounter;
+import io.countersign.device.internal.log.EventReader;
 import io.countersign.protocol.engine.DerivedKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.GuardPolicy;
@@ -72,9 +79,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tests the guard actor (I5) with one heartbeat source and manually advanced clocks.
- */
+/** Tests the guard actor (I5) with one heartbeat source and manually advanced clocks. */
 class DeviceGuardTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Octets SOFTWARE = Octets.of(new byte[32]);
@@ -93,9 +98,7 @@ class DeviceGuardTest {
   private final AtomicReference<CountDownLatch> marksHang =
       new AtomicReference<>(new CountDownLatch(0));
 
-  /**
-   * Number of clock reads that the guard has started.
-   */
+  /** Number of clock reads that the guard has started. */
   private final AtomicInteger readsBegun = new AtomicInteger();
 
   private final AtomicInteger destroyed = new AtomicInteger();
@@ -117,9 +120,7 @@ class DeviceGuardTest {
   private Optional<SatelliteSetup> satellites = Optional.empty();
   private Duration eraseAfter = Duration.ofSeconds(20);
 
-  /**
-   * Number of completed clock reads: at least one per message, and two per second.
-   */
+  /** Number of completed clock reads: at least one per message, and two per second. */
   private final AtomicInteger reads = new AtomicInteger();
 
   @AfterAll
@@ -145,9 +146,7 @@ class DeviceGuardTest {
     vault.close();
   }
 
-  /**
-   * Wraps a log store so that it blocks until {@link #hang} is counted down.
-   */
+  /** Wraps a log store so that it blocks until {@link #hang} is counted down. */
   private LogStore hanging(LogStore disk) {
     return (LogStore)
         Proxy.newProxyInstance(
@@ -292,16 +291,12 @@ class DeviceGuardTest {
     }
   }
 
-  /**
-   * Saves the mark of a device that has run for this long without heartbeats.
-   */
+  /** Saves the mark of a device that has run for this long without heartbeats. */
   private void leaveMark(Duration silence) {
     marks.add(Mark.of(clock.get(), silence, Map.of(SOURCE, 1L), false));
   }
 
-  /**
-   * Sends a heartbeat to the listening guard, or to the next one once it listens.
-   */
+  /** Sends a heartbeat to the listening guard, or to the next one once it listens. */
   private void beat() {
     awaitListening();
     sink.get()
@@ -408,9 +403,7 @@ class DeviceGuardTest {
             Duration.ofSeconds(eraseSeconds)));
   }
 
-  /**
-   * A configuration change takes effect without a restart (I3).
-   */
+  /** A configuration change takes effect without a restart (I3). */
   @Test
   void needsToHearWhatTheRecordInForceSays() {
     RingForge forge = new RingForge(Bench.TEST_RING);
@@ -431,9 +424,7 @@ class DeviceGuardTest {
     KIT.stop(guard);
   }
 
-  /**
-   * Keys change without a restart, and the shares of a deleted key are destroyed.
-   */
+  /** Keys change without a restart, and the shares of a deleted key are destroyed. */
   @Test
   void opensItsSharesAgainWhenTheRingLosesAKey() {
     RingForge forge = new RingForge(Bench.TEST_RING);
@@ -451,9 +442,7 @@ class DeviceGuardTest {
     KIT.stop(guard);
   }
 
-  /**
-   * Returns the test ring with the source listed in the heartbeat role.
-   */
+  /** Returns the test ring with the source listed in the heartbeat role. */
   private static Ring heard(RingForge forge, List<GuardPolicy> guards) {
     return forge.open(
         forge.withGuards(
@@ -595,9 +584,7 @@ class DeviceGuardTest {
     }
   }
 
-  /**
-   * No key is even derived for such a heartbeat, before or after a restart (I8).
-   */
+  /** No key is even derived for such a heartbeat, before or after a restart (I8). */
   @Test
   void whatWasHeardBeforeIsRefusedFromItsHeader() throws IOException {
     ActorRef<GuardMessage> guard = guard();
@@ -624,9 +611,7 @@ class DeviceGuardTest {
             record -> assertThat(record.body().get("counts")).isEqualTo(List.of("beat:replay=1")));
   }
 
-  /**
-   * Counts the log entries about rejected heartbeats.
-   */
+  /** Counts the log entries about rejected heartbeats. */
   private long refusals() {
     try (Stream<Path> inside = Files.list(folder)) {
       long found = 0;
@@ -779,9 +764,7 @@ class DeviceGuardTest {
     }
   }
 
-  /**
-   * Advances time in steps, each with a heartbeat and a chance for the guard to poll.
-   */
+  /** Advances time in steps, each with a heartbeat and a chance for the guard to poll. */
   private void go(int seconds) {
     for (int second = 0; second < seconds; second++) {
       pass(Duration.ofSeconds(1));
@@ -830,9 +813,7 @@ class DeviceGuardTest {
         .accept(sealer.head(Bench.device(1), head(SOURCE, n), clock.get().wall().toEpochMilli()));
   }
 
-  /**
-   * Returns the current contents of the log.
-   */
+  /** Returns the current contents of the log. */
   private String written() {
     try {
       return Files.readString(folder.resolve("log-000001.jsonl"));
@@ -851,9 +832,7 @@ class DeviceGuardTest {
     return all;
   }
 
-  /**
-   * Only the device hears them, so otherwise their logs could be truncated unnoticed (I7).
-   */
+  /** Only the device hears them, so otherwise their logs could be truncated unnoticed (I7). */
   @Test
   void recordsWhereTheLogsOfItsSourcesAndSatellitesStand() throws IOException {
     ring = heard(new RingForge(Bench.TEST_RING), List.of());
@@ -936,7 +915,8 @@ class DeviceGuardTest {
   }
 
   /**
-   * Sends heartbeats and waits until the guard has processed them. It sends two, because the first one after a timeout only makes the guard notice the timeout.
+   * Sends heartbeats and waits until the guard has processed them. It sends two, because the first
+   * one after a timeout only makes the guard notice the timeout.
    */
   private void beatTaken() {
     beat();
@@ -1066,9 +1046,7 @@ class DeviceGuardTest {
     assertThat(alarms.get(0).action()).isEqualTo("disarm");
   }
 
-  /**
-   * Covers an operator log on a hung disk.
-   */
+  /** Covers an operator log on a hung disk. */
   @Test
   void aThreatIsAnsweredBeforeItIsSaid() {
     CountDownLatch written = new CountDownLatch(1);

@@ -3,6 +3,13 @@ package io.countersign.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.ConfigCommitment;
+import io.countersign.device.internal.ledger.DeviceEvent;
+import io.countersign.device.internal.ledger.OpenRequest;
+import io.countersign.device.internal.log.EventWriter;
+import io.countersign.device.internal.log.LedgerReplay;
+import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.FileLogStore;
@@ -31,9 +38,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that replaying a long log needs little memory.
- */
+/** Tests that replaying a long log needs little memory. */
 class DeviceLogTest {
   private static final SignedRequest ANY = Bench.request("any");
   private static final HeaderHash H = new HeaderHash(Octets.of(new byte[HeaderHash.LENGTH]));
@@ -106,9 +111,7 @@ class DeviceLogTest {
     assertThat(replay.ledger().attempt(ANY.id(), 1)).isPresent();
   }
 
-  /**
-   * Even after years a device starts quickly and reuses no attempt number.
-   */
+  /** Even after years a device starts quickly and reuses no attempt number. */
   @Test
   void aStartReadsTheLastSegmentAloneAndRefusesWhatWasAnsweredBefore(@TempDir Path parent)
       throws IOException {
@@ -138,9 +141,7 @@ class DeviceLogTest {
     }
   }
 
-  /**
-   * Otherwise a clock that was briefly ahead would make it forget requests permanently.
-   */
+  /** Otherwise a clock that was briefly ahead would make it forget requests permanently. */
   @Test
   void whatHasForgottenTooMuchIsNotRemembered() {
     AttemptLedger ledger = AttemptLedger.EMPTY.with(voted(ANY));
@@ -171,9 +172,7 @@ class DeviceLogTest {
     }
   }
 
-  /**
-   * Otherwise one high attempt number would block the request for all coordinators.
-   */
+  /** Otherwise one high attempt number would block the request for all coordinators. */
   @Test
   void aHighNumberOfAnAttemptTakesNoLowerOneFromOthersLater() {
     DeviceEvent.Voted far = voted(ANY, 1_000_000);

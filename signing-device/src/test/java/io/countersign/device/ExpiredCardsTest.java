@@ -23,9 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a device lets expired cards approve a renewal and nothing else.
- */
+/** Tests that a device lets expired cards approve a renewal and nothing else. */
 class ExpiredCardsTest {
   private static final Instant LATER = Bench.NOW.plus(Duration.ofDays(3 * 365));
 

@@ -2,6 +2,9 @@ package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.device.internal.admission.LockOutTracker;
+import io.countersign.device.internal.server.DeviceQueue;
+import io.countersign.device.internal.server.ForwardingCheck;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -23,9 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a message server's per-sender rate limits with a manually advanced clock (I8).
- */
+/** Tests a message server's per-sender rate limits with a manually advanced clock (I8). */
 class ForwardingCheckTest {
   private static final TestRing RING = TestRing.split(2, 3);
   private static final String SERVER = TestRing.server(1);
@@ -70,9 +71,7 @@ class ForwardingCheckTest {
     check = new ForwardingCheck(setup, new LockOutTracker(setup.limits().lockOut()), line);
   }
 
-  /**
-   * A link whose sends complete at once.
-   */
+  /** A link whose sends complete at once. */
   private static final class PromptLink implements DeviceLink {
     @Override
     public void open(Listener told) {}

@@ -6,6 +6,9 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
+import io.countersign.device.internal.ledger.Attempt;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.log.LedgerReplay;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.LogHead;
@@ -35,16 +38,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An acceptance program that runs a complete signing device whose log disk is full, or fills up during an attempt. Every reply must be in the log on disk, and the device must sign again once there is space. Usage: {@code FullDisk FOLDER TRIES SEED}, where FOLDER is a small separate file system.
+ * An acceptance program that runs a complete signing device whose log disk is full, or fills up
+ * during an attempt. Every reply must be in the log on disk, and the device must sign again once
+ * there is space. Usage: {@code FullDisk FOLDER TRIES SEED}, where FOLDER is a small separate file
+ * system.
  */
 public final class FullDisk implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 20;
   private static final int TRIES_PER_LOG = 40;
   private static final int ASK_MILLIS = 50;
 
-  /**
-   * One in this many halted devices is left to recover by itself.
-   */
+  /** One in this many halted devices is left to recover by itself. */
   private static final int GOES_ON_ALONE = 8;
 
   private static final int PAGE = 4096;
@@ -71,9 +75,7 @@ public final class FullDisk implements AutoCloseable {
   private int refusedAtPartial;
   private int signedAllTheSame;
 
-  /**
-   * An observed action of the device.
-   */
+  /** An observed action of the device. */
   private sealed interface Event {
     record Answered(SealedEnvelope sealed) implements Event {}
 
@@ -170,7 +172,8 @@ public final class FullDisk implements AutoCloseable {
   }
 
   /**
-   * Frees space and has the device sign again: either by its own recovery, which takes a second, or after a restart on the full disk, during which it must sign nothing.
+   * Frees space and has the device sign again: either by its own recovery, which takes a second, or
+   * after a restart on the full disk, during which it must sign nothing.
    */
   private void goOn(TestAttempt attempt, boolean alone) throws InterruptedException, IOException {
     if (alone) {
@@ -210,9 +213,7 @@ public final class FullDisk implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns true if the reply came. Fails if a reply is not backed by the log on disk.
-   */
+  /** Returns true if the reply came. Fails if a reply is not backed by the log on disk. */
   private boolean isAnswered(
       TestAttempt attempt, DeviceProtocol message, Class<? extends DeviceProtocol> wanted)
       throws InterruptedException, IOException {
@@ -230,9 +231,7 @@ public final class FullDisk implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Returns the next reply or halt report, probing the device while it is silent.
-   */
+  /** Returns the next reply or halt report, probing the device while it is silent. */
   private DeviceProtocol nextButHowItIs() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (System.nanoTime() < end) {
@@ -262,9 +261,7 @@ public final class FullDisk implements AutoCloseable {
     }
   }
 
-  /**
-   * Rebuilds the ledger by reading the log independently of the running device.
-   */
+  /** Rebuilds the ledger by reading the log independently of the running device. */
   private AttemptLedger ledger() throws IOException {
     LedgerReplay replay = new LedgerReplay(DeviceLimits.DEFAULT, clock);
     LogOwner owner = DeviceLog.owner(Bench.device(INDEX), Bench.identity(INDEX));

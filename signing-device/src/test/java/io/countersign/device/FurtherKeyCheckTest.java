@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.check.PrepareChecks;
+import io.countersign.device.internal.check.SessionHeaders;
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.DeviceEvent;
+import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -24,15 +30,11 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests a device's checks when keys are added and deleted.
- */
+/** Tests a device's checks when keys are added and deleted. */
 class FurtherKeyCheckTest {
   private static final FurtherKey RELEASE = FurtherKey.of(Bench.RING, "release", "document");
 
-  /**
-   * Nobody can pass off a self-made key as one of the ring's.
-   */
+  /** Nobody can pass off a self-made key as one of the ring's. */
   @Test
   void signsNoRecordWithAKeyOfWhichItHasNoShare() {
     Prepare prepare = prepareRecord();
@@ -43,9 +45,7 @@ class FurtherKeyCheckTest {
     assertThat(ringRecord(true, prepare)).isEqualTo(1);
   }
 
-  /**
-   * Parsing the record is expensive, and it may be forged.
-   */
+  /** Parsing the record is expensive, and it may be forged. */
   @Test
   void readsNoRecordOfTheRingBeforePeopleAgreed() {
     CoreDevice device = new CoreDevice(1, DeviceLimits.DEFAULT, Bench.vault(1));

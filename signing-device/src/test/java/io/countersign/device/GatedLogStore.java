@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * An in-memory log store with one segment, whose syncs a test can block or fail.
- */
+/** An in-memory log store with one segment, whose syncs a test can block or fail. */
 final class GatedLogStore implements LogStore {
   private final ByteArrayOutputStream octets = new ByteArrayOutputStream();
   private final ReentrantLock lock = new ReentrantLock();
@@ -28,9 +26,7 @@ final class GatedLogStore implements LogStore {
   private boolean broken;
   private boolean closed;
 
-  /**
-   * Creates a device's log on this store, and returns it with syncs blocked.
-   */
+  /** Creates a device's log on this store, and returns it with syncs blocked. */
   DeviceLog newLog(int index, Clock clock) throws IOException {
     NodeLog log =
         NodeLog.create(

@@ -3,6 +3,9 @@ package io.countersign.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.device.internal.admission.LockOutTracker;
+import io.countersign.device.internal.ledger.DeviceEvent;
+import io.countersign.device.internal.log.EventWriter;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.wire.DeviceProtocol.LockedOut;
@@ -11,9 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests sender lock-outs with a manually advanced clock.
- */
+/** Tests sender lock-outs with a manually advanced clock. */
 class LockOutTrackerTest {
   private static final LockOutPolicy POLICY =
       new LockOutPolicy(3, Duration.ofSeconds(60), Duration.ofSeconds(10), Duration.ofSeconds(35));

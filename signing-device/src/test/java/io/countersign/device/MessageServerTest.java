@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogRecord;
@@ -45,9 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a message server between a scripted coordinator and a scripted device.
- */
+/** Tests a message server between a scripted coordinator and a scripted device. */
 class MessageServerTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final TestRing RING = TestRing.split(2, 3);
@@ -71,9 +70,7 @@ class MessageServerTest {
   private final Link link = new Link();
   private Optional<ActorRef<SealedEnvelope>> server = Optional.empty();
 
-  /**
-   * A link whose sends complete when the test says so.
-   */
+  /** A link whose sends complete when the test says so. */
   private static final class Link implements DeviceLink {
     private final BlockingQueue<SealedEnvelope> sent = new LinkedBlockingQueue<>();
     private final BlockingQueue<CompletableFuture<Boolean>> untaken = new LinkedBlockingQueue<>();

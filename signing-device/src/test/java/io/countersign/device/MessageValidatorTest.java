@@ -21,9 +21,7 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests messages from an authenticated sender that have missing or oversized fields.
- */
+/** Tests messages from an authenticated sender that have missing or oversized fields. */
 @NullUnmarked
 class MessageValidatorTest {
   private static final Octets ID = Octets.of(new byte[32]);

@@ -2,16 +2,19 @@ package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.device.DeviceEvent.Omitted;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.ledger.DeviceEvent;
+import io.countersign.device.internal.ledger.DeviceEvent.Omitted;
+import io.countersign.device.internal.log.NoticeBudget;
+import io.countersign.device.internal.log.NoticeLimiter;
+import io.countersign.device.internal.refusal.Printable;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.wire.DeviceProtocol.Refused;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that refusals and bad messages are logged but cannot fill the disk (I8).
- */
+/** Tests that refusals and bad messages are logged but cannot fill the disk (I8). */
 class NoticeLimiterTest {
   private final CoreDevice device = new CoreDevice(1);
   private final TestAttempt unknown = TestAttempt.parallel(1, 1, 2, 4);

@@ -3,6 +3,7 @@ package io.countersign.device;
 import static io.countersign.device.Refusals.assertRefuses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.testing.TestRing;
@@ -28,9 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests each check that a device makes before it votes (I2).
- */
+/** Tests each check that a device makes before it votes (I2). */
 class PrepareTest {
   private final CoreDevice device = new CoreDevice(1);
   private final SignedRequest request = Bench.request("any");
@@ -466,9 +465,7 @@ class PrepareTest {
       assertThat(device.state().ledger().finished()).isZero();
     }
 
-    /**
-     * Otherwise one coordinator could block a request permanently for its successor.
-     */
+    /** Otherwise one coordinator could block a request permanently for its successor. */
     @Test
     void aHighNumberTakesNoLowerOneFromOthers() {
       CoreDevice limited = new CoreDevice(1, Bench.limits(100, 100, 1), Bench.vault(1));
@@ -548,9 +545,7 @@ class PrepareTest {
       assertThat(ledger.forget(Bench.NOW).lacksValidRequests(Bench.NOW)).isFalse();
     }
 
-    /**
-     * Otherwise filling a device with 400-day requests would block it for that long.
-     */
+    /** Otherwise filling a device with 400-day requests would block it for that long. */
     @Test
     void takesOnlyShortRequestsWhileHalfItsMemoryIsFull() {
       CoreDevice limited = new CoreDevice(1, Bench.limits(1, 100, 2, 1), Bench.vault(1));

@@ -18,9 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the quorum check, with two of device-1's three approvers required (I2).
- */
+/** Tests the quorum check, with two of device-1's three approvers required (I2). */
 class QuorumTest {
   private final CoreDevice device = new CoreDevice(1);
   private final SignedRequest request = Bench.request("any");
@@ -95,9 +93,7 @@ class QuorumTest {
         .contains("approval:signature");
   }
 
-  /**
-   * The approver is registered at this device, but for another owner's key.
-   */
+  /** The approver is registered at this device, but for another owner's key. */
   @Test
   void refusesAnApprovalOfAnAgentWhoMayNotUseTheKey() {
     RingForge forge = new RingForge(Bench.TEST_RING);

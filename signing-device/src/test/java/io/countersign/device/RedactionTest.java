@@ -14,9 +14,7 @@ import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that no share appears in a toString, a message or the log (I1).
- */
+/** Tests that no share appears in a toString, a message or the log (I1). */
 class RedactionTest {
   @Test
   void whatHoldsSecretsDoesNotPrintThem() throws Exception {
@@ -41,7 +39,8 @@ class RedactionTest {
 
       assertThat(setup).hasToString("DeviceSetup[device-1, redacted]");
       assertThat(vault.toString()).endsWith("redacted]");
-      assertThat(new ShareSigner("amber", vault, Bench.identity(1), new SecureRandom(), Gate.ALWAYS))
+      assertThat(
+              new ShareSigner("amber", vault, Bench.identity(1), new SecureRandom(), Gate.ALWAYS))
           .hasToString("ShareSigner[redacted]");
       assertThat(vault.held(Bench.mainKey().family(Family.ADD).orElseThrow().keyId()).toString())
           .contains("redacted");

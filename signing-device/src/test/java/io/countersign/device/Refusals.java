@@ -2,14 +2,13 @@ package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Refusal.Code;
 
-/**
- * Assertions that a refusal is sent and logged, and changes nothing else (I8).
- */
+/** Assertions that a refusal is sent and logged, and changes nothing else (I8). */
 final class Refusals {
   private Refusals() {}
 

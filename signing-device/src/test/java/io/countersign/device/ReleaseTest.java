@@ -36,9 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests parallel mode: votes first, then the partial signature, then its proof on request.
- */
+/** Tests parallel mode: votes first, then the partial signature, then its proof on request. */
 class ReleaseTest {
   private final CoreDevice device = new CoreDevice(1);
   private final TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 4);
@@ -133,9 +131,7 @@ class ReleaseTest {
     assertRefuses(later, attempt.signPartially(), Code.ATTEMPT_USED, "header:hash");
   }
 
-  /**
-   * An unlogged partial signature could be given again for another header (I7).
-   */
+  /** An unlogged partial signature could be given again for another header (I7). */
   @Test
   void computesNothingBeforeItsReleaseIsDurable() {
     attempt.votedBy(device);
@@ -313,9 +309,7 @@ class ReleaseTest {
     }
   }
 
-  /**
-   * Returns the ring with a newer version of the key metadata.
-   */
+  /** Returns the ring with a newer version of the key metadata. */
   private static Ring withALaterRecordOfTheKey() {
     RingForge forge = new RingForge(Bench.TEST_RING);
     return forge.open(

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.device.CoreDevice.Kill;
 import io.countersign.device.CoreDevice.Killed;
 import io.countersign.device.CoreDevice.Moment;
+import io.countersign.device.internal.core.Input;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.LedgerCapacity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -33,9 +36,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a revocation takes effect at once, even during an attempt (I3).
- */
+/** Tests that a revocation takes effect at once, even during an attempt (I3). */
 class RevocationTest {
   private final Ring ring = Bench.TEST_RING.freshRing();
   private final CoreDevice device = new CoreDevice(1, DeviceLimits.DEFAULT, Bench.vault(1), ring);
@@ -58,9 +59,7 @@ class RevocationTest {
     assertRefuses(device, attempt.signPartially(), Code.ATTEMPT_USED, "header:revoked");
   }
 
-  /**
-   * The share may stay loaded until the guard reloads the vault.
-   */
+  /** The share may stay loaded until the guard reloads the vault. */
   @Test
   void aKeyThatIsDeletedAfterTheVoteSignsNothing() {
     attempt.votedBy(device);
@@ -174,9 +173,7 @@ class RevocationTest {
     assertRefuses(device, prepare(forSwa(next, 3), next), Code.EXPIRED, "ring-record:sequence");
   }
 
-  /**
-   * Otherwise a partial signature later in the log would commit the device to nothing (I3).
-   */
+  /** Otherwise a partial signature later in the log would commit the device to nothing (I3). */
   @Test
   void aReplayWithoutRoomKeepsTheVoteForARecord() {
     byte[] next = record("agent-5-1");
@@ -186,7 +183,8 @@ class RevocationTest {
     DeviceLimits ofOne = Bench.limits(1, 100, 64);
 
     AttemptLedger settled =
-        new LedgerCapacity(ofOne).settledIfOver(device.state().ledger(), Bench.NOW.plusSeconds(3_000));
+        new LedgerCapacity(ofOne)
+            .settledIfOver(device.state().ledger(), Bench.NOW.plusSeconds(3_000));
 
     assertThat(settled.finished()).isEqualTo(1);
     assertThat(settled.attempts()).isEqualTo(1);
@@ -313,9 +311,7 @@ class RevocationTest {
         r.nonce());
   }
 
-  /**
-   * The request outlives its approvals (I2).
-   */
+  /** The request outlives its approvals (I2). */
   @Test
   void anApprovalThatExpiredAfterTheVoteCountsNoMore() {
     SignedRequest request = attempt.request();

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.device.internal.admission.SenderQuota;
+import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
@@ -23,9 +26,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that one of several coordinators cannot starve the others.
- */
+/** Tests that one of several coordinators cannot starve the others. */
 class SeveralSendersTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final TestRing RING = TestRing.withThreeCoordinators(2, 2);
@@ -42,9 +43,7 @@ class SeveralSendersTest {
     KIT.shutdownTestKit();
   }
 
-  /**
-   * Fills the quota with messages of one size, and returns how many fit.
-   */
+  /** Fills the quota with messages of one size, and returns how many fit. */
   private static int fill(SenderQuota places, String sender, long octets) {
     int taken = 0;
     while (places.reasonIfFull(sender, octets, 16, 1000).isEmpty()) {
@@ -83,9 +82,7 @@ class SeveralSendersTest {
     assertThat(fill(new SenderQuota(ring, "in work"), MALLORY, 1)).isEqualTo(16);
   }
 
-  /**
-   * A link whose sends never complete.
-   */
+  /** A link whose sends never complete. */
   private static final class DeafLink implements DeviceLink {
     @Override
     public void open(Listener told) {}

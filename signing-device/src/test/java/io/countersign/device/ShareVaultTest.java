@@ -250,9 +250,7 @@ class ShareVaultTest {
     }
   }
 
-  /**
-   * A file name has only 32 bits of the key id, so a dealer could find a colliding key.
-   */
+  /** A file name has only 32 bits of the key id, so a dealer could find a colliding key. */
   @Test
   void destroysNoShareOfAnotherKeyThatHasTheNameOfADeletedOne() throws IOException {
     Ring ring = Bench.TEST_RING.freshRing();

@@ -9,6 +9,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.device.internal.core.Job;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.CombineResult;
@@ -53,9 +55,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests device actors with on-disk logs, driven by sealed envelopes.
- */
+/** Tests device actors with on-disk logs, driven by sealed envelopes. */
 class SigningDeviceTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final List<Integer> SIGNERS = List.of(1, 2, 4);
@@ -113,9 +113,7 @@ class SigningDeviceTest {
     assertThat(TestAttempt.verifies(combined.signature().octets().toByteArray())).isTrue();
   }
 
-  /**
-   * Each hop needs a proof, half of which is precomputed while the device is idle.
-   */
+  /** Each hop needs a proof, half of which is precomputed while the device is idle. */
   @Test
   void preparesProofsForSerialSigningWhileItIsIdle() throws Exception {
     ShareVault vault = Bench.vault(1);
@@ -215,9 +213,7 @@ class SigningDeviceTest {
         .containsExactly("device-started", "witness", "device-started", "witness", "fork-seen");
   }
 
-  /**
-   * An old copy of the log lacks the device's later commitments (I6).
-   */
+  /** An old copy of the log lacks the device's later commitments (I6). */
   @Test
   void anOldCopyOfItsLogHaltsWhenItHearsWhatItSignedSince() throws Exception {
     awaitRecorded();
@@ -258,9 +254,7 @@ class SigningDeviceTest {
     }
   }
 
-  /**
-   * Waits for a reply, which is sent only after all earlier log entries are durable.
-   */
+  /** Waits for a reply, which is sent only after all earlier log entries are durable. */
   private void awaitRecorded() throws Exception {
     tell(1, new Heads(List.of()));
     coordinator.receive(HeadTold.class);
@@ -504,9 +498,7 @@ class SigningDeviceTest {
     assertThat(coordinator.receive(Voted.class).device()).isEqualTo(1);
   }
 
-  /**
-   * A gate whose mark status the test controls.
-   */
+  /** A gate whose mark status the test controls. */
   private static final class MarkedGate implements Gate {
     private volatile boolean marked;
     private volatile String halted = "";
@@ -575,9 +567,7 @@ class SigningDeviceTest {
     assertThat(store.closed()).isTrue();
   }
 
-  /**
-   * Probes the device until it reports a halt. Only status reports may come before.
-   */
+  /** Probes the device until it reports a halt. Only status reports may come before. */
   private String whyHalted(ActorRef<SealedEnvelope> device) throws InterruptedException {
     long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     while (System.nanoTime() < end) {
@@ -676,9 +666,7 @@ class SigningDeviceTest {
         opening, signature, honest.sequence(), honest.issued(), honest.expires(), sealed);
   }
 
-  /**
-   * Returns a channel opening whose fields are all present but null or 1.
-   */
+  /** Returns a channel opening whose fields are all present but null or 1. */
   private static Octets openingOfNothing() {
     Map<String, @Nullable Object> parts = new HashMap<>();
     for (RecordComponent part : Opening.class.getRecordComponents()) {

@@ -26,9 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * One attempt from the coordinator's point of view, with access to all signers' identity keys.
- */
+/** One attempt from the coordinator's point of view, with access to all signers' identity keys. */
 record TestAttempt(SignedRequest request, Plan plan) {
 
   static TestAttempt parallel(int number, Integer... signers) {
@@ -100,9 +98,7 @@ record TestAttempt(SignedRequest request, Plan plan) {
     return PartialSignature.decode(record(), answer.device(), answer.y());
   }
 
-  /**
-   * Decodes a chain as the combiner does.
-   */
+  /** Decodes a chain as the combiner does. */
   List<io.countersign.protocol.thresholdrsa.Hop> read(List<Hop> hops) {
     List<io.countersign.protocol.thresholdrsa.Hop> chain = new ArrayList<>();
     BigInteger yIn = record().base(em());
@@ -120,9 +116,7 @@ record TestAttempt(SignedRequest request, Plan plan) {
     return chain;
   }
 
-  /**
-   * Returns true if a standard RSA verifier accepts the signature of the document.
-   */
+  /** Returns true if a standard RSA verifier accepts the signature of the document. */
   static boolean verifies(byte[] signature) {
     try {
       Signature verifier = Signature.getInstance("SHA256withRSA");

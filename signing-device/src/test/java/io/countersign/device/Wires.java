@@ -16,9 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The coordinator's end of the channel, which seals requests and opens replies.
- */
+/** The coordinator's end of the channel, which seals requests and opens replies. */
 final class Wires implements Outbox {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

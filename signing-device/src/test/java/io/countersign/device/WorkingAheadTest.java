@@ -2,6 +2,10 @@ package io.countersign.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.device.internal.core.CoreState;
+import io.countersign.device.internal.core.DeviceCore;
+import io.countersign.device.internal.core.Effect;
+import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -9,9 +13,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the precomputation after a vote: it never uses the share, and runs only if needed.
- */
+/** Tests the precomputation after a vote: it never uses the share, and runs only if needed. */
 class WorkingAheadTest {
   private static List<Effect> ofVote(TestAttempt attempt, int index) {
     DeviceCore core =

@@ -11,13 +11,13 @@ import java.util.List;
 
 /**
  * A bounded, immutable buffer of ceremony messages that arrived before their stage.
- * @param own this participant's messages from before a restart; they still bind it, so they go first
+ *
+ * @param own this participant's messages from before a restart; they still bind it, so they go
+ *     first
  * @param early the messages of others
  */
 record Backlog(List<Said> own, List<Said> early) {
-  /**
-   * Capacity, above the message count of the largest ceremony. Dropped messages are sent again.
-   */
+  /** Capacity, above the message count of the largest ceremony. Dropped messages are sent again. */
   private static final int MOST = 512;
 
   private static final long CHARS_MOST = 64L * 1024 * 1024;
@@ -27,14 +27,10 @@ record Backlog(List<Said> own, List<Said> early) {
     early = List.copyOf(early);
   }
 
-  /**
-   * The updated board, and the messages that are still too early.
-   */
+  /** The updated board, and the messages that are still too early. */
   record Taken(Board board, Backlog left) {}
 
-  /**
-   * Adds a message, unless it is a duplicate or the buffer is full.
-   */
+  /** Adds a message, unless it is a duplicate or the buffer is full. */
   Backlog with(Said said) {
     long chars = said.text().length();
     for (Said one : early) {
@@ -53,7 +49,9 @@ record Backlog(List<Said> own, List<Said> early) {
 
   /**
    * Applies buffered messages to the board until none is due.
-   * @throws CeremonyException if a party violated the protocol. If this participant's own message no longer fits, the relay is blamed for showing a different history than before the restart
+   *
+   * @throws CeremonyException if a party violated the protocol. If this participant's own message
+   *     no longer fits, the relay is blamed for showing a different history than before the restart
    */
   Taken take(Board before) {
     Board board = before;
@@ -92,7 +90,8 @@ record Backlog(List<Said> own, List<Said> early) {
         if (board.outcome().isEmpty()) {
           throw wrong;
         }
-        waiting.remove(said); // Nothing can stop a ceremony once its configuration record is signed.
+        waiting.remove(
+            said); // Nothing can stop a ceremony once its configuration record is signed.
       }
     }
     return board;

@@ -37,14 +37,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The lead device's work in a ceremony. It mixes all devices' seeds with fresh randomness, deals the keys that the plan assigns to it, and encrypts each share for its device, including its own. The output is safe to publish.
+ * The lead device's work in a ceremony. It mixes all devices' seeds with fresh randomness, deals
+ * the keys that the plan assigns to it, and encrypts each share for its device, including its own.
+ * The output is safe to publish.
  *
- * <p>Secrets: the whole private keys, as BigIntegers. They cannot be wiped, so the process must end afterwards.
+ * <p>Secrets: the whole private keys, as BigIntegers. They cannot be wiped, so the process must end
+ * afterwards.
  */
 final class LeadDealer {
-  /**
-   * The context label under which seeds are encrypted.
-   */
+  /** The context label under which seeds are encrypted. */
   static final String SEED = "seed";
 
   private final SeatMessages messages;
@@ -70,23 +71,21 @@ final class LeadDealer {
     this.primes = primes;
   }
 
-  /**
-   * Returns the leads to which a device reveals a seed: all but itself, in the plan's order.
-   */
+  /** Returns the leads to which a device reveals a seed: all but itself, in the plan's order. */
   static List<String> othersThan(String device, Plan plan) {
     return plan.leads().stream().filter(lead -> !lead.equals(device)).toList();
   }
 
-  /**
-   * Returns the context label under which shares of the key are encrypted.
-   */
+  /** Returns the context label under which shares of the key are encrypted. */
   static String share(PlanKey key) {
     return "share/" + key.name();
   }
 
   /**
    * Deals the keys and returns the message with the encrypted shares.
-   * @throws CeremonyException {@code ceremony:seed}, naming a device whose seed does not match its commitment; {@code ceremony:import} if an imported key does not fit the plan
+   *
+   * @throws CeremonyException {@code ceremony:seed}, naming a device whose seed does not match its
+   *     commitment; {@code ceremony:import} if an imported key does not fit the plan
    */
   CeremonyMessage deal() throws IOException, InterruptedException {
     try (SeatSecrets read = SeatSecrets.read(secrets);
@@ -137,9 +136,7 @@ final class LeadDealer {
     return existing;
   }
 
-  /**
-   * Returns the planned sharing families that the imported key's primes support.
-   */
+  /** Returns the planned sharing families that the imported key's primes support. */
   private static Set<Family> families(PlanKey planned, ImportedKey whole) {
     Set<Family> possible = whole.families();
     return planned.families().stream()

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state machine of a ceremony participant (a "seat"), as a pure function of state and input. It sends a message whenever the {@link Board} shows that it is its turn:
+ * The state machine of a ceremony participant (a "seat"), as a pure function of state and input. It
+ * sends a message whenever the {@link Board} shows that it is its turn:
+ *
  * <pre>
  * HELLO      introduces itself
  * AGREED     asks its operator to confirm the roster, then agrees
@@ -23,7 +25,10 @@ import java.util.Optional;
  * PARTIALS   a device signs the outputs that it computed itself          (task)
  * INSTALLED  installs its files, then confirms
  * </pre>
- * <p>A participant stops when it detects a violation, naming the party at fault, or when another objects. Nothing stops it once the configuration record is signed. Invalid messages that anyone could have forged are ignored (I8).
+ *
+ * <p>A participant stops when it detects a violation, naming the party at fault, or when another
+ * objects. Nothing stops it once the configuration record is signed. Invalid messages that anyone
+ * could have forged are ignored (I8).
  *
  * <p>Secrets: the identity key, inside its signer.
  */
@@ -45,6 +50,7 @@ public final class SeatCore {
 
   /**
    * Starts the participant, or resumes it after a restart.
+   *
    * @param said all messages stored for {@link SeatEffect.Say}, in order; empty on the first start
    */
   public SeatStep begin(List<String> said) {
@@ -138,9 +144,7 @@ public final class SeatCore {
     }
   }
 
-  /**
-   * Adopts an updated board, applies the buffered messages that are now due, and advances.
-   */
+  /** Adopts an updated board, applies the buffered messages that are now due, and advances. */
   private SeatStep advance(SeatStep step, Board board) {
     try {
       Backlog.Taken taken = step.state().backlog().take(board);
@@ -150,9 +154,7 @@ public final class SeatCore {
     }
   }
 
-  /**
-   * Stops, finishes or takes this participant's turn, as the board requires.
-   */
+  /** Stops, finishes or takes this participant's turn, as the board requires. */
   private SeatStep advance(SeatStep step) {
     SeatState state = step.state();
     if (state.over()) {
@@ -210,9 +212,7 @@ public final class SeatCore {
     return new SeatMessages(setup.name(), state.board());
   }
 
-  /**
-   * Stores and sends a message, after validating it on the participant's own board.
-   */
+  /** Stores and sends a message, after validating it on the participant's own board. */
   private SeatStep say(SeatStep step, CeremonyMessage message) {
     Said said = Said.say(message, setup.identity());
     try {
@@ -226,7 +226,8 @@ public final class SeatCore {
   }
 
   /**
-   * Sends an objection, once, unless the configuration record is already signed. The participant stops when the relay has recorded it.
+   * Sends an objection, once, unless the configuration record is already signed. The participant
+   * stops when the relay has recorded it.
    */
   private SeatStep object(SeatStep step, Fault fault, List<String> evidence) {
     if (step.state().board().outcome().isPresent() || step.state().objection().isPresent()) {

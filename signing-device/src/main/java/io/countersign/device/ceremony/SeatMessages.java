@@ -9,9 +9,7 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
-/**
- * Builds a participant's ceremony messages from its board.
- */
+/** Builds a participant's ceremony messages from its board. */
 record SeatMessages(String name, Board board) {
   private static final int VERSION = CeremonyMessage.VERSION;
 
@@ -71,16 +69,12 @@ record SeatMessages(String name, Board board) {
     return new CeremonyMessage.Objects(VERSION, id(), name, roster(), fault, evidence);
   }
 
-  /**
-   * Returns the encryption context for data from this party to another.
-   */
+  /** Returns the encryption context for data from this party to another. */
   SealedOctets.Line to(String recipient, String what) {
     return new SealedOctets.Line(id(), roster(), name, recipient, what);
   }
 
-  /**
-   * Returns the encryption context for data from another party to this one.
-   */
+  /** Returns the encryption context for data from another party to this one. */
   SealedOctets.Line from(String sender, String what) {
     return new SealedOctets.Line(id(), roster(), sender, name, what);
   }

@@ -15,7 +15,10 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * A device's ephemeral secrets for one ceremony: its seed, from which each lead gets a different value, and the key-agreement key that protects its shares in transit. They are kept in a file of mode 0600 from before the first message until the shares are stored. Once that file is destroyed, the shares in the transcript cannot be decrypted with it.
+ * A device's ephemeral secrets for one ceremony: its seed, from which each lead gets a different
+ * value, and the key-agreement key that protects its shares in transit. They are kept in a file of
+ * mode 0600 from before the first message until the shares are stored. Once that file is destroyed,
+ * the shares in the transcript cannot be decrypted with it.
  *
  * <p>Secrets: both, on the heap until {@link #close}.
  */
@@ -26,9 +29,7 @@ public final class SeatSecrets implements AutoCloseable {
     this.octets = octets;
   }
 
-  /**
-   * Generates new secrets. The caller writes them to their file.
-   */
+  /** Generates new secrets. The caller writes them to their file. */
   public static SeatSecrets fresh(SecureRandom random) {
     byte[] seed = new byte[SeedCommitment.SEED_OCTETS];
     random.nextBytes(seed);
@@ -45,6 +46,7 @@ public final class SeatSecrets implements AutoCloseable {
 
   /**
    * Reads the secrets from their file.
+   *
    * @throws IOException if it is unreadable or truncated
    */
   public static SeatSecrets read(Path file) throws IOException {
@@ -55,16 +57,12 @@ public final class SeatSecrets implements AutoCloseable {
     return new SeatSecrets(octets);
   }
 
-  /**
-   * Returns a copy of the file contents, which the caller wipes.
-   */
+  /** Returns a copy of the file contents, which the caller wipes. */
   public byte[] octets() {
     return octets.clone();
   }
 
-  /**
-   * Returns the commitments to the seeds for all leads of the plan, in hex.
-   */
+  /** Returns the commitments to the seeds for all leads of the plan, in hex. */
   public String commitment(Plan plan, String name) {
     StringBuilder commitments = new StringBuilder();
     for (String lead : plan.leads()) {
@@ -79,7 +77,8 @@ public final class SeatSecrets implements AutoCloseable {
   }
 
   /**
-   * Derives one lead's seed as SHA-256 of its name and the master seed, so that no lead learns another's. The caller wipes it.
+   * Derives one lead's seed as SHA-256 of its name and the master seed, so that no lead learns
+   * another's. The caller wipes it.
    */
   byte[] seed(String lead) {
     byte[] whole = Arrays.copyOf(octets, SeedCommitment.SEED_OCTETS);
@@ -94,9 +93,7 @@ public final class SeatSecrets implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the key-agreement key, which the caller closes.
-   */
+  /** Returns the key-agreement key, which the caller closes. */
   public AgreementKey key() {
     byte[] pem = Arrays.copyOfRange(octets, SeedCommitment.SEED_OCTETS, octets.length);
     try {

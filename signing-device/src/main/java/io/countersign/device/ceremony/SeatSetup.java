@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /**
  * The initial settings of a ceremony participant.
+ *
  * @param plan the plan that its operator reviewed
  * @param name name of its party
  * @param identity the party's identity key; the caller keeps ownership
@@ -21,6 +22,7 @@ public record SeatSetup(
 
   /**
    * Creates the setup, including the hello message.
+   *
    * @param agreement SubjectPublicKeyInfo of the party's agreement key, DER
    * @param tls its TLS certificate, DER
    * @param software SHA-256 of the software that this process runs

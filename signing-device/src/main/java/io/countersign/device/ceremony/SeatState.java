@@ -6,11 +6,13 @@ import java.util.Optional;
 
 /**
  * The state of a ceremony participant. Immutable; contains no secrets.
+ *
  * @param board the accepted messages
  * @param backlog the messages that arrived before their stage
  * @param underWay the pending prompt, task or installation, so that it is started only once
  * @param confirmed hash of the roster that the operator confirmed
- * @param objection the objection that it has sent and that the relay has yet to record. Show it at once, because the relay may never answer
+ * @param objection the objection that it has sent and that the relay has yet to record. Show it at
+ *     once, because the relay may never answer
  * @param over true once the ceremony has ended for this participant
  */
 public record SeatState(

@@ -32,7 +32,8 @@ import java.util.List;
 /**
  * Runs a device's ceremony tasks. It blocks, so call it off the core's thread, one task at a time.
  *
- * <p>Secrets: the {@link SeatSecrets} and the share passphrase, each read from its file for one task; while dealing, the whole keys ({@link SeatTask#deals}).
+ * <p>Secrets: the {@link SeatSecrets} and the share passphrase, each read from its file for one
+ * task; while dealing, the whole keys ({@link SeatTask#deals}).
  */
 public final class SeatWorker {
   private final Plan plan;
@@ -42,13 +43,12 @@ public final class SeatWorker {
   private final PrimeSource primes;
   private final ScryptCost cost;
 
-  /**
-   * The source of a key's primes: a search, or an imported key.
-   */
+  /** The source of a key's primes: a search, or an imported key. */
   @FunctionalInterface
   public interface PrimeSource {
     /**
      * Finds the safe primes of a new key.
+     *
      * @param key name of the key
      * @param random fresh randomness mixed with the seeds of all devices
      * @throws InterruptedException if the caller was interrupted
@@ -57,6 +57,7 @@ public final class SeatWorker {
 
     /**
      * Reads an existing key for import.
+     *
      * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the key is unsuitable for a ring
      * @throws IOException if it cannot be read
      */
@@ -67,9 +68,11 @@ public final class SeatWorker {
 
   /**
    * The file locations of a device in a ceremony.
+   *
    * @param name name of the device
    * @param secrets the file of its {@link SeatSecrets}, read when a task needs it
-   * @param shares the directory for its {@link ShareVault} files; its parent must exist, and it must not until the device stores its shares
+   * @param shares the directory for its {@link ShareVault} files; its parent must exist, and it
+   *     must not until the device stores its shares
    * @param passphrase a file whose first line is the share passphrase
    */
   public record Places(String name, Path secrets, Path shares, Path passphrase) {}
@@ -99,8 +102,10 @@ public final class SeatWorker {
 
   /**
    * Runs a task.
+   *
    * @return {@link SeatInput.Worked}, or {@link SeatInput.Failed} if a party violated the protocol
-   * @throws IOException if a file cannot be read or written; the participant stops, and resumes after a restart
+   * @throws IOException if a file cannot be read or written; the participant stops, and resumes
+   *     after a restart
    * @throws InterruptedException if the caller was interrupted
    */
   public SeatInput run(SeatTask task) throws IOException, InterruptedException {
@@ -110,8 +115,7 @@ public final class SeatWorker {
           task,
           switch (task.kind()) {
             case REVEAL -> reveal(messages);
-            case DEALT ->
-                new LeadDealer(messages, places.secrets(), engine, random, primes).deal();
+            case DEALT -> new LeadDealer(messages, places.secrets(), engine, random, primes).deal();
             case HOLDS -> new ShareReceiver(messages, places, engine, cost).take();
             case PARTIALS -> partials(messages, task.round());
             default -> throw new IllegalArgumentException(task + " is no work");
@@ -143,9 +147,7 @@ public final class SeatWorker {
     return messages.reveal(sealed);
   }
 
-  /**
-   * Computes partial signatures, with proofs, of the outputs that this device derived itself.
-   */
+  /** Computes partial signatures, with proofs, of the outputs that this device derived itself. */
   private CeremonyMessage partials(SeatMessages messages, int round) throws IOException {
     Deal deal = messages.board().deal().orElseThrow();
     PublicRecord swa = deal.swa();

@@ -1,6 +1,5 @@
 package io.countersign.device.ceremony;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.ceremony.CeremonyMessage;
@@ -17,6 +16,7 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.DealtShare;
 import io.countersign.protocol.thresholdrsa.KeyShare;
@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Receives a device's shares in a ceremony. It decrypts each one, verifies it against the public sharing data, and writes all under the device's passphrase to a directory that is renamed into place when complete. It reads them back before confirming that it holds them.
+ * Receives a device's shares in a ceremony. It decrypts each one, verifies it against the public
+ * sharing data, and writes all under the device's passphrase to a directory that is renamed into
+ * place when complete. It reads them back before confirming that it holds them.
  *
  * <p>Secrets: the shares, in arrays that are wiped, and in the engine.
  */
@@ -59,6 +61,7 @@ final class ShareReceiver {
 
   /**
    * Stores and verifies the shares, and returns the confirmation.
+   *
    * @throws CeremonyException {@code ceremony:share}, naming the lead, if a share is wrong
    * @throws IOException on an I/O error, or if the directory holds other shares
    */
@@ -89,9 +92,7 @@ final class ShareReceiver {
     DurableFiles.move(part, places.shares());
   }
 
-  /**
-   * Deletes the remains of an interrupted run.
-   */
+  /** Deletes the remains of an interrupted run. */
   private static void discard(Path part) throws IOException {
     if (Files.exists(part)) {
       try (Stream<Path> files = Files.list(part)) {
@@ -146,9 +147,7 @@ final class ShareReceiver {
         "the share of %s for %s is wrong: %s".formatted(key.name(), places.name(), how));
   }
 
-  /**
-   * Reads the shares back from disk and verifies them, since the device will sign with these.
-   */
+  /** Reads the shares back from disk and verifies them, since the device will sign with these. */
   private void verify(Passphrase passphrase) throws IOException {
     String first = keys().get(0).name();
     PublicRecord any = deal.records(first).values().iterator().next();

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state machine of the ceremony relay (the "table"), which forwards messages between the participants and keeps the transcript. When the {@link Board} shows that it is its turn, it opens the ceremony, publishes the roster, combines partial signatures or announces the end. Participants verify all its messages, so a malicious relay can only stop the ceremony.
+ * The state machine of the ceremony relay (the "table"), which forwards messages between the
+ * participants and keeps the transcript. When the {@link Board} shows that it is its turn, it opens
+ * the ceremony, publishes the roster, combines partial signatures or announces the end.
+ * Participants verify all its messages, so a malicious relay can only stop the ceremony.
  *
  * <p>Secrets: the temporary administrator's key, inside its signer; worthless after the ceremony.
  */
@@ -25,7 +28,8 @@ public final class TableCore {
   private final IdentitySigner administrator;
 
   /**
-   * @param administrator the temporary administrator's P-256 key, generated for this ceremony and destroyed after it; the caller keeps ownership
+   * @param administrator the temporary administrator's P-256 key, generated for this ceremony and
+   *     destroyed after it; the caller keeps ownership
    */
   public TableCore(Plan plan, IdentitySigner administrator) {
     this(Board.of(plan), administrator);
@@ -42,7 +46,9 @@ public final class TableCore {
 
   /**
    * Starts the relay, or resumes it after a restart.
-   * @param lines the transcript so far; empty on the first start. The caller removes a last line that a crash truncated, here and in the file
+   *
+   * @param lines the transcript so far; empty on the first start. The caller removes a last line
+   *     that a crash truncated, here and in the file
    * @throws CeremonyException if the transcript was altered or belongs to another ceremony
    */
   public TableStep begin(List<String> lines) {
@@ -99,9 +105,7 @@ public final class TableCore {
             new Fault(refused.check(), "", String.valueOf(refused.getMessage()))));
   }
 
-  /**
-   * Sends the relay's own messages for as long as it is its turn.
-   */
+  /** Sends the relay's own messages for as long as it is its turn. */
   private TableStep advance(TableStep step) {
     Board board = step.state().board();
     if (board.fault().isPresent()) {

@@ -25,9 +25,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests an honest ceremony, from the first hello to a ring whose devices hold their shares.
- */
+/** Tests an honest ceremony, from the first hello to a ring whose devices hold their shares. */
 class CeremonyTest {
   @TempDir Path folder;
 
@@ -56,9 +54,7 @@ class CeremonyTest {
     assertThat(report.proven()).hasSize(9);
   }
 
-  /**
-   * This way no other owner's device ever sees the whole key.
-   */
+  /** This way no other owner's device ever sees the whole key. */
   @Test
   void aKeyIsDealtByTheDeviceThatItsOwnerChose() {
     Simulation run = new Simulation(Fixture.withTwoLeads(), folder, 2).run();
@@ -69,9 +65,7 @@ class CeremonyTest {
         .anyMatch(sentence -> sentence.startsWith("birch dealt main (2-of-3, RSA-2048);"));
   }
 
-  /**
-   * Checks that a standard X.509 verifier accepts the certificates under the admin key's.
-   */
+  /** Checks that a standard X.509 verifier accepts the certificates under the admin key's. */
   private static void checkCertificates(Outcome outcome) {
     assertThat(outcome.certificates()).hasSize(1 + 3 + 6);
     X509Certificate swa = certificate(outcome, "swa");

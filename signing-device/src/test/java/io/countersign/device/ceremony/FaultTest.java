@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a violation is reported with its check code and culprit, and stops the ceremony before anything is valid.
+ * Tests that a violation is reported with its check code and culprit, and stops the ceremony before
+ * anything is valid.
  */
 class FaultTest {
   @TempDir Path folder;
@@ -122,9 +123,7 @@ class FaultTest {
         hello.made());
   }
 
-  /**
-   * The plan decides which keys a lead may deal.
-   */
+  /** The plan decides which keys a lead may deal. */
   @Test
   void namesTheLeadThatDealsAnotherLeadsKey() {
     run = new Simulation(Fixture.withTwoLeads(), folder, 3);
@@ -175,9 +174,7 @@ class FaultTest {
     assertThat(run.stopped().orElseThrow().detail()).contains("birch").contains("share:value");
   }
 
-  /**
-   * Gives birch a well-formed share from another dealing of the same primes.
-   */
+  /** Gives birch a well-formed share from another dealing of the same primes. */
   private CeremonyMessage wrongShare(CeremonyMessage message) {
     if (!(message instanceof Dealt dealt)) {
       return message;
@@ -246,9 +243,7 @@ class FaultTest {
     assertProven(true);
   }
 
-  /**
-   * Swaps in the partial signature of another output: a valid group element, but wrong.
-   */
+  /** Swaps in the partial signature of another output: a valid group element, but wrong. */
   private static Partials wrong(Partials partials) {
     Part first = partials.parts().get(0);
     Part second = partials.parts().get(1);
@@ -279,9 +274,7 @@ class FaultTest {
     assertProven(true);
   }
 
-  /**
-   * Asserts whether the fault is publicly verifiable or only one party's claim.
-   */
+  /** Asserts whether the fault is publicly verifiable or only one party's claim. */
   private void assertProven(boolean proven) {
     assertThat(TranscriptCheck.check(run.plan, run.lines).proven())
         .as(run.waitingFor())

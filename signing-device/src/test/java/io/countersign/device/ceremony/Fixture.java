@@ -79,9 +79,7 @@ final class Fixture {
         List.of(key("swa", "admin", List.of("parallel")), key("main", "document", modes)));
   }
 
-  /**
-   * Returns a plan with a party of every role.
-   */
+  /** Returns a plan with a party of every role. */
   static Plan everyRole() {
     Plan small = plan();
     List<Plan.Seat> seats = new ArrayList<>();
@@ -109,18 +107,14 @@ final class Fixture {
         List.of());
   }
 
-  /**
-   * Returns a plan for devices certified by one manufacturer.
-   */
+  /** Returns a plan for devices certified by one manufacturer. */
   static Plan certified() {
     String certificate = HexFormat.of().formatHex(keys("acme").tls());
     return with(
         plan().keys(), new Plan.Manufacturer("acme", certificate, List.of("HSM 2"), List.of()));
   }
 
-  /**
-   * Returns a plan in which birch deals the document key.
-   */
+  /** Returns a plan in which birch deals the document key. */
   static Plan withTwoLeads() {
     PlanKey main = plan().key("main");
     return with(
@@ -139,9 +133,7 @@ final class Fixture {
                 PlanKey.Existing.NONE)));
   }
 
-  /**
-   * Returns a plan in which birch adds a document key to an existing ring.
-   */
+  /** Returns a plan in which birch adds a document key to an existing ring. */
   static Plan further() {
     Plan ring = plan();
     HexFormat hex = HexFormat.of();

@@ -27,9 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the ceremony that adds a key to an existing ring.
- */
+/** Tests the ceremony that adds a key to an existing ring. */
 class FurtherKeysTest {
   @TempDir Path folder;
 
@@ -70,9 +68,7 @@ class FurtherKeysTest {
         .noneMatch(one -> one.contains("the swa key signed"));
   }
 
-  /**
-   * The device may still send a correct message, and it is too late for an objection.
-   */
+  /** The device may still send a correct message, and it is too late for an objection. */
   @Test
   void aDeviceThatSignsSomethingElseForItsSharesIsNotHeard() {
     Simulation run = new Simulation(Fixture.further(), folder, 8).run();
@@ -132,9 +128,7 @@ class FurtherKeysTest {
         .hasSize(1);
   }
 
-  /**
-   * A party whose key differs from the configuration record is rejected, whatever it signs.
-   */
+  /** A party whose key differs from the configuration record is rejected, whatever it signs. */
   @Test
   void aDeviceWithOtherKeysThanTheRecordHasGetsNoSeat() {
     Simulation run = new Simulation(Fixture.further(), folder, 7);

@@ -23,9 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that a malicious relay can stop the ceremony but do nothing else.
- */
+/** Tests that a malicious relay can stop the ceremony but do nothing else. */
 class HostileTableTest {
   /** Order of P-256. */
   private static final BigInteger ORDER =
@@ -51,9 +49,7 @@ class HostileTableTest {
         .noneMatch(seat -> seat.said().stream().anyMatch(text -> isOf(Kind.REVEAL, text)));
   }
 
-  /**
-   * Shows birch a different roster, and forwards its agreement to amber.
-   */
+  /** Shows birch a different roster, and forwards its agreement to amber. */
   private String otherRoster(String seat, String text) {
     Said said = Said.read(text);
     if (seat.equals("birch") && said.kind() == Kind.HELLO && said.from().equals("cobalt")) {
@@ -114,9 +110,7 @@ class HostileTableTest {
         signed.v(), signed.ceremony(), signed.from(), signed.roster(), signed.round(), signatures);
   }
 
-  /**
-   * A device that has not verified its share must not appear to hold it.
-   */
+  /** A device that has not verified its share must not appear to hold it. */
   @Test
   void cannotSpeakInTheNameOfADevice() {
     run.shown =
@@ -157,9 +151,7 @@ class HostileTableTest {
         .containsExactly(new SeatEffect.Say(Said.say(setup.hello(), setup.identity()).text()));
   }
 
-  /**
-   * Shows birch an impostor with its name from the start.
-   */
+  /** Shows birch an impostor with its name from the start. */
   private String withAnotherBirch(String seat, String text) {
     Said said = Said.read(text);
     if (seat.equals("birch") && said.kind() == Kind.HELLO && said.from().equals("birch")) {

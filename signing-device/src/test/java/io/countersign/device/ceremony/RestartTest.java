@@ -19,9 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that all parties end with the same ring despite crashes and network faults.
- */
+/** Tests that all parties end with the same ring despite crashes and network faults. */
 class RestartTest {
   @TempDir Path folder;
 

@@ -97,9 +97,7 @@ final class SimulatedSeat {
     carryOut(core.step(state, input));
   }
 
-  /**
-   * Schedules an event that is dropped if the participant restarts first.
-   */
+  /** Schedules an event that is dropped if the participant restarts first. */
   private void soon(Runnable event) {
     int now = life;
     simulation.soon(
@@ -123,9 +121,7 @@ final class SimulatedSeat {
     }
   }
 
-  /**
-   * Carries out an effect, and returns true if it made something durable.
-   */
+  /** Carries out an effect, and returns true if it made something durable. */
   private boolean carryOut(SeatEffect effect) {
     if (effect instanceof SeatEffect.Say say) {
       said.add(say.text());
@@ -193,9 +189,7 @@ final class SimulatedSeat {
     }
   }
 
-  /**
-   * Returns the number of durable steps so far.
-   */
+  /** Returns the number of durable steps so far. */
   int steps() {
     return steps;
   }
@@ -212,17 +206,13 @@ final class SimulatedSeat {
     return finished;
   }
 
-  /**
-   * Returns the public key under which its shares are encrypted in transit.
-   */
+  /** Returns the public key under which its shares are encrypted in transit. */
   byte[] ceremonyKey() {
     Board board = state.board();
     return HexFormat.of().parseHex(board.members().orElseThrow().of(name).hello().ceremonyKey());
   }
 
-  /**
-   * Returns its own objection, whether or not the relay recorded it.
-   */
+  /** Returns its own objection, whether or not the relay recorded it. */
   Optional<Fault> objection() {
     return state.objection();
   }

@@ -20,12 +20,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 
 /**
- * A single-threaded ceremony over a seeded network that reorders, drops and duplicates messages. All participants reconnect whenever the network is idle.
+ * A single-threaded ceremony over a seeded network that reorders, drops and duplicates messages.
+ * All participants reconnect whenever the network is idle.
  */
 final class Simulation {
-  /**
-   * Number of reconnections without progress after which the run ends.
-   */
+  /** Number of reconnections without progress after which the run ends. */
   private static final int IDLE_MOST = 30;
 
   final Plan plan;
@@ -41,29 +40,19 @@ final class Simulation {
   private Optional<Fault> tableStopped = Optional.empty();
   private boolean tableFinished;
 
-  /**
-   * Decides if a party crashes after its n-th durable step, counted from 1.
-   */
+  /** Decides if a party crashes after its n-th durable step, counted from 1. */
   BiPredicate<String, Integer> dies = (party, step) -> false;
 
-  /**
-   * Probability that a message is lost, and also that it is duplicated.
-   */
+  /** Probability that a message is lost, and also that it is duplicated. */
   double trouble;
 
-  /**
-   * Functions that falsify the output of a party's worker.
-   */
+  /** Functions that falsify the output of a party's worker. */
   final Map<String, UnaryOperator<CeremonyMessage>> liars = new LinkedHashMap<>();
 
-  /**
-   * Functions that falsify a party's hello.
-   */
+  /** Functions that falsify a party's hello. */
   final Map<String, UnaryOperator<CeremonyMessage.Hello>> hellos = new LinkedHashMap<>();
 
-  /**
-   * A function that falsifies the messages that the relay shows a participant.
-   */
+  /** A function that falsifies the messages that the relay shows a participant. */
   BinaryOperator<String> shown = (seat, text) -> text;
 
   private int tableSteps;
@@ -113,16 +102,12 @@ final class Simulation {
     }
   }
 
-  /**
-   * Signs a message with the relay's key.
-   */
+  /** Signs a message with the relay's key. */
   String sayAsTable(CeremonyMessage message) {
     return Said.say(message, administrator).text();
   }
 
-  /**
-   * Schedules an event at a random point.
-   */
+  /** Schedules an event at a random point. */
   void soon(Runnable event) {
     underWay.add(event);
   }
@@ -182,9 +167,7 @@ final class Simulation {
     return seat;
   }
 
-  /**
-   * Returns the kind of the last message in the transcript.
-   */
+  /** Returns the kind of the last message in the transcript. */
   Kind recorded() {
     return recorded.orElseThrow();
   }
@@ -193,9 +176,7 @@ final class Simulation {
     return tableFinished && seats.values().stream().allMatch(SimulatedSeat::finished);
   }
 
-  /**
-   * Returns the fault that stopped the relay.
-   */
+  /** Returns the fault that stopped the relay. */
   Optional<Fault> stopped() {
     return tableStopped;
   }

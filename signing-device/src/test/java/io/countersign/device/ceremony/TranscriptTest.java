@@ -14,9 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that anyone can verify a ceremony from its transcript alone.
- */
+/** Tests that anyone can verify a ceremony from its transcript alone. */
 class TranscriptTest {
   private static Simulation run;
 

@@ -1,0 +1,239 @@
+package io.countersign.device.internal.check;
+
+import io.countersign.device.DeviceLimits;
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol.Plan;
+import io.countersign.protocol.wire.DeviceProtocol.Prepare;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates a {@code Prepare} message before the ledger and the approvals are consulted (I2). The
+ * request must be valid and signed by a requester, the device must hold a share of the key, the key
+ * must allow this purpose and content, and the plan must yield exactly the header hash H.
+ * Everything is derived from the device's own configuration; the coordinator's H is only compared.
+ */
+public final class PrepareChecks {
+  private final Ring ring;
+  private final Ring.Party self;
+  private final SessionHeaders sessions;
+  private final ShareInventory holdings;
+  private final DeviceLimits limits;
+
+  /** A request and plan that passed the checks. */
+  public record Checked(
+      SignedRequest request, Ring.KeySet key, int index, Plan plan, HeaderHash header) {}
+
+  public PrepareChecks(Ring ring, Ring.Party self, ShareInventory holdings, DeviceLimits limits) {
+    this.ring = ring;
+    this.self = self;
+    this.sessions = new SessionHeaders(ring);
+    this.holdings = holdings;
+    this.limits = limits;
+  }
+
+  /**
+   * Runs all checks, in the order given in docs/cryptography.md.
+   *
+   * @throws RefusalException or EvidenceException or CheckFailed, for the first check that fails
+   */
+  public Checked check(Prepare prepare, Instant now) {
+    SignedRequest request = SignedRequest.verified(prepare.signedRequest(), ring);
+    checkId(prepare.request(), request);
+    request.requireRequesterIn(ring);
+    request.requireValidAt(now);
+    Ring.KeySet key = key(request.request());
+    int index = index(key);
+    Optional<SigningRule.Violation> violation = SigningRule.check(key, request, prepare.content());
+    if (violation.isPresent()) {
+      throw refusal(violation.get());
+    }
+    PublicRecord record = family(request.request(), key, prepare.plan());
+    HeaderHash header = header(request, key, index, record, prepare);
+    return new Checked(request, key, index, prepare.plan(), header);
+  }
+
+  /**
+   * Checks that a document for the admin key is the next configuration record (I3).
+   *
+   * @return the record's number, or 0 for any other key
+   * @throws RefusalException or EvidenceException or CheckFailed, for the first check that fails
+   */
+  public long ringRecord(Checked checked, @Nullable Octets content) {
+    if (!SigningRule.isRingRecord(checked.request().request()) || content == null) {
+      return 0;
+    }
+    AdminDocument document =
+        AdminDocument.read(checked.request().request(), content.toByteArray(), ring);
+    document.further().forEach(this::requireShares);
+    return document.sequence();
+  }
+
+  /**
+   * Checks that this device has its shares of a key being added, so that nobody can add a key that
+   * the devices do not hold. The shares were verified by the ceremony and are again on loading.
+   */
+  private void requireShares(Ring.KeySet further) {
+    if (further.indexOf(self.name()).isPresent()) {
+      for (PublicRecord record : further.families().values()) {
+        if (!holdings.isStored(further.name(), record)) {
+          throw new RefusalException(
+              Code.NOT_READY,
+              "share:further",
+              "the record gives %s a share of key %s, family %s, which it has not: a ceremony deals it"
+                  .formatted(self.name(), further.name(), record.family().label()));
+        }
+      }
+    }
+  }
+
+  /** Checks that the id by which the coordinator routes is the hash of this request (I6). */
+  private static void checkId(Octets claimed, SignedRequest request) {
+    if (!claimed.equals(request.id())) {
+      throw new RefusalException(
+          Code.BAD_REQUEST,
+          "request:id",
+          "the message names request " + claimed + ", its payload has " + request.id());
+    }
+  }
+
+  private Ring.KeySet key(SigningRequest request) {
+    Ring.KeySet key =
+        ring.key(request.key())
+            .orElseThrow(
+                () ->
+                    new RefusalException(
+                        Code.BAD_REQUEST,
+                        "request:key",
+                        "the ring has no key named '" + request.key() + "'"));
+    if (key.deleted()) {
+      throw new RefusalException(Code.EXPIRED, "request:key", "key " + key.name() + " was deleted");
+    }
+    return key;
+  }
+
+  private int index(Ring.KeySet key) {
+    return key.indexOf(self.name())
+        .orElseThrow(
+            () ->
+                new RefusalException(
+                    Code.BAD_REQUEST,
+                    "request:device",
+                    self.name() + " holds no share of key " + key.name()));
+  }
+
+  private static RefusalException refusal(SigningRule.Violation violation) {
+    String detail = violation.detail();
+    return switch (violation.reason()) {
+      case PURPOSE -> new RefusalException(Code.NOT_AUTHORIZED, "request:purpose", detail);
+      case FORM -> new RefusalException(Code.BAD_REQUEST, "content:missing", detail);
+      case DIGEST -> new RefusalException(Code.NOT_AUTHORIZED, "content:digest-only", detail);
+      case KIND -> new RefusalException(Code.NOT_AUTHORIZED, "content:kind", detail);
+    };
+  }
+
+  /** Returns the key's sharing for the planned mode, after checking mode, algorithm and share. */
+  private PublicRecord family(SigningRequest request, Ring.KeySet key, Plan plan) {
+    SigningMode mode = mode(plan);
+    if (!request.mode().equals(SigningRequest.MODE_ANY) && !request.mode().equals(mode.label())) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED,
+          "header:mode",
+          "the plan is " + mode.label() + ", the request wants " + request.mode());
+    }
+    PublicRecord record =
+        key.sharing(mode)
+            .orElseThrow(
+                () ->
+                    new RefusalException(
+                        Code.BAD_REQUEST,
+                        "header:mode",
+                        "key " + key.name() + " has no family for mode " + mode.label()));
+    List<String> allowed = key.record().algorithms().getOrDefault(mode.label(), List.of());
+    if (!allowed.contains(request.alg())) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED,
+          "header:alg",
+          request.alg()
+              + " is not allowed for key "
+              + key.name()
+              + " in mode "
+              + mode.label()
+              + ", only "
+              + allowed);
+    }
+    if (!holdings.isUsable(record.keyId())) {
+      throw new RefusalException(
+          Code.NOT_READY,
+          "share",
+          self.name()
+              + " cannot use its share of key "
+              + key.name()
+              + ", family "
+              + record.family().label()
+              + ": its log and status say why");
+    }
+    return record;
+  }
+
+  private static SigningMode mode(Plan plan) {
+    try {
+      return SigningMode.fromLabel(plan.mode());
+    } catch (IllegalArgumentException e) {
+      throw new RefusalException(
+          Code.BAD_REQUEST, "header:mode", "need parallel or serial, got another mode");
+    }
+  }
+
+  private HeaderHash header(
+      SignedRequest request, Ring.KeySet key, int index, PublicRecord record, Prepare prepare) {
+    Plan plan = prepare.plan();
+    if (plan.attempt() < 1 || plan.attempt() > limits.largestAttempt()) {
+      throw new RefusalException(
+          Code.BAD_REQUEST,
+          "header:attempt",
+          "attempts count from 1 to " + limits.largestAttempt() + ", got " + plan.attempt());
+    }
+    checkIndices(key, plan.signers());
+    sessions.requireActive(key, plan.signers());
+    SessionHeader header = sessions.header(key, request.request(), request.id(), plan);
+    record.checkHeader(header); // header:key, :epoch, :mode, :signers, :row
+    if (!plan.signers().contains(index)) {
+      throw new RefusalException(
+          Code.BAD_REQUEST,
+          "header:signers",
+          self.name() + " (index " + index + ") is not among the signers " + plan.signers());
+    }
+    HeaderHash own = header.hash();
+    if (!own.octets().equals(prepare.header())) {
+      throw new RefusalException(
+          Code.BAD_REQUEST, "header:hash", "got " + prepare.header() + ", computed " + own);
+    }
+    return own;
+  }
+
+  /** Checks the signers' indices before they are looked up in the key metadata. */
+  private static void checkIndices(Ring.KeySet key, List<Integer> signers) {
+    for (int signer : signers) {
+      if (signer < 1 || signer > key.n()) {
+        throw new RefusalException(
+            Code.BAD_REQUEST,
+            "header:signers",
+            "need devices of 1 to " + key.n() + ", got " + signers);
+      }
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.countersign.device.internal.core;
+
+import io.countersign.device.internal.check.SessionHeaders;
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.ledger.Attempt;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SessionHeader;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.Refusal;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Checks the preconditions of every use of a share: the device voted for exactly this header and
+ * mode, the request and its approvals are still valid, and the share is usable.
+ */
+final class AttemptCheck {
+  private final Ring ring;
+  private final SessionHeaders sessions;
+  private final ShareInventory holdings;
+
+  AttemptCheck(Ring ring, ShareInventory holdings) {
+    this.ring = ring;
+    this.sessions = new SessionHeaders(ring);
+    this.holdings = holdings;
+  }
+
+  /** An attempt that passed the checks, with its key and the recomputed session header. */
+  record Known(
+      Octets request, Attempt attempt, Ring.KeySet key, PublicRecord record, SessionHeader header) {
+    int number() {
+      return attempt.plan().attempt();
+    }
+  }
+
+  /**
+   * Looks up the attempt and checks it.
+   *
+   * @param header H, as given in the message
+   * @throws RefusalException {@code attempt:unknown}, {@code header:hash}, {@code header:mode},
+   *     {@code request:expired}, {@code request:revoked}, {@code approval:revoked}, {@code
+   *     approval:expired}, {@code record:other}, {@code share}, {@code header:revoked}
+   */
+  Known require(
+      AttemptLedger ledger,
+      Octets request,
+      int number,
+      Octets header,
+      SigningMode mode,
+      Instant now) {
+    Attempt attempt =
+        ledger
+            .attempt(request, number)
+            .orElseThrow(
+                () ->
+                    new RefusalException(
+                        Code.BAD_REQUEST,
+                        "attempt:unknown",
+                        "this device gave no vote for attempt "
+                            + number
+                            + " of request "
+                            + request));
+    if (!attempt.header().octets().equals(header)) {
+      throw new RefusalException(
+          Code.BAD_REQUEST, "header:hash", "got " + header + ", voted for " + attempt.header());
+    }
+    if (!attempt.plan().mode().equals(mode.label())) {
+      throw new RefusalException(
+          Code.BAD_REQUEST,
+          "header:mode",
+          "the attempt is " + attempt.plan().mode() + ", the message wants " + mode.label());
+    }
+    SigningRequest asked = ledger.request(request).orElseThrow().request();
+    requireValid(asked, now);
+    requireActive(attempt, asked);
+    requireApproved(attempt, asked, now);
+    ledger.requireCommitment(attempt.ringRecord(), asked, now);
+    return known(request, attempt, asked, mode);
+  }
+
+  private static void requireValid(SigningRequest request, Instant now) {
+    if (now.getEpochSecond() > request.notAfter()) {
+      throw new RefusalException(
+          Code.EXPIRED,
+          "request:expired",
+          "was valid until " + Instant.ofEpochSecond(request.notAfter()));
+    }
+  }
+
+  /**
+   * Returns a refusal if a finished result must be withheld because the configuration changed
+   * during the computation, for example by a revocation (I3).
+   */
+  Optional<Refusal> over(AttemptLedger ledger, Octets request, Attempt attempt) {
+    try {
+      SigningRequest asked = ledger.request(request).orElseThrow().request();
+      requireActive(attempt, asked);
+      ring.key(asked.key()).ifPresent(key -> sessions.requireActive(key, attempt.plan().signers()));
+      return Optional.empty();
+    } catch (RefusalException refusing) {
+      return Optional.of(refusing.refusal());
+    }
+  }
+
+  /**
+   * Rejects the attempt if its requester or an approver was revoked after the vote, or if the
+   * configuration record being signed is no longer the next one.
+   */
+  private void requireActive(Attempt attempt, SigningRequest asked) {
+    long record = attempt.ringRecord();
+    if (record != 0 && record != ring.sequence() + 1) {
+      throw new RefusalException(
+          Code.EXPIRED,
+          "record:other",
+          "record "
+              + record
+              + " of the ring is not the next any more, in force is "
+              + ring.sequence());
+    }
+    if (ring.revokes(asked.requester())) {
+      throw new RefusalException(
+          Code.EXPIRED, "request:revoked", "the requester " + asked.requester() + " is revoked");
+    }
+    for (String name : attempt.basis().approvers()) {
+      if (ring.agent(name).filter(ring::revokes).isPresent()) {
+        throw new RefusalException(
+            Code.ATTEMPT_USED, "approval:revoked", name + " or the node of his card is revoked");
+      }
+    }
+  }
+
+  /** Rejects the attempt once an approval or card has expired. A vote does not extend them (I2). */
+  private void requireApproved(Attempt attempt, SigningRequest asked, Instant now) {
+    long until = attempt.basis().approvedUntil();
+    for (String name : attempt.basis().approvers()) {
+      until =
+          Math.min(until, ring.agent(name).map(agent -> Renewal.cardEnd(agent, asked)).orElse(0L));
+    }
+    if (now.getEpochSecond() > until) {
+      throw new RefusalException(
+          Code.ATTEMPT_USED,
+          "approval:expired",
+          "the approvals of the vote counted until " + Instant.ofEpochSecond(until));
+    }
+  }
+
+  private Known known(Octets request, Attempt attempt, SigningRequest asked, SigningMode mode) {
+    Ring.KeySet key =
+        ring.key(asked.key())
+            .orElseThrow(
+                () ->
+                    new RefusalException(
+                        Code.ATTEMPT_USED,
+                        "request:key",
+                        "the ring has no key named " + asked.key() + " any more"));
+    PublicRecord record =
+        key.sharing(mode)
+            .filter(found -> holdings.isUsable(found.keyId()))
+            .orElseThrow(
+                () ->
+                    new RefusalException(
+                        Code.NOT_READY,
+                        "share",
+                        "the share of key "
+                            + key.name()
+                            + " for mode "
+                            + mode.label()
+                            + ", cannot be used: log and status say why"));
+    sessions.requireActive(key, attempt.plan().signers());
+    SessionHeader header = sessions.header(key, asked, request, attempt.plan());
+    if (!header.hash().equals(attempt.header())) {
+      throw new RefusalException(
+          Code.ATTEMPT_USED,
+          "header:hash",
+          "the ring's record changed since the vote for " + attempt.header());
+    }
+    return new Known(request, attempt, key, record, header);
+  }
+}

@@ -1,0 +1,348 @@
+package io.countersign.device.internal.core;
+
+import io.countersign.device.DeviceLimits;
+import io.countersign.device.internal.check.MessageValidator;
+import io.countersign.device.internal.check.PrepareChecks;
+import io.countersign.device.internal.check.QuorumCheck;
+import io.countersign.device.internal.check.SessionHeaders;
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.ledger.Attempt;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.DeviceEvent;
+import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
+import io.countersign.device.internal.ledger.DeviceEvent.Proved;
+import io.countersign.device.internal.ledger.DeviceEvent.Voted;
+import io.countersign.device.internal.ledger.LedgerCapacity;
+import io.countersign.device.internal.log.NoticeLimiter;
+import io.countersign.device.internal.refusal.Printable;
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignedOctets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.Heads;
+import io.countersign.protocol.wire.DeviceProtocol.Prepare;
+import io.countersign.protocol.wire.DeviceProtocol.Probe;
+import io.countersign.protocol.wire.DeviceProtocol.Prove;
+import io.countersign.protocol.wire.DeviceProtocol.ProveHop;
+import io.countersign.protocol.wire.DeviceProtocol.SignHop;
+import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
+import io.countersign.protocol.wire.HeadWitness;
+import io.countersign.protocol.wire.Refusal;
+import io.countersign.protocol.wire.Refusal.Code;
+import io.countersign.protocol.wire.Subject;
+import io.countersign.protocol.wire.Wire;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The decision logic of a signing device, as a pure state machine: one {@link Input} yields one
+ * {@link Step}. It trusts only signatures and the configuration record, and treats every sender as
+ * hostile (I2). It never gives two different answers for one request and attempt, even across
+ * crashes (I6).
+ *
+ * <pre>
+ *   message        condition                  result
+ *   Prepare        all checks pass            log the vote, send Voted
+ *   SignPartially  voted, all t votes         log the release, compute, send PartiallySigned
+ *   SignHop        voted, all t votes, hops   log hop-start, compute, log hop-answer, send HopSigned
+ *   Prove          released                   compute, log the proof, send Proved
+ *   ProveHop       hop sent without a proof   as for Prove
+ *   any of these   repeated                   send the same answer
+ *   any of these   a check fails              log a notice, send Refused; no other change
+ *   any of these   a check throws             the same, with message:unexpected
+ *   any of these   the device is disarmed     send Refused, guard:disarmed
+ *   Probe                                     send a status report
+ *   Heads                                     send HeadTold, log other nodes' checkpoints if due;
+ *                                             an invalid one counts against the sender
+ * </pre>
+ *
+ * <p>Secrets: it can sign with the identity key but cannot read it. It has no access to shares.
+ */
+public final class DeviceCore {
+  private final Ring ring;
+  private final Ring.Party self;
+  private final UnaryOperator<Octets> identity;
+  private final DeviceLimits limits;
+  private final SessionHeaders sessions;
+  private final LedgerCapacity room;
+  private final PrepareChecks prepareChecks;
+  private final QuorumCheck quorum;
+  private final AttemptCheck attempts;
+  private final ParallelSigning partials;
+  private final SerialSigning chain;
+
+  /**
+   * @param holdings tells which shares this device has
+   * @param identity signs bytes with the device's identity key; must be deterministic
+   */
+  public DeviceCore(
+      Ring ring,
+      Ring.Party self,
+      ShareInventory holdings,
+      UnaryOperator<Octets> identity,
+      DeviceLimits limits) {
+    this.sessions = new SessionHeaders(ring);
+    this.ring = ring;
+    this.self = self;
+    this.identity = identity;
+    this.limits = limits;
+    this.room = new LedgerCapacity(limits);
+    this.prepareChecks = new PrepareChecks(ring, self, holdings, limits);
+    this.quorum = new QuorumCheck(ring, self, limits.approvals());
+    this.attempts = new AttemptCheck(ring, holdings);
+    VoteCheck votes = new VoteCheck(sessions);
+    ComputationLimiter computations = new ComputationLimiter(self.name(), limits);
+    this.partials = new ParallelSigning(attempts, votes, computations);
+    this.chain = new SerialSigning(attempts, votes, new HopCheck(sessions), computations);
+  }
+
+  /** Returns the next state and the effects of one input. */
+  public Step step(CoreState state, Input input) {
+    if (input instanceof Input.Received received) {
+      return received(state, received);
+    }
+    if (input instanceof Input.Computed computed) {
+      return computed(state, computed);
+    }
+    if (input instanceof Input.Unreadable bad) {
+      DeviceEvent notice = new DeviceEvent.BadMessage(bad.check(), bad.detail());
+      return notice(Step.of(state), notice, bad.check(), bad.now());
+    }
+    if (input instanceof Input.SenderLockedOut locked) {
+      return Step.of(state).log(new DeviceEvent.SenderLockedOut(locked.lockOut()));
+    }
+    if (input instanceof Input.RecordKept kept) {
+      Ring.Next next = kept.next();
+      return Step.of(state)
+          .log(new DeviceEvent.RecordTaken(next.sequence(), next.hash()))
+          .effect(new Effect.ApplyConfig(next));
+    }
+    if (input instanceof Input.Startup began) {
+      return Step.of(state).log(began.notice());
+    }
+    return tick(state, (Input.Tick) input);
+  }
+
+  /**
+   * Drops expired requests if the wall clock is stable, and logs any summary of omitted notices.
+   */
+  private static Step tick(CoreState state, Input.Tick tick) {
+    ClockStability clock =
+        state.clock().and(new ClockStability.Reading(tick.now(), tick.monotonic()));
+    CoreState ticked = state.with(clock);
+    if (clock.isTrusted()) {
+      ticked = ticked.with(ticked.ledger().forget(tick.now()));
+    }
+    return noted(Step.of(ticked), ticked.notices().turn(tick.now()));
+  }
+
+  private Step received(CoreState state, Input.Received received) {
+    try {
+      MessageValidator.check(received.message());
+      return answer(Step.of(state), received);
+    } catch (RefusalException refusing) {
+      return refuse(state, received, refusing.refusal());
+    } catch (EvidenceException failed) {
+      return refuse(state, received, RefusalException.of(failed));
+    } catch (CheckFailed failed) {
+      return refuse(state, received, RefusalException.of(failed));
+    } catch (RuntimeException lastResort) {
+      // A check threw unexpectedly. The state is immutable and no effect has run, so nothing is
+      // half done. Crashing here would let one message stop every device.
+      return refuse(state, received, RefusalException.unexpected(self.name(), lastResort));
+    }
+  }
+
+  private Step answer(Step step, Input.Received received) {
+    String from = received.from();
+    DeviceProtocol message = received.message();
+    if (received.shut().isPresent() && !(message instanceof Probe || message instanceof Heads)) {
+      Refusal shut = received.shut().get();
+      throw new RefusalException(shut.code(), shut.check(), shut.detail());
+    }
+    if (message instanceof Prepare prepare) {
+      return vote(step, from, prepare, received.now());
+    }
+    if (message instanceof SignPartially sign) {
+      return partials.release(step, from, sign, received.now());
+    }
+    if (message instanceof SignHop sign) {
+      return chain.hop(step, from, sign, received.now());
+    }
+    if (message instanceof Prove prove) {
+      return partials.prove(step, from, prove, received.now());
+    }
+    if (message instanceof ProveHop prove) {
+      return chain.prove(step, from, prove, received.now());
+    }
+    if (message instanceof Probe probe) {
+      return step.effect(new Effect.Report(from, probe.id(), step.state().running().size()));
+    }
+    if (message instanceof Heads heads) {
+      return heads(step.effect(new Effect.TellHead(from)), from, heads, received.now());
+    }
+    throw new RefusalException(
+        Code.BAD_REQUEST, "message:type", Wire.typeOf(message) + " is not for a device");
+  }
+
+  /** Logs other nodes' checkpoints. The reply comes first and does not wait for these entries. */
+  private Step heads(Step step, String from, Heads told, Instant now) {
+    HeadWitness.Taken taken =
+        step.state().heads().take(told.heads(), ring, self.name(), now, limits.witnessEvery());
+    Step seen = step.with(step.state().with(taken.witness()));
+    for (HeadWitness.Finding finding : taken.findings()) {
+      seen = seen.log(new DeviceEvent.HeadSeen(finding));
+    }
+    if (taken.wrong().isEmpty()) {
+      return seen;
+    }
+    String detail = from + " passed on " + taken.wrong().get();
+    DeviceEvent bad = new DeviceEvent.BadMessage("heads:statement", detail);
+    return notice(seen, bad, "heads:statement", now).effect(new Effect.Fault(from));
+  }
+
+  /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
+  private Step vote(Step step, String from, Prepare prepare, Instant now) {
+    PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
+    Optional<Attempt> known = step.state().ledger().known(checked);
+    if (known.isPresent()) {
+      return step.send(from, Replies.voted(prepare.request(), known.get()));
+    }
+    // Check the quorum first: parsing a configuration record is expensive, and this one may be
+    // forged.
+    List<String> approvals =
+        quorum.require(checked.key(), checked.request(), prepare.approvals(), now);
+    long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
+    SigningRequest request = checked.request().request();
+    boolean repeated = step.state().ledger().promise().isFor(ringRecord, request.dochash());
+    ProposedRecord.check(request, prepare.content(), ring, now, repeated);
+    step.state().ledger().requireCommitment(ringRecord, request, now);
+    AttemptLedger withRoom = room.require(step.state().ledger(), checked, ringRecord, now);
+    Octets signature = identity.apply(SignedOctets.vote(checked.header(), checked.index()));
+    Voted vote =
+        new Voted(
+            checked.request(),
+            approvals,
+            checked.plan(),
+            checked.header(),
+            checked.index(),
+            signature,
+            ringRecord,
+            now);
+    Step voted =
+        step.with(step.state().with(withRoom))
+            .act(vote)
+            .send(from, Replies.voted(prepare.request(), Attempt.of(vote)));
+    return SerialSigning.expect(voted, sessions, checked);
+  }
+
+  /** Logs a finished computation where required, then sends its result to all waiting senders. */
+  private Step computed(CoreState state, Input.Computed computed) {
+    Job.Id id = computed.job();
+    List<String> waiting = state.running().getOrDefault(id, List.of());
+    Step step = Step.of(state.without(id));
+    Optional<Attempt> attempt = state.ledger().attempt(id.request(), id.attempt());
+    if (computed.outcome() instanceof Job.Failed failed) {
+      Refusal named = named(state.ledger(), id, failed);
+      return failed(step, id, waiting, named, computed.now());
+    }
+    if (attempt.isEmpty()) {
+      Refusal expired = Refusal.of(Code.EXPIRED, "request:expired", "the request ended meanwhile");
+      return failed(step, id, waiting, expired, computed.now());
+    }
+    Optional<Refusal> over = attempts.over(state.ledger(), id.request(), attempt.get());
+    if (over.isPresent()) {
+      return failed(step, id, waiting, over.get(), computed.now());
+    }
+    DeviceProtocol answer;
+    if (computed.outcome() instanceof Job.HopMade made) {
+      step = step.act(new HopAnswered(id.request(), id.attempt(), made.hop()));
+      answer = Replies.hopSigned(id.request(), attempt.get(), made.hop());
+    } else if (computed.outcome() instanceof Job.ProofMade made) {
+      step = step.act(new Proved(id.request(), id.attempt(), made.proof()));
+      answer = Replies.proved(id.request(), attempt.get(), made.proof());
+    } else {
+      answer =
+          Replies.partiallySigned(
+              id.request(), attempt.get(), (Job.PartialMade) computed.outcome());
+    }
+    for (String to : waiting) {
+      step = step.send(to, answer);
+    }
+    return step;
+  }
+
+  /** Adds the name of the device at fault to a refusal, if the computation identified one. */
+  private Refusal named(AttemptLedger ledger, Job.Id id, Job.Failed failed) {
+    Refusal refusal = failed.refusal();
+    return ledger
+        .request(id.request())
+        .filter(open -> failed.culprit() > 0)
+        .flatMap(open -> ring.key(open.request().key()))
+        .map(key -> key.device(failed.culprit()).name())
+        .map(name -> Refusal.of(refusal.code(), refusal.check(), name + ": " + refusal.detail()))
+        .orElse(refusal);
+  }
+
+  private Step failed(Step step, Job.Id id, List<String> waiting, Refusal refusal, Instant now) {
+    Step refused = step;
+    for (String to : waiting) {
+      refused = refused(refused, id.request(), id.attempt(), to, id.kind().name(), refusal, now);
+    }
+    return refused;
+  }
+
+  private Step refuse(CoreState state, Input.Received received, Refusal refusal) {
+    Subject subject = Subject.of(received.message());
+    return refused(
+        Step.of(state),
+        subject.request(),
+        subject.attempt(),
+        received.from(),
+        Wire.typeOf(received.message()),
+        refusal,
+        received.now());
+  }
+
+  /** Logs and sends a refusal, and changes nothing else (I8). */
+  private Step refused(
+      Step step,
+      Octets request,
+      int attempt,
+      String to,
+      String type,
+      Refusal refusal,
+      Instant now) {
+    Refusal printable =
+        new Refusal(
+            refusal.code(),
+            refusal.check(),
+            Printable.of(refusal.detail()),
+            refusal.have(),
+            refusal.need(),
+            refusal.retryAfterMillis());
+    DeviceEvent notice = new DeviceEvent.Refused(request, attempt, to, type, printable);
+    return notice(step, notice, printable.check(), now)
+        .send(to, new DeviceProtocol.Refused(request, attempt, self.name(), printable));
+  }
+
+  private Step notice(Step step, DeviceEvent notice, String check, Instant now) {
+    NoticeLimiter notices = step.state().notices();
+    return noted(step, notices.note(notice, check, now, limits));
+  }
+
+  private static Step noted(Step step, NoticeLimiter.Noted noted) {
+    Step logged = step.with(step.state().with(noted.notices()));
+    for (DeviceEvent record : noted.records()) {
+      logged = logged.log(record);
+    }
+    return logged;
+  }
+}

@@ -1,0 +1,61 @@
+package io.countersign.device.internal.core;
+
+import io.countersign.device.internal.core.AttemptCheck.Known;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.DeviceEvent.Released;
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol.Prove;
+import io.countersign.protocol.wire.DeviceProtocol.SignPartially;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Decides on a device's partial signature and proof in parallel mode. {@link SerialSigning} is the
+ * counterpart for serial mode.
+ */
+final class ParallelSigning {
+  private final AttemptCheck attempts;
+  private final VoteCheck votes;
+  private final ComputationLimiter computations;
+
+  ParallelSigning(AttemptCheck attempts, VoteCheck votes, ComputationLimiter computations) {
+    this.attempts = attempts;
+    this.votes = votes;
+    this.computations = computations;
+  }
+
+  /**
+   * Releases the partial signature if all t votes are valid. A repeat recomputes the same bytes.
+   */
+  Step release(Step step, String from, SignPartially sign, Instant now) {
+    AttemptLedger ledger = step.state().ledger();
+    Known known =
+        attempts.require(
+            ledger, sign.request(), sign.attempt(), sign.header(), SigningMode.PARALLEL, now);
+    votes.check(known.key(), known.attempt(), sign.votes());
+    Job job =
+        new Job.Partial(known.request(), known.number(), known.record().keyId(), known.header());
+    Released act =
+        new Released(known.request(), known.number(), known.attempt().header(), sign.votes());
+    return computations.begin(
+        step, from, job, known.attempt().released() ? Optional.empty() : Optional.of(act));
+  }
+
+  /** Sends or computes the proof of a partial signature that was already released. */
+  Step prove(Step step, String from, Prove prove, Instant now) {
+    AttemptLedger ledger = step.state().ledger();
+    Known known =
+        attempts.require(
+            ledger, prove.request(), prove.attempt(), prove.header(), SigningMode.PARALLEL, now);
+    if (!known.attempt().released()) {
+      throw new RefusalException(
+          Code.BAD_REQUEST, "prove:released", "this device released nothing in the attempt");
+    }
+
+    Job job =
+        new Job.Proof(known.request(), known.number(), known.record().keyId(), known.header());
+    return computations.prove(step, from, job, known.attempt());
+  }
+}

@@ -1,0 +1,129 @@
+package io.countersign.device.internal.ledger;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol.Hop;
+import io.countersign.protocol.wire.DeviceProtocol.Plan;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The ledger's state of one attempt that this device voted for. The state only moves forward:
+ *
+ * <pre>
+ *   voted -> released -> proved                      parallel
+ *   voted -> hop begun -> hop answered (-> proved)   serial
+ * </pre>
+ *
+ * @param basis the vote and the facts it was based on
+ * @param released true once the partial signature may be computed and sent
+ * @param place this device's position in the serial chain, once it has started its hop
+ * @param hop the hop that was sent
+ * @param proof the proof that was sent
+ */
+public record Attempt(
+    VoteBasis basis,
+    boolean released,
+    Optional<Place> place,
+    Optional<Hop> hop,
+    Optional<Octets> proof) {
+
+  /**
+   * The facts of an attempt that are fixed by the vote.
+   *
+   * @param plan the plan voted for
+   * @param header H, the hash of the session header
+   * @param index this device's index in the key
+   * @param vote the vote's signature
+   * @param approvers names of the approvers who formed the quorum
+   * @param approvedUntil earliest expiry of their approvals, in epoch seconds
+   * @param ringRecord number of the configuration record being signed; 0 for any other document
+   * @param votedAt time of the vote
+   */
+  public record VoteBasis(
+      Plan plan,
+      HeaderHash header,
+      int index,
+      Octets vote,
+      Set<String> approvers,
+      long approvedUntil,
+      long ringRecord,
+      Instant votedAt) {}
+
+  /**
+   * A position in a serial chain.
+   *
+   * @param position q, counted from 1
+   * @param earlier digest of the preceding hops
+   */
+  public record Place(int position, Octets earlier) {}
+
+  public static Attempt of(DeviceEvent.Voted voted) {
+    VoteBasis basis =
+        new VoteBasis(
+            voted.plan(),
+            voted.header(),
+            voted.index(),
+            voted.signature(),
+            voted.approvals().stream().map(SignedApproval::agentOf).collect(toUnmodifiableSet()),
+            voted.approvals().stream().mapToLong(SignedApproval::expiryOf).min().orElse(0),
+            voted.ringRecord(),
+            voted.at());
+    return new Attempt(basis, false, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  public Attempt with(DeviceEvent.Act act) {
+    if (act instanceof DeviceEvent.Released) {
+      return new Attempt(basis, true, place, hop, proof);
+    }
+    if (act instanceof DeviceEvent.HopStarted started) {
+      Place begun = new Place(started.position(), started.earlier());
+      return new Attempt(basis, released, Optional.of(begun), hop, proof);
+    }
+    if (act instanceof DeviceEvent.HopAnswered answered) {
+      return new Attempt(basis, released, place, Optional.of(answered.hop()), proof);
+    }
+    if (act instanceof DeviceEvent.Proved proved) {
+      return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
+    }
+    return this;
+  }
+
+  public Plan plan() {
+    return basis.plan();
+  }
+
+  public HeaderHash header() {
+    return basis.header();
+  }
+
+  public int index() {
+    return basis.index();
+  }
+
+  public Octets vote() {
+    return basis.vote();
+  }
+
+  public long ringRecord() {
+    return basis.ringRecord();
+  }
+
+  Instant votedAt() {
+    return basis.votedAt();
+  }
+
+  /** Returns true if the device has only voted. */
+  boolean isIdle() {
+    return !released && place.isEmpty();
+  }
+
+  /** Returns true if the device has released its partial signature or hop. */
+  boolean isReleased() {
+    return released || hop.isPresent();
+  }
+}

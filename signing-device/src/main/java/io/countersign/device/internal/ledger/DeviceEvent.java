@@ -1,0 +1,147 @@
+package io.countersign.device.internal.ledger;
+
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol.Hop;
+import io.countersign.protocol.wire.DeviceProtocol.LockedOut;
+import io.countersign.protocol.wire.DeviceProtocol.Plan;
+import io.countersign.protocol.wire.DeviceProtocol.Vote;
+import io.countersign.protocol.wire.HeadWitness;
+import io.countersign.protocol.wire.Refusal;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An event in a device's audit log: either a signing action ({@link Act}), from which the ledger is
+ * rebuilt, or a notice for operators and auditors.
+ */
+public sealed interface DeviceEvent {
+
+  /**
+   * A signing action that binds the device from then on. The {@link AttemptLedger} is their fold.
+   */
+  sealed interface Act extends DeviceEvent {
+    Octets request();
+
+    int attempt();
+  }
+
+  /**
+   * The device's vote for an attempt.
+   *
+   * @param index this device's index in the key
+   * @param approvals the approvals that formed the quorum, kept as evidence
+   * @param signature the vote
+   * @param ringRecord number of the configuration record being signed; 0 for any other document
+   * @param at time of the vote, stored as the time of the log entry
+   */
+  record Voted(
+      SignedRequest signed,
+      List<String> approvals,
+      Plan plan,
+      HeaderHash header,
+      int index,
+      Octets signature,
+      long ringRecord,
+      Instant at)
+      implements Act {
+    public Voted {
+      approvals = List.copyOf(approvals);
+    }
+
+    @Override
+    public Octets request() {
+      return signed.id();
+    }
+
+    @Override
+    public int attempt() {
+      return plan.attempt();
+    }
+  }
+
+  /**
+   * The decision to release the partial signature.
+   *
+   * @param votes the votes of all t signers, kept as evidence
+   */
+  record Released(Octets request, int attempt, HeaderHash header, List<Vote> votes) implements Act {
+    public Released {
+      votes = List.copyOf(votes);
+    }
+  }
+
+  /**
+   * The start of the device's hop in serial mode. From then on it serves this attempt only at this
+   * position and with these preceding hops.
+   *
+   * @param position q, counted from 1
+   * @param earlier digest of the preceding hops
+   */
+  record HopStarted(
+      Octets request,
+      int attempt,
+      HeaderHash header,
+      int position,
+      Octets earlier,
+      List<Vote> votes)
+      implements Act {
+    public HopStarted {
+      votes = List.copyOf(votes);
+    }
+  }
+
+  /** The device's hop, stored verbatim so that a repeated request gets the same bytes. */
+  record HopAnswered(Octets request, int attempt, Hop hop) implements Act {}
+
+  /** The proof of a released partial signature, stored verbatim. */
+  record Proved(Octets request, int attempt, Octets proof) implements Act {}
+
+  /** Notice that the device started. */
+  record Started(
+      String engine, boolean eraseGuarantee, List<String> keys, List<String> problems, Octets ring)
+      implements DeviceEvent {
+    public Started {
+      keys = List.copyOf(keys);
+      problems = List.copyOf(problems);
+    }
+  }
+
+  /**
+   * Notice of a refusal.
+   *
+   * @param request the request id as received, not validated
+   * @param type type of the refused message
+   */
+  record Refused(Octets request, int attempt, String from, String type, Refusal refusal)
+      implements DeviceEvent {}
+
+  /** Notice of another node's log checkpoint, or of checkpoints that reveal a forked log. */
+  record HeadSeen(HeadWitness.Finding finding) implements DeviceEvent {}
+
+  /** Notice of a message that is unreadable or not meant for this device. */
+  record BadMessage(String check, String detail) implements DeviceEvent {}
+
+  /** Notice that a sender was locked out. */
+  record SenderLockedOut(LockedOut lockOut) implements DeviceEvent {}
+
+  /**
+   * Notice that the next configuration record takes effect on this node.
+   *
+   * @param hash SHA-256 of its payload
+   */
+  record RecordTaken(long sequence, Octets hash) implements DeviceEvent {}
+
+  /**
+   * Summary of the refusals and bad messages that the rate limit kept out of the log.
+   *
+   * @param counts their number per check code
+   */
+  record Omitted(Map<String, Long> counts) implements DeviceEvent {
+    public Omitted {
+      counts = Map.copyOf(counts);
+    }
+  }
+}
