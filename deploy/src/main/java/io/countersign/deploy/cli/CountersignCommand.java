@@ -1,6 +1,36 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.cli.internal.admin.AdminCommands;
+import io.countersign.deploy.cli.internal.audit.AuditCommands;
+import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
+import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
+import io.countersign.deploy.cli.internal.demo.DemoCommand;
+import io.countersign.deploy.cli.internal.help.VersionProvider;
+import io.countersign.deploy.cli.internal.inbox.ApproveCommand;
+import io.countersign.deploy.cli.internal.inbox.InboxCommand;
+import io.countersign.deploy.cli.internal.inbox.RefuseCommand;
+import io.countersign.deploy.cli.internal.inbox.WatchCommand;
+import io.countersign.deploy.cli.internal.inbox.WithdrawCommand;
+import io.countersign.deploy.cli.internal.node.NodeCommands;
+import io.countersign.deploy.cli.internal.ring.DoctorCommand;
+import io.countersign.deploy.cli.internal.ring.DownCommand;
+import io.countersign.deploy.cli.internal.ring.RingCommand;
+import io.countersign.deploy.cli.internal.ring.StatusCommand;
+import io.countersign.deploy.cli.internal.ring.UpCommand;
+import io.countersign.deploy.cli.internal.satellite.SatelliteCommands;
+import io.countersign.deploy.cli.internal.sign.CancelCommand;
+import io.countersign.deploy.cli.internal.sign.CombineCommand;
+import io.countersign.deploy.cli.internal.sign.DownloadCommand;
+import io.countersign.deploy.cli.internal.sign.KeyCommands;
+import io.countersign.deploy.cli.internal.sign.SignCommand;
+import io.countersign.deploy.cli.internal.sign.VerifyCommand;
+import io.countersign.deploy.cli.internal.spi.CommandProvider;
+import io.countersign.deploy.cli.internal.terminal.Arguments;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.cli.internal.token.TokenCommands;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -13,7 +43,7 @@ import picocli.CommandLine.Command;
       "Begin with: countersign demo FILE"
     },
     mixinStandardHelpOptions = true,
-    versionProvider = VersionText.class)
+    versionProvider = VersionProvider.class)
 public final class CountersignCommand implements Runnable {
   private static final List<Class<?>> COMMANDS =
       List.of(
@@ -32,14 +62,12 @@ public final class CountersignCommand implements Runnable {
           VerifyCommand.class,
           CombineCommand.class,
           DownCommand.class,
-          BenchCommand.class,
           KeyCommands.class,
           TokenCommands.class,
           NodeCommands.class,
           AdminCommands.class,
           AuditCommands.class,
           SatelliteCommands.class,
-          DrillCommands.class,
           RingCommand.class,
           CeremonyCommands.class,
           JoinCommand.class);
@@ -56,7 +84,7 @@ public final class CountersignCommand implements Runnable {
    */
   public static int run(String... arguments) {
     int exit = commandLine(arguments).execute(arguments);
-    if (exit == ExitCode.DONE.code() && Console.isCut() && !Console.isClosedPipe()) {
+    if (exit == ExitCode.DONE.code() && Console.writeFailed() && !Console.isClosedPipe()) {
       Console.say("countersign: the result could not be written to standard output");
       return ExitCode.LOCAL.code();
     }
@@ -70,11 +98,15 @@ public final class CountersignCommand implements Runnable {
    *     alone, since looking at all of them takes half a second
    */
   public static CommandLine commandLine(String... arguments) {
-    Failing failing = new Failing();
+    FailureHandler failing = new FailureHandler();
     CommandLine line = new CommandLine(new CountersignCommand());
     List<Class<?>> named =
         arguments.length == 0 ? List.of() : COMMANDS.stream().filter(is(arguments[0])).toList();
     (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
+    if (named.isEmpty()) {
+      ServiceLoader.load(CommandProvider.class)
+          .forEach(provider -> provider.commands().forEach(line::addSubcommand));
+    }
     return line
         // A file may be called '@x'; what stands in it must not become options.
         .setExpandAtFiles(false)

@@ -1,11 +1,9 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.node.NodeMain;
-import io.countersign.protocol.engine.internal.NativeFolder;
+import io.countersign.deploy.cli.internal.node.NodeRunner;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The words with which supervisors start nodes, {@code node run --conf FILE [--parent PID]}, read
@@ -13,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * CountersignCommand}.
  */
 public final class NodeLine {
-  private static final int PARENT_GONE = 75;
   private static final List<String> RUN = List.of("node", "run", "--conf");
   private static final String PARENT = "--parent";
 
@@ -38,22 +35,8 @@ public final class NodeLine {
   public static int run(String... arguments) {
     // Akka's threads would keep a process alive whose node never began.
     Thread.currentThread()
-        .setUncaughtExceptionHandler((thread, fault) -> System.exit(Failing.end(fault)));
-    return run(Path.of(arguments[3]), arguments.length > 4 ? Long.parseLong(arguments[5]) : 0);
-  }
-
-  /**
-   * @param parent process with which this one ends, however that did; 0 for none
-   */
-  static int run(Path conf, long parent) {
-    if (parent > 0) {
-      CompletableFuture<Void> unused =
-          ProcessHandle.of(parent)
-              .map(ProcessHandle::onExit)
-              .orElse(CompletableFuture.completedFuture(null))
-              .thenRun(() -> Runtime.getRuntime().halt(PARENT_GONE));
-    }
-    NativeFolder.choose(conf.toAbsolutePath().resolveSibling(""));
-    return NodeMain.run(conf, Clock.systemUTC());
+        .setUncaughtExceptionHandler((thread, fault) -> System.exit(FailureHandler.end(fault)));
+    return NodeRunner.run(
+        Path.of(arguments[3]), arguments.length > 4 ? Long.parseLong(arguments[5]) : 0);
   }
 }

@@ -1,0 +1,150 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.deploy.ceremony.FurtherKeys;
+import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.ceremony.CeremonyResult;
+import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PublicDataSize;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin add-key}: further keys for a ring that runs (M26). */
+@Command(
+    name = "add-key",
+    description = {
+      "Give the ring further keys, or another swa key: its devices get shares by a ceremony while"
+          + " they run,",
+      "then the swa key signs the ring's next record, which has the keys.",
+      "Example: countersign admin add-key keys.conf; see deploy/docs/administration.md.",
+      AdminCommands.EXITS
+    },
+    mixinStandardHelpOptions = true)
+final class AddKeyCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private AdminOptions admin = new AdminOptions();
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = {
+        "What the keys shall be: the ceremony takes place here, for devices of this machine.",
+        "Or the transcript of a ceremony between machines that is over."
+      })
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--output",
+      paramLabel = "PLAN",
+      description = "Write the plan of a ceremony between machines, and what its people do.")
+  private Optional<Path> output = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Clock clock = Clock.systemUTC();
+    RingFolder folder = options.existing();
+    try (Session session = Session.open(folder)) {
+      RingUpdater updater = new RingUpdater(session, folder, clock);
+      updater.fetch();
+      FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
+      if (output.isPresent()) {
+        Plan plan = checked(further.plan(file), session.ring(), updater);
+        PlanOutput.write(plan, output.get(), file);
+        return ExitCode.DONE.code();
+      }
+      Outcome made;
+      if (PlanFile.isOfOneCeremony(file)) {
+        made = FurtherKeys.ofTranscript(file);
+      } else {
+        DealtKeys before = DealtKeys.of(file, session.keys().records());
+        Optional<List<String>> added = before.namesIn(session.ring());
+        if (added.isPresent()) {
+          return updater.apply(RingChange::of, admin.timeout(), options.json(), done(added.get()));
+        }
+        made = dealt(further, checked(further.plan(file), session.ring(), updater));
+        before.remember(made.further());
+      }
+      IdentitySigner asking = session.keys().identity();
+      return updater.apply(
+          ring -> change(ring, made.further(), asking),
+          admin.timeout(),
+          options.json(),
+          done(made.further().stream().map(key -> key.record().name()).toList()));
+    }
+  }
+
+  private static String done(List<String> keys) {
+    return "keys of the ring are now also " + String.join(", ", keys);
+  }
+
+  /** Refuses, before any share is dealt, a plan whose keys the ring's record could not take. */
+  private static Plan checked(Plan plan, Ring ring, RingUpdater updater)
+      throws IOException, InterruptedException {
+    List<PlanKey> added =
+        plan.keys().stream().filter(key -> !key.name().equals(RingRecord.SWA)).toList();
+    for (Plan.Seat device : plan.seats()) {
+      long held =
+          ring.keysOf(device.name()).size()
+              + added.stream().filter(key -> key.devices().contains(device.name())).count();
+      if (held > Ring.MAX_KEYS_PER_DEVICE) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "%s would hold shares of %s keys, at most %s: delete keys first, or use other devices"
+                .formatted(device.name(), held, Ring.MAX_KEYS_PER_DEVICE));
+      }
+    }
+    for (PlanKey key : plan.keys()) {
+      updater.requireVersion(
+          key.purposes().recordVersion(), "of the purposes of key " + key.name());
+    }
+    long json =
+        Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
+    if (json / 3 * 4 > Wire.MAX_CONTENT) { // A record is signed in base64.
+      updater.requireVersion(2, RingUpdater.TOO_LARGE);
+    }
+    return plan;
+  }
+
+  private Outcome dealt(FurtherKeys further, Plan plan) throws IOException, InterruptedException {
+    CeremonyResult.require(further.deal(plan));
+    Path transcript = further.transcript(plan);
+    Console.say(
+        "the devices have their shares; if this ends before the keys are in the ring's record, go on"
+            + " with "
+            + Shell.line("countersign", "admin", "add-key", transcript.toString()));
+    return FurtherKeys.ofTranscript(transcript);
+  }
+
+  private static RingChange change(
+      Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
+    RingChange change = RingChange.of(ring);
+    for (Outcome.FurtherKey key : keys) {
+      if (!DealtKeys.isIn(ring, key.record())) {
+        change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
+      }
+    }
+    return change;
+  }
+}

@@ -1,0 +1,267 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.time.internal.Durations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code countersign admin}: changes of the ring while it runs (I3). Each is its next record,
+ * signed by the swa key as any document is, so that people at t devices have to say yes.
+ */
+@Command(
+    name = "admin",
+    description = "Change the ring while it runs: every change is signed by the swa key.",
+    mixinStandardHelpOptions = true,
+    subcommands = {
+      AddKeyCommand.class,
+      RenewCommand.class,
+      PurposesCommand.class,
+      FormatsCommand.class
+    })
+public final class AdminCommands {
+  static final String EXITS =
+      "Exit codes: 0 done, 2 not reached, 3 refused, 4 waits for people, 5 cannot succeed, 6"
+          + " integrity.";
+
+  private final Clock clock = Clock.systemUTC();
+
+  @Command(
+      name = "revoke",
+      description = {
+        "Revoke a node, requester, agent, heartbeat source or satellite, for good.",
+        "It is refused from the moment the record is in force, also in the middle of an attempt.",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int revoke(
+      @Mixin RingOptions options,
+      @Mixin AdminOptions admin,
+      @Parameters(paramLabel = "NAME", description = "Whom.") String name)
+      throws IOException, InterruptedException {
+    return changed(options, admin, ring -> Changes.revoke(ring, name), name + " is revoked");
+  }
+
+  @Command(
+      name = "extend",
+      description = {
+        "Extend cards, also after they have expired. 'admin renew --all' extends certificates too.",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int extend(
+      @Mixin RingOptions options,
+      @Mixin AdminOptions admin,
+      @Option(
+              names = "--days",
+              paramLabel = "DURATION",
+              defaultValue = "825d",
+              converter = DurationConverter.Days.class,
+              description = "How long from now on (default: 825d; a bare number is days).")
+          Duration validity,
+      @Parameters(paramLabel = "AGENT", arity = "0..*", description = "Whose (default: all).")
+          @Nullable List<String> agents)
+      throws IOException, InterruptedException {
+    if (validity.toDays() < 1) {
+      throw new CommandFailure(ExitCode.LOCAL, "--days must be at least 1 day");
+    }
+    List<String> whose = agents == null ? List.of() : agents;
+    Instant until = clock.instant().plus(validity).truncatedTo(ChronoUnit.DAYS);
+    return changed(
+        options,
+        admin,
+        ring -> Changes.extend(ring, whose, until),
+        "cards of "
+            + (whose.isEmpty() ? "all agents" : String.join(", ", whose))
+            + " count for "
+            + Durations.text(validity));
+  }
+
+  @Command(
+      name = "guard",
+      description = {
+        "Change what devices need to hear in order to go on: from all, or from those that are"
+            + " named.",
+        "Each obeys at once, without a restart; the silence so far counts on.",
+        "It shows the change, and asks first at a terminal.",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int guard(
+      @Mixin RingOptions options,
+      @Mixin AdminOptions admin,
+      @Mixin GuardOptions guard,
+      @Mixin Confirmation confirmation,
+      @Parameters(paramLabel = "DEVICE", arity = "0..*", description = "Whose (default: all).")
+          @Nullable List<String> devices)
+      throws IOException, InterruptedException {
+    List<String> whose = devices == null ? List.of() : devices;
+    return changed(
+        options,
+        admin,
+        confirmation,
+        ring -> guard.consequences(ring, whose),
+        ring -> guard.of(ring, whose),
+        "guards of " + (whose.isEmpty() ? "all devices" : String.join(", ", whose)) + " changed");
+  }
+
+  @Command(
+      name = "delete-key",
+      description = {
+        "Delete a key, for good: it signs nothing any more, and its devices destroy their shares.",
+        "What it signed can still be verified. At a terminal it asks first.",
+        EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int deleteKey(
+      @Mixin RingOptions options,
+      @Mixin AdminOptions admin,
+      @Mixin Confirmation confirmation,
+      @Parameters(paramLabel = "KEY", description = "Which; never swa.") String name)
+      throws IOException, InterruptedException {
+    return changed(
+        options,
+        admin,
+        confirmation,
+        ring -> deletion(ring, name),
+        ring -> Changes.deleteKey(ring, name),
+        "key " + name + " is deleted");
+  }
+
+  /**
+   * The consequences of deleting a key. Empty for a key that cannot be deleted: the change says
+   * why.
+   */
+  private static List<String> deletion(Ring ring, String name) {
+    return name.equals(RingRecord.SWA) || ring.key(name).filter(key -> !key.deleted()).isEmpty()
+        ? List.of()
+        : List.of(
+            "This deletes key %s of ring %s for good: its devices destroy their shares, and it can never sign again."
+                .formatted(name, ring.name()));
+  }
+
+  @Command(
+      name = "record",
+      description = {
+        "Fetch what is new of the ring's record and show the one in force.",
+        "Exit codes: 0 done, 2 not reached, 6 integrity."
+      },
+      mixinStandardHelpOptions = true)
+  int record(@Mixin RingOptions options) throws IOException, InterruptedException {
+    try (Session session = Session.open(options.existing())) {
+      RingUpdater updater = new RingUpdater(session, options.existing(), clock);
+      updater.fetch();
+      Ring ring = session.ring();
+      List<String> revoked = RingUpdater.revoked(ring);
+      if (options.json()) {
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("ring", ring.name());
+        result.put("record", ring.sequence());
+        result.put("hash", ring.hash().hex());
+        result.put("revoked", revoked);
+        Map<String, String> expiries = new LinkedHashMap<>();
+        ring.parties()
+            .forEach(p -> expiries.put(p.name(), p.tls().getNotAfter().toInstant().toString()));
+        result.put("certificates", expiries);
+        Map<String, String> cards = new LinkedHashMap<>();
+        ring.record()
+            .cards()
+            .forEach((agent, end) -> cards.put(agent, Instant.ofEpochSecond(end).toString()));
+        result.put("cards", cards);
+        Console.json(result);
+      } else {
+        Console.print("ring %s, record %d".formatted(ring.name(), ring.sequence()));
+        Console.print("  hash     " + ring.hash().hex());
+        Console.print("  revoked  " + (revoked.isEmpty() ? "nobody" : String.join(", ", revoked)));
+        ring.parties().stream()
+            .filter(p -> !p.revoked())
+            .forEach(
+                p ->
+                    Console.print(
+                        "  %-16s certificate until %s"
+                            .formatted(p.name(), p.tls().getNotAfter().toInstant())));
+        ring.record()
+            .cards()
+            .forEach(
+                (agent, end) ->
+                    Console.print(
+                        "  %-16s card until %s".formatted(agent, Instant.ofEpochSecond(end))));
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  @Command(
+      name = "take",
+      description = {
+        "Take records of the ring from files, where the coordinator cannot be asked.",
+        "Exit codes: 0 done, 1 a file cannot be read, 6 one is not the next record."
+      },
+      mixinStandardHelpOptions = true)
+  int take(
+      @Mixin RingOptions options,
+      @Parameters(paramLabel = "FILE", arity = "1..*", description = "In the records' order.")
+          List<Path> files)
+      throws IOException {
+    try (Session session = Session.open(options.existing())) {
+      RingUpdater updater = new RingUpdater(session, options.existing(), clock);
+      for (Path file : files) {
+        updater.accept(TextFile.line(file, Jws.MAX_CHARS));
+      }
+      Console.say(
+          "record %d of ring %s".formatted(session.ring().sequence(), session.ring().name()));
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private int changed(
+      RingOptions options, AdminOptions admin, RingUpdater.Change change, String done)
+      throws IOException, InterruptedException {
+    return changed(options, admin, new Confirmation(), ring -> List.of(), change, done);
+  }
+
+  /**
+   * @param consequences shown and confirmed first, unless there are none
+   */
+  private int changed(
+      RingOptions options,
+      AdminOptions admin,
+      Confirmation confirmation,
+      Function<Ring, List<String>> consequences,
+      RingUpdater.Change change,
+      String done)
+      throws IOException, InterruptedException {
+    try (Session session = Session.open(options.existing())) {
+      RingUpdater updater = new RingUpdater(session, options.existing(), clock);
+      updater.fetch();
+      List<String> shown = consequences.apply(session.ring());
+      if (!shown.isEmpty()) {
+        confirmation.require(shown, options.isNonInteractive());
+      }
+      return updater.apply(change, admin.timeout(), options.json(), done);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The changes of the {@code admin} commands in a form that can be repeated: whatever is already so
+ * is left out, and {@link RingUpdater} reports an empty change as done.
+ */
+final class Changes {
+  private Changes() {}
+
+  static RingChange revoke(Ring ring, String name) {
+    RingChange change = RingChange.of(ring);
+    return RingUpdater.revoked(ring).contains(name) ? change : change.revoke(name);
+  }
+
+  /**
+   * @param keepFormer as in {@link RingChange#renew}
+   */
+  static RingChange renew(Ring ring, String name, X509Certificate certificate, boolean keepFormer) {
+    boolean done =
+        ring.party(name)
+            .filter(party -> !party.revoked() && party.tls().equals(certificate))
+            .filter(party -> keepFormer || party.formerTls().isEmpty())
+            .isPresent();
+    RingChange change = RingChange.of(ring);
+    return done ? change : change.renew(name, certificate, keepFormer);
+  }
+
+  /**
+   * @param agents empty for all who are not revoked
+   */
+  static RingChange extend(Ring ring, List<String> agents, Instant until) {
+    RingRecord record = ring.record();
+    Collection<String> whose = agents.isEmpty() ? record.cards().keySet() : agents;
+    RingChange change = RingChange.of(ring);
+    whose.stream()
+        .distinct()
+        .filter(agent -> record.cards().getOrDefault(agent, 0L) < until.getEpochSecond())
+        .forEach(agent -> change.extend(agent, until));
+    return change;
+  }
+
+  static RingChange deleteKey(Ring ring, String name) {
+    RingChange change = RingChange.of(ring);
+    return ring.key(name).filter(Ring.KeySet::deleted).isPresent()
+        ? change
+        : change.deleteKey(name);
+  }
+}

@@ -1,0 +1,78 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A note of the keys that were dealt for one file of further keys, by which {@code admin add-key}
+ * recognises that it is being repeated. The note is named by the hash of that file.
+ */
+final class DealtKeys {
+  private static final int MAX_BYTES = 1024 * 1024;
+
+  private final Path note;
+
+  private DealtKeys(Path note) {
+    this.note = note;
+  }
+
+  /**
+   * @param own the requester's folder of records
+   */
+  static DealtKeys of(Path file, RecordFolder own) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      String hash = Octets.of(in.readNBytes(MAX_BYTES)).sha256().hex();
+      return new DealtKeys(own.path().resolve("dealt-" + hash + ".txt"));
+    }
+  }
+
+  /** A successor of the admin key is not noted: the same file may ask for another one. */
+  void remember(List<Outcome.FurtherKey> keys) throws IOException {
+    PrivateFiles.folder(note.resolveSibling(""));
+    PrivateFiles.replace(
+        note,
+        keys.stream()
+            .map(Outcome.FurtherKey::record)
+            .filter(key -> !key.name().equals(RingRecord.SWA))
+            .map(key -> line(key) + "\n")
+            .collect(Collectors.joining()));
+  }
+
+  /** The names of the noted keys, if there are some and the ring has them all. */
+  Optional<List<String>> namesIn(Ring ring) throws IOException {
+    List<String> noted =
+        Files.exists(note) ? Files.readAllLines(note, StandardCharsets.ISO_8859_1) : List.of();
+    List<String> found =
+        ring.keys().stream()
+            .filter(key -> !key.deleted() && noted.contains(line(key.record())))
+            .map(Ring.KeySet::name)
+            .toList();
+    return Optional.of(found).filter(names -> !names.isEmpty() && names.size() == noted.size());
+  }
+
+  /** Tells whether the ring signs with this very key. */
+  static boolean isIn(Ring ring, KeyRecord key) {
+    return ring.key(key.name())
+        .filter(own -> !own.deleted() && own.record().families().equals(key.families()))
+        .isPresent();
+  }
+
+  private static String line(KeyRecord key) {
+    return key.families().values().stream()
+        .sorted()
+        .collect(Collectors.joining(" ", key.name() + " ", ""));
+  }
+}

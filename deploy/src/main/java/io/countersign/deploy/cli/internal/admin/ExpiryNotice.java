@@ -1,0 +1,34 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.doctor.internal.ExpiryWarnings;
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+
+/** The expiry warnings of everyday commands, on standard error. */
+public final class ExpiryNotice {
+  private ExpiryNotice() {}
+
+  /** Prints the warnings, if there are any. It calls the coordinator only in that case. */
+  public static void print(Session session, RingFolder folder) throws InterruptedException {
+    Clock clock = Clock.systemUTC();
+    List<String> warnings = ExpiryWarnings.of(session.ring(), clock.instant());
+    if (warnings.isEmpty()) {
+      return;
+    }
+    String source = "";
+    try {
+      // Another requester may have renewed the ring already.
+      new RingUpdater(session, folder, clock).fetch();
+    } catch (ApiException | IOException notFetched) {
+      source = " (by this machine's copy of the ring's record)";
+    }
+    for (String warning : ExpiryWarnings.of(session.ring(), clock.instant())) {
+      Console.say("warning" + source + ": " + warning);
+    }
+  }
+}

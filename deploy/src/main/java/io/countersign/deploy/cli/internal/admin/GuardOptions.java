@@ -1,0 +1,164 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SatellitePolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What guards shall need to hear from now on; what is not said stays as it is. */
+public final class GuardOptions {
+  /** Between two questions to a satellite: this, and a fiftieth of its word's time at least. */
+  private static final long ASK_MILLIS = 1000;
+
+  private static final int PER_WORD_LEAST = 10;
+  private static final int PER_WORD_MOST = 50;
+
+  @Option(
+      names = "--sources",
+      split = ",",
+      paramLabel = "NAME",
+      description = "The heartbeat sources that count.")
+  private @Nullable List<String> sources;
+
+  @Option(names = "--need", paramLabel = "K", description = "How many of them have to be heard.")
+  private @Nullable Integer need;
+
+  @Option(
+      names = "--disarm-after",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Millis.class,
+      description =
+          "Silence after which a device signs nothing, such as 30s; a satellite's answer lasts as long (a bare number is milliseconds).")
+  private @Nullable Duration disarmAfter;
+
+  @Option(
+      names = "--erase-after",
+      paramLabel = "DURATION|never",
+      converter = DurationConverter.EraseAfter.class,
+      description =
+          "Silence after which a running device destroys its shares for good, such as 3d (a bare number is milliseconds).")
+  private @Nullable Duration eraseAfter;
+
+  @Option(
+      names = "--satellites",
+      split = ",",
+      paramLabel = "NAME",
+      description = "The satellites that are asked; 'none' for nobody.")
+  private @Nullable List<String> satellites;
+
+  @Option(
+      names = "--need-satellites",
+      paramLabel = "K",
+      description = "How many of them must say that the device may go on.")
+  private @Nullable Integer needSatellites;
+
+  @Option(
+      names = "--erase-when-off",
+      paramLabel = "true|false",
+      description = "Whether it destroys its shares when as many say that it is switched off.")
+  private @Nullable Boolean eraseWhenOff;
+
+  /**
+   * The change.
+   *
+   * @param devices whose guards; empty for all
+   * @throws CommandFailure if a device has no guard, or no guard can be like that
+   */
+  public RingChange of(Ring ring, List<String> devices) {
+    RingChange change = RingChange.of(ring);
+    current(ring, devices).forEach(old -> change.guard(checked(old)));
+    return change;
+  }
+
+  /**
+   * A description of the change that {@link #of} would make. Empty if it changes nothing.
+   *
+   * @throws CommandFailure as {@link #of}
+   */
+  public List<String> consequences(Ring ring, List<String> devices) {
+    Map<List<String>, List<String>> devicesByChange = new LinkedHashMap<>();
+    for (GuardPolicy old : current(ring, devices)) {
+      List<String> change = GuardChangeText.lines(old, checked(old));
+      if (!change.isEmpty()) {
+        devicesByChange.computeIfAbsent(change, any -> new ArrayList<>()).add(old.device());
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    devicesByChange.forEach(
+        (change, names) -> {
+          lines.add("This changes the guard of " + String.join(", ", names) + ":");
+          change.forEach(line -> lines.add("  " + line));
+        });
+    return lines;
+  }
+
+  private static List<GuardPolicy> current(Ring ring, List<String> devices) {
+    return devices.isEmpty()
+        ? ring.record().guards()
+        : devices.stream().map(device -> current(ring, device)).toList();
+  }
+
+  private static GuardPolicy current(Ring ring, String device) {
+    return ring.guard(device)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.REFUSED,
+                    "'" + Name.printable(device) + "' is no device with a guard"));
+  }
+
+  private GuardPolicy checked(GuardPolicy old) {
+    try {
+      return changed(old);
+    } catch (IllegalArgumentException | EvidenceException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, "guard of " + old.device() + ": " + e.getMessage());
+    }
+  }
+
+  private GuardPolicy changed(GuardPolicy old) {
+    Duration disarm = or(disarmAfter, old.heartbeat().disarmAfter());
+    GuardPolicy heard =
+        GuardPolicy.of(
+            old.device(),
+            new HeartbeatPolicy(
+                or(need, old.need()),
+                or(sources, old.sources()),
+                disarm,
+                or(eraseAfter, old.heartbeat().eraseAfter())));
+    List<String> asked = or(satellites, old.satellites());
+    if (asked.isEmpty() || asked.equals(List.of("none"))) {
+      return heard;
+    }
+    long millis = disarm.toMillis();
+    return heard.asking(
+        new SatellitePolicy(
+            or(needSatellites, old.satellites().isEmpty() ? majority(asked) : old.needSatellites()),
+            asked,
+            disarm,
+            Duration.ofMillis(
+                Math.max(Math.min(ASK_MILLIS, millis / PER_WORD_LEAST), millis / PER_WORD_MOST)),
+            or(eraseWhenOff, old.eraseWhenOff())));
+  }
+
+  private static int majority(List<String> all) {
+    return all.size() / 2 + 1;
+  }
+
+  private static <T> T or(@Nullable T given, T old) {
+    return given == null ? old : given;
+  }
+}

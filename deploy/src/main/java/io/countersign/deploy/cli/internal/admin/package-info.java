@@ -1,0 +1,8 @@
+/**
+ * The {@code admin} commands. Each describes a change, which {@link RingUpdater} turns into the
+ * next configuration record and has signed with the admin key.
+ */
+@NullMarked
+package io.countersign.deploy.cli.internal.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,90 @@
+package io.countersign.deploy.cli.internal.audit;
+
+import io.countersign.coordinator.ArchivedRequest;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RecordOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RequestIds;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code countersign audit evidence}: of a signature that the coordinator no longer knows (M18).
+ */
+@Command(
+    name = "evidence",
+    description = {
+      "Write the evidence of an old signature: who asked, approved and signed. The coordinator",
+      "gives that of the last ones itself; older requests are in archives beside its journal.",
+      "Nothing is checked here: countersign verify FILE FILE.sig --evidence does.",
+      "Example: countersign audit evidence 9c41e0b2 archive-20261223T123153126Z.journal",
+      "Exit codes: 0 written, 1 local error, or the archive has no such signature."
+    },
+    mixinStandardHelpOptions = true)
+final class AuditEvidenceCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Mixin private RecordOptions record = new RecordOptions();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "REQUEST",
+      description = "The request's id, or a unique prefix; the coordinator's log has it.")
+  private String request = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "ARCHIVE",
+      description = "The archive, or a copy of the journal itself.")
+  private Path archive = Path.of("");
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "OUT",
+      description = "Where to write the evidence (default: REQUEST.evidence).")
+  private String output = "";
+
+  @Option(names = "--force", description = "Replace a differing file.")
+  private boolean force;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    String prefix = RequestIds.digits(request);
+    Ring ring = record.ring(options);
+    RecordFolder records = RecordFolder.beside(record.file(options));
+    records.obey(ring);
+    String id =
+        RequestIds.unique(prefix, ArchivedRequest.ids(archive, prefix))
+            .orElseThrow(this::notInArchive);
+    EvidenceFile evidence =
+        ArchivedRequest.evidence(archive, Octets.ofHex(id), ring, records)
+            .orElseThrow(this::notInArchive);
+    OutputFile target =
+        OutputFile.of(
+            output.isEmpty() ? OutputFile.derived(id + ".evidence") : output,
+            OutputFile.Existing.forced(force),
+            CommandInputs.of(options, archive, record.file(options)));
+    target.writePrivately(Octets.of(evidence.octets()));
+    if (!target.isStandardOutput()) {
+      Console.print(target.toString());
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private CommandFailure notInArchive() {
+    return new CommandFailure(ExitCode.LOCAL, archive + " has no signature of that request");
+  }
+}

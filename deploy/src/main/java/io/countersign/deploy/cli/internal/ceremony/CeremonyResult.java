@@ -1,0 +1,57 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import io.countersign.deploy.ceremony.Records;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.ceremony.Fault;
+import io.countersign.protocol.ceremony.Plan;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** How a ceremony's end is told. */
+public final class CeremonyResult {
+  /** Checks that fail because a person wants it. */
+  private static final Set<String> WANTED = Set.of("ceremony:aborted", "ceremony:declined");
+
+  private CeremonyResult() {}
+
+  /** Says what is there now, and what to do with it. */
+  static void report(Path home, Plan plan, boolean json) {
+    Path records = Records.folder(home, plan);
+    if (json) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("ring", plan.ring());
+      result.put("folder", RingFolder.of(home, plan.ring()).path().toString());
+      result.put("records", records.toString());
+      Console.json(result);
+    } else if (plan.addsKeys()) {
+      Console.say(
+          "the devices have their shares. Have the keys added to the ring's record: "
+              + Shell.line(
+                  "countersign", "admin", "add-key", records.resolve("transcript").toString()));
+    } else {
+      Console.say("ring " + plan.ring() + " is there. Its transcript and certificates: " + records);
+      Console.say(
+          "Start it: "
+              + Shell.line("countersign", "up", "--home", home.toString(), "--ring", plan.ring()));
+    }
+  }
+
+  /**
+   * @throws CommandFailure naming who is at fault, if there is a fault
+   */
+  public static void require(Optional<Fault> fault) {
+    if (fault.isPresent()) {
+      boolean wanted = WANTED.contains(fault.get().check());
+      throw new CommandFailure(
+          wanted ? ExitCode.REFUSED : ExitCode.INTEGRITY,
+          "the ceremony has stopped, and what it made is destroyed: " + fault.get());
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import io.countersign.deploy.ceremony.CeremonyFolder;
+import io.countersign.deploy.ceremony.LocalCeremony;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.ceremony.Plan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign ceremony resume}: what was interrupted on this machine goes on. */
+@Command(
+    name = "resume",
+    description = {
+      "Go on with a ceremony whose parties are all on this machine and that was interrupted. (The"
+          + " command",
+      "that began it does the same; between machines each party runs its own again.)",
+      "Exit codes: 0 it came to its end, 1 there is none, 3 a person stopped it, 6 a party did wrong."
+    },
+    mixinStandardHelpOptions = true)
+final class CeremonyResumeCommand implements Callable<Integer> {
+  @Mixin private HomeOptions place = new HomeOptions();
+  @Mixin private RosterOptions roster = new RosterOptions();
+
+  @Option(
+      names = "--ring",
+      paramLabel = "NAME",
+      defaultValue = "${env:COUNTERSIGN_RING:-" + RingOptions.DEFAULT_RING + "}",
+      description = "Name of the ring (default: $COUNTERSIGN_RING, or local).")
+  private String ring = RingOptions.DEFAULT_RING;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Path home = place.home();
+    CeremonyFolder folder = CeremonyFolder.of(home, ring);
+    Plan plan =
+        folder
+            .known()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.LOCAL,
+                        "no ceremony of ring " + ring + " is under way in " + home));
+    if (!folder.hasSeats()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "this machine has only the table of that ceremony, or nothing was made yet: run the"
+              + " command again that began it");
+    }
+    try (LocalCeremony ceremony =
+        new LocalCeremony(home, plan, roster.person(), Console::say, Clock.systemUTC())) {
+      CeremonyResult.require(ceremony.run(/* apart= */ false));
+    }
+    CeremonyResult.report(home, plan, place.json());
+    return ExitCode.DONE.code();
+  }
+}

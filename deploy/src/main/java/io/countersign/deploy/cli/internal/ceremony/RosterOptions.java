@@ -1,0 +1,92 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import io.countersign.deploy.ceremony.Person;
+import io.countersign.deploy.ceremony.TypedAnswer;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.ceremony.RosterView;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Option;
+
+/** Whether the person of a seat agrees to the roster: he is asked, or one of these says it. */
+final class RosterOptions {
+  private static final int WORDS_IN_LINE = 8;
+
+  @Option(
+      names = "--accept-roster",
+      description = "Agree to whatever roster comes: where one person makes all keys himself.")
+  private boolean accept;
+
+  @Option(
+      names = "--roster",
+      paramLabel = "HASH",
+      defaultValue = "${env:COUNTERSIGN_ROSTER:-}",
+      description =
+          "Agree to the roster of this hash alone (default: $COUNTERSIGN_ROSTER, or ask).")
+  private String hash = "";
+
+  @Option(
+      names = "--roster-file",
+      paramLabel = "FILE",
+      description = "The same, from the first line of a file.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--non-interactive",
+      description = "Never ask: without one of the above the ceremony is refused.")
+  private boolean nonInteractive;
+
+  /** Who answers. */
+  Person person() throws IOException {
+    String wanted =
+        file.toString().isEmpty() ? hash : TextFile.line(file, 4096).lines().findFirst().orElse("");
+    if (accept || !wanted.isBlank() || nonInteractive) {
+      return roster -> {
+        lines(roster).forEach(Console::say);
+        return CompletableFuture.completedFuture(refusal(roster, wanted.strip()));
+      };
+    }
+    return TypedAnswer.from(
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+        roster -> {
+          lines(roster).forEach(Console::say);
+          Console.say("Compare the words aloud. Then type yes, or no and why:");
+        },
+        () -> {});
+  }
+
+  private Optional<String> refusal(RosterView roster, String wanted) {
+    if (accept || wanted.equals(roster.hash())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        wanted.isEmpty()
+            ? "nobody can be asked: give --roster or --accept-roster"
+            : "its hash is " + roster.hash() + ", wanted is " + wanted);
+  }
+
+  private static List<String> lines(RosterView roster) {
+    List<String> lines = new ArrayList<>();
+    lines.add("THE ROSTER");
+    roster
+        .parties()
+        .forEach(
+            one -> lines.add("  %-14s %-20s %s".formatted(one.role(), one.name(), one.serial())));
+    lines.add("  software " + roster.software());
+    lines.add("  hash     " + roster.hash());
+    for (int i = 0; i < roster.words().size(); i += WORDS_IN_LINE) {
+      List<String> some =
+          roster.words().subList(i, Math.min(roster.words().size(), i + WORDS_IN_LINE));
+      lines.add((i == 0 ? "  words    " : "           ") + String.join(" ", some));
+    }
+    return lines;
+  }
+}

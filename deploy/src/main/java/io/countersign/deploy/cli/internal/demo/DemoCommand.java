@@ -1,0 +1,156 @@
+package io.countersign.deploy.cli.internal.demo;
+
+import io.countersign.deploy.ceremony.RingMaking;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.ring.NewRingOptions;
+import io.countersign.deploy.cli.internal.ring.Readiness;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.local.Compilers;
+import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.LocalPlan;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.RingPlan;
+import io.countersign.deploy.local.Supervisor;
+import io.countersign.protocol.engine.FastPrimitives;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign demo}: a whole ring, made, used, broken and removed again. */
+@Command(
+    name = "demo",
+    description = {
+      "Show everything at once: make a throw-away ring of separate processes, sign FILE in"
+          + " parallel",
+      "and serially, sign again with devices killed, and leave FILE.sig and FILE.public.pem.",
+      "Example: countersign demo README.md",
+      "Exit codes: 0 all of it worked, 1 local error, 2 a step failed."
+    },
+    mixinStandardHelpOptions = true)
+public final class DemoCommand implements Callable<Integer> {
+  private static final String RING = "demo";
+  private static final Duration START = Duration.ofMinutes(3);
+
+  @Parameters(paramLabel = "FILE", description = "What to sign.")
+  private String file = "";
+
+  @Mixin private NewRingOptions shape = new NewRingOptions();
+
+  @Option(names = "--force", description = "Replace FILE.sig and FILE.public.pem.")
+  private boolean force;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    FastPrimitives.install();
+    DemoFiles files = DemoFiles.of(file, force);
+    RingPlan plan = shape.plan(RING);
+    Path home = Files.createTempDirectory("countersign-demo-");
+    Cleanup cleanup = new Cleanup(home);
+    Thread atExit = new Thread(cleanup, "clean");
+    Runtime.getRuntime().addShutdownHook(atExit);
+    try {
+      run(files, home, plan, cleanup);
+    } finally {
+      cleanup.run();
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup)
+      throws IOException, InterruptedException {
+    Console.say("== 1. a throw-away ring in " + home);
+    RingFolder ring = cleanup.made(() -> make(home, plan));
+    Supervisor supervisor =
+        new Supervisor(
+            ring, new JavaCommand(true).with(Compilers.brief), line -> Console.say("   " + line));
+    try (Session session = Session.open(ring)) {
+      Console.say("== 2. " + ring.nodeNames().size() + " processes on loopback");
+      DemoProcesses.lines(session.ring()).forEach(line -> Console.say("   " + line));
+      cleanup.supervise(supervisor);
+      supervisor.start();
+      new Readiness(session.api(), line -> Console.say("   " + line)).await(List.of(), START);
+      new DemoSteps(session, ring, files).run();
+    }
+  }
+
+  private static RingFolder make(Path home, RingPlan plan)
+      throws IOException, InterruptedException {
+    return new RingMaking(home, line -> Console.say("   " + line), Clock.systemUTC())
+        .make(plan, LocalPlan.Main.fresh(plan));
+  }
+
+  /** Makes a ring, which may be interrupted. */
+  @FunctionalInterface
+  private interface RingFactory {
+    RingFolder run() throws IOException, InterruptedException;
+  }
+
+  /** Ends all processes and removes the ring, once, also when the program is interrupted. */
+  private static final class Cleanup implements Runnable {
+    private static final long PATIENCE_SECONDS = 30;
+
+    private final Path home;
+    private final Thread maker = Thread.currentThread();
+    private final CountDownLatch made = new CountDownLatch(1);
+    private Optional<Supervisor> supervisor = Optional.empty();
+    private boolean done;
+
+    private Cleanup(Path home) {
+      this.home = home;
+    }
+
+    /** Whoever writes into the folder that is to be removed has to stop before. */
+    RingFolder made(RingFactory factory) throws IOException, InterruptedException {
+      try {
+        return factory.run();
+      } finally {
+        made.countDown();
+      }
+    }
+
+    private void interruptCreation() {
+      if (Thread.currentThread() != maker && made.getCount() > 0) {
+        maker.interrupt();
+        try {
+          boolean unused = made.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      }
+    }
+
+    synchronized void supervise(Supervisor started) {
+      supervisor = Optional.of(started);
+    }
+
+    @Override
+    public synchronized void run() {
+      if (done) {
+        return;
+      }
+      done = true;
+      Console.say("== stopping all processes and removing " + home);
+      interruptCreation();
+      supervisor.ifPresent(Supervisor::kill);
+      try {
+        PrivateFiles.deleteTree(home);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

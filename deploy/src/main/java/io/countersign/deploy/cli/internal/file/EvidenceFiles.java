@@ -1,0 +1,118 @@
+package io.countersign.deploy.cli.internal.file;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.client.Document;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Evidence files and bundles on this machine, and what is said when one is refused. */
+public final class EvidenceFiles {
+  private EvidenceFiles() {}
+
+  /**
+   * @throws CommandFailure if it is no evidence
+   */
+  public static EvidenceFile read(Path file) throws IOException {
+    byte[] bytes = endedByLineFeed(TextFile.bytes(file, EvidenceFile.MAX_OCTETS));
+    return checked(() -> EvidenceFile.parse(bytes));
+  }
+
+  /** Editors change a file's last line end, add one or drop it. */
+  private static byte[] endedByLineFeed(byte[] bytes) {
+    int end = bytes.length;
+    while (end > 0 && " \t\r\n".indexOf(bytes[end - 1]) >= 0) {
+      end--;
+    }
+    byte[] line = end + 1 == bytes.length ? bytes : Arrays.copyOf(bytes, end + 1);
+    line[end] = '\n';
+    return line;
+  }
+
+  /** A document, whatever hash function the evidence wants. */
+  public static Document document(String file) throws IOException {
+    List<String> hashes =
+        Arrays.stream(SignatureAlgorithm.values())
+            .map(SignatureAlgorithm::hashAlgorithm)
+            .distinct()
+            .toList();
+    try (InputStream in =
+        file.equals("-") ? System.in : Files.newInputStream(DocumentSource.filePath(file))) {
+      return Document.read(in, hashes);
+    }
+  }
+
+  public static Subject subject(Document document) {
+    return new Subject(document.size(), document::digest);
+  }
+
+  /**
+   * Runs a check of {@code protocol.offline}.
+   *
+   * @throws CommandFailure with the exit code that the failed check has
+   */
+  public static <T> T checked(Supplier<T> check) {
+    try {
+      return check.get();
+    } catch (EvidenceException e) {
+      throw new CommandFailure(exit(e.check()), String.valueOf(e.getMessage()));
+    } catch (CheckFailed e) {
+      throw new CommandFailure(exit(e.check()), String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** What a failed check means for whoever verifies. */
+  public static ExitCode exit(String check) {
+    return switch (check) {
+      case "signature" -> ExitCode.BAD_SIGNATURE;
+      case "signature:key" -> ExitCode.WRONG_KEY;
+      case "evidence:missing", "quorum" -> ExitCode.INCOMPLETE;
+      case "request:not-yet",
+          "request:expired",
+          "request:revoked",
+          "approval:expired",
+          "approval:revoked",
+          "header:revoked",
+          "key:deleted",
+          "log:revoked" ->
+          ExitCode.OVER;
+      default -> ExitCode.INTEGRITY;
+    };
+  }
+
+  /** Who asked, who approved, which devices signed, when. */
+  public static List<String> lines(Findings found) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "asked for by %s, as '%s': request %s"
+            .formatted(found.request().requester(), found.request().name(), found.requestId()));
+    for (Findings.Device device : found.devices()) {
+      lines.add(
+          "signed by %s, approved there by %s"
+              .formatted(device.name(), String.join(", ", device.approved())));
+    }
+    lines.add(
+        "%s, released %s by the clock of %s"
+            .formatted(
+                found.mode().equals("serial") ? "one after another" : "in parallel",
+                found.at(),
+                found.coordinator()));
+    lines.add(
+        "key %s of ring %s, its record %d in force; record 0 is %s"
+            .formatted(found.request().key(), found.ring(), found.ringRecord(), found.genesis()));
+    return lines;
+  }
+}

@@ -1,0 +1,336 @@
+package io.countersign.deploy.cli.internal.file;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The destination of a command's result: a file, a pipe, a device or standard output.
+ *
+ * <p>A file is replaced atomically, at the end of any symbolic links, and never if it is one of the
+ * command's inputs. Anything else is a stream: it is written once and never read.
+ */
+public final class OutputFile {
+  /** The name that stands for standard output. */
+  public static final String STANDARD_OUTPUT = "-";
+
+  /** Longer than any signature or token. */
+  private static final int SHORT_CONTENT = 4096;
+
+  /** Policy for a file that exists with other content. */
+  public enum Existing {
+    /** Refuse; the command has no {@code --force}. */
+    KEEP,
+    /** Refuse, and suggest {@code --force}. */
+    KEEP_UNLESS_FORCED,
+    REPLACE;
+
+    public static Existing forced(boolean force) {
+      return force ? REPLACE : KEEP_UNLESS_FORCED;
+    }
+  }
+
+  private enum Kind {
+    FILE,
+    STREAM,
+    STANDARD_OUTPUT
+  }
+
+  private final String name;
+  private final Path path;
+  private final Kind kind;
+  private final Existing existing;
+
+  private OutputFile(String name, Path path, Kind kind, Existing existing) {
+    this.name = name;
+    this.path = path;
+    this.kind = kind;
+    this.existing = existing;
+  }
+
+  /**
+   * Checks a destination without changing it. Call this before anybody is asked to approve.
+   *
+   * @param name as the user gave it
+   * @param inputs the files that the command reads
+   * @throws CommandFailure if it is an input or a folder, or cannot be written
+   */
+  public static OutputFile of(String name, Existing existing, Collection<Path> inputs) {
+    try {
+      OutputFile output = resolve(name, existing);
+      output.requireNoneOf(inputs);
+      if (output.kind == Kind.FILE) {
+        output.requireWritableFolder();
+      }
+      return output;
+    } catch (IOException e) {
+      throw unwritable(name, reason(e));
+    }
+  }
+
+  /**
+   * A name that the command derived and the user never typed, such as {@code FILE.sig}. A link of
+   * that name may have come with an unpacked archive, and may lead to a key.
+   *
+   * @throws CommandFailure if it is a symbolic link
+   */
+  public static String derived(String name) {
+    if (Files.isSymbolicLink(Path.of(name))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          name + " is a symbolic link: remove it, or name the output with --output");
+    }
+    return name;
+  }
+
+  private static OutputFile resolve(String name, Existing existing) throws IOException {
+    if (name.equals(STANDARD_OUTPUT)) {
+      return new OutputFile(name, Streams.STANDARD_OUTPUT, Kind.STANDARD_OUTPUT, existing);
+    }
+    Path given = Path.of(name);
+    // The kernel follows the links first, so that its rules for links in shared folders apply.
+    Optional<BasicFileAttributes> found = attributes(given);
+    if (name.endsWith("/") || found.filter(BasicFileAttributes::isDirectory).isPresent()) {
+      throw new CommandFailure(ExitCode.LOCAL, name + " is a folder: name a file");
+    }
+    Path target = Streams.followLinks(given);
+    if (Streams.isDescriptor(target)) {
+      if (target.endsWith("1")) {
+        return new OutputFile(name, target, Kind.STANDARD_OUTPUT, existing);
+      }
+      if (!Streams.isOpenForWriting(target)) {
+        throw unwritable(name, "that file descriptor is not open for writing");
+      }
+      return new OutputFile(name, target, Kind.STREAM, existing);
+    }
+    boolean stream = found.filter(BasicFileAttributes::isOther).isPresent();
+    if (stream && !Files.isWritable(target)) {
+      throw new AccessDeniedException(name);
+    }
+    return new OutputFile(name, target, stream ? Kind.STREAM : Kind.FILE, existing);
+  }
+
+  private static Optional<BasicFileAttributes> attributes(Path path) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void requireNoneOf(Collection<Path> inputs) throws IOException {
+    if (!Files.isRegularFile(path)) {
+      return;
+    }
+    for (Path input : inputs) {
+      if (Files.exists(input) && Files.isSameFile(path, input)) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            (isStandardOutput() ? "standard output" : name)
+                + " is the same file as the input "
+                + input
+                + ", which is never overwritten: name another output");
+      }
+    }
+  }
+
+  private void requireWritableFolder() {
+    if (!Files.isDirectory(folder())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "cannot write %s: the folder %s does not exist%s. Create it, or name another output"
+              .formatted(name, folder(), FailureHandler.workingFolderHint()));
+    }
+    try {
+      Files.delete(temporary());
+    } catch (IOException e) {
+      throw unwritable(name, "no file can be created in " + folder() + " (" + reason(e) + ")");
+    }
+  }
+
+  /** False for a pipe, a device and standard output. */
+  public boolean isFile() {
+    return kind == Kind.FILE;
+  }
+
+  public boolean isStandardOutput() {
+    return kind == Kind.STANDARD_OUTPUT;
+  }
+
+  /** True if what is written may be shown on a terminal. */
+  public boolean mayBeTerminal() {
+    return !isFile() && Streams.mayBeTerminal(path);
+  }
+
+  /** True if both names lead to one file, which need not exist yet. */
+  boolean isSameAs(OutputFile other) throws IOException {
+    return isFile()
+        && other.isFile()
+        && Files.isSameFile(folder(), other.folder())
+        && path.getFileName().equals(other.path.getFileName());
+  }
+
+  /**
+   * Refuses standard output if {@code --format json} needs it.
+   *
+   * @return this
+   */
+  public OutputFile apartFromJson(boolean json) {
+    if (json && isStandardOutput()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--format json and the result both want standard output: use --output FILE");
+    }
+    return this;
+  }
+
+  /** Prints a line for the user: on standard error if the result takes standard output. */
+  public void report(String line) {
+    if (isStandardOutput()) {
+      Console.say(line);
+    } else {
+      Console.print(line);
+    }
+  }
+
+  /** The first few KiB of an existing file that is not empty. */
+  public Optional<Octets> content() {
+    return content(SHORT_CONTENT);
+  }
+
+  private Optional<Octets> content(int most) {
+    if (!isFile()) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(most);
+      return bytes.length == 0 ? Optional.empty() : Optional.of(Octets.of(bytes));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw unwritable(name, "it exists and cannot be read (" + reason(e) + ")");
+    }
+  }
+
+  /**
+   * Checks early that writing will not be refused because of an existing file.
+   *
+   * @param equivalent accepts short content that the result may replace, such as another valid
+   *     signature of the same document
+   */
+  public void requireReplaceable(Predicate<Octets> equivalent) {
+    if (existing != Existing.REPLACE && content().filter(equivalent.negate()).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          name
+              + " is there and differs: it is left as it is; "
+              + (existing == Existing.KEEP ? "name another output" : "use --force or --output"));
+    }
+  }
+
+  /** Writes a result that everybody may read. */
+  public void write(Octets result) throws InterruptedException {
+    write(result, content -> false);
+  }
+
+  /**
+   * Writes a result that everybody may read.
+   *
+   * @param equivalent as for {@link #requireReplaceable}
+   */
+  public void write(Octets result, Predicate<Octets> equivalent) throws InterruptedException {
+    write(result, equivalent, "rw-r--r--");
+  }
+
+  /** Writes a result that only its owner may read. */
+  public void writePrivately(Octets result) throws InterruptedException {
+    write(result, content -> false, "rw-------");
+  }
+
+  private void write(Octets result, Predicate<Octets> equivalent, String permissions)
+      throws InterruptedException {
+    try {
+      if (isStandardOutput()) {
+        Console.bytes(result.toByteArray());
+      } else if (kind == Kind.STREAM) {
+        Streams.write(path, result.toByteArray(), Streams.READER_WAIT);
+      } else if (existing == Existing.REPLACE
+          || !content(result.length() + 1).equals(Optional.of(result))) {
+        requireReplaceable(equivalent);
+        replace(result, permissions);
+      }
+    } catch (IOException e) {
+      throw unwritable(name, reason(e));
+    }
+  }
+
+  private void replace(Octets result, String permissions) throws IOException {
+    Path temporary = temporary();
+    try {
+      try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+        ByteBuffer left = ByteBuffer.wrap(result.toByteArray());
+        while (left.hasRemaining()) {
+          channel.write(left);
+        }
+        channel.force(true);
+      }
+      if (Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
+        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));
+      }
+      Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private Path folder() {
+    return path.toAbsolutePath().resolveSibling("");
+  }
+
+  private Path temporary() throws IOException {
+    return Files.createTempFile(folder(), ".countersign-", ".tmp");
+  }
+
+  private static CommandFailure unwritable(String name, String reason) {
+    return new CommandFailure(
+        ExitCode.LOCAL, "cannot write " + name + ": " + reason + ". Name another output");
+  }
+
+  /** The cause without the file's name, which may be that of a temporary file. */
+  private static String reason(IOException failure) {
+    if (failure instanceof AccessDeniedException) {
+      return "permission denied";
+    }
+    if (failure instanceof NoSuchFileException) {
+      return "no such file or folder";
+    }
+    if (failure instanceof FileSystemException e) {
+      return e.getReason() == null ? "the file system refuses it" : e.getReason();
+    }
+    return String.valueOf(failure.getMessage());
+  }
+
+  /** The name as the user gave it. */
+  @Override
+  public String toString() {
+    return name;
+  }
+}

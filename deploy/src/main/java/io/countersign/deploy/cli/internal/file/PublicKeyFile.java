@@ -1,0 +1,138 @@
+package io.countersign.deploy.cli.internal.file;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.RSAPublicKeySpec;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.CertificationRequest;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x509.Certificate;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.crypto.params.RSAKeyParameters;
+import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
+
+/**
+ * Files of RSA public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form that openssl
+ * reads. Read from that, PKCS#1, a certificate or a certificate request, each as PEM, DER or bare
+ * base64, and from an OpenSSH line or a JWK.
+ */
+public final class PublicKeyFile {
+  private static final Pattern PEM =
+      Pattern.compile(
+          "(?m)^[ \\t]*-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?: REQUEST)?)-----([^-]+)");
+  private static final Pattern OPENSSH = Pattern.compile("\\s*ssh-rsa\\s+([A-Za-z0-9+/=]+)");
+
+  /** Control characters, of which DER's tags are some. Its first byte is the digit 0. */
+  private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
+
+  private static final int MAX_BYTES = 64 * 1024;
+
+  private PublicKeyFile() {}
+
+  /**
+   * The first key of the file.
+   *
+   * @throws CommandFailure if the file holds no RSA public key
+   */
+  public static RSAPublicKey read(Path file) throws IOException {
+    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    String text = new String(bytes, StandardCharsets.ISO_8859_1);
+    try {
+      return (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers(text, bytes));
+    } catch (GeneralSecurityException | IOException | RuntimeException e) {
+      // The ASN.1 library reports another structure with many unchecked types.
+      String cause =
+          e instanceof NoSuchAlgorithmException
+              ? "holds a key that is not RSA"
+              : text.contains("PRIVATE KEY-----")
+                  ? "holds a private key"
+                  : "holds no RSA public key, or a damaged one";
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "%s %s: give the public key or a certificate, such as 'countersign key public' prints"
+              .formatted(file, cause));
+    }
+  }
+
+  private static RSAPublicKeySpec numbers(String text, byte[] bytes)
+      throws IOException, NoSuchAlgorithmException {
+    // The format is settled first: a certificate or a JWK may contain text that spells another key.
+    if (text.startsWith("0") && BINARY.matcher(text).find()) {
+      return fromDer(bytes);
+    }
+    if (text.stripLeading().startsWith("{")) {
+      JsonNode jwk = Json.reader(JsonNode.class).readTree(bytes);
+      return new RSAPublicKeySpec(unsigned(jwk.required("n")), unsigned(jwk.required("e")));
+    }
+    Matcher pem = PEM.matcher(text);
+    if (pem.find()) {
+      return fromDer(Base64.getMimeDecoder().decode(pem.group(1)));
+    }
+    Matcher openssh = OPENSSH.matcher(text);
+    if (openssh.lookingAt()) {
+      RSAKeyParameters key =
+          (RSAKeyParameters)
+              OpenSSHPublicKeyUtil.parsePublicKey(Base64.getDecoder().decode(openssh.group(1)));
+      return new RSAPublicKeySpec(key.getModulus(), key.getExponent());
+    }
+    return fromDer(Base64.getDecoder().decode(text.replaceAll("\\s", "")));
+  }
+
+  private static BigInteger unsigned(JsonNode base64url) {
+    return new BigInteger(1, Base64.getUrlDecoder().decode(base64url.asText()));
+  }
+
+  private static RSAPublicKeySpec fromDer(byte[] der) throws IOException, NoSuchAlgorithmException {
+    ASN1Sequence value = ASN1Sequence.getInstance(der);
+    if (value.getObjectAt(0) instanceof ASN1Integer) {
+      var key = org.bouncycastle.asn1.pkcs.RSAPublicKey.getInstance(value);
+      return new RSAPublicKeySpec(key.getModulus(), key.getPublicExponent());
+    }
+    SubjectPublicKeyInfo info = keyInfo(value);
+    ASN1ObjectIdentifier algorithm = info.getAlgorithm().getAlgorithm();
+    if (!algorithm.equals(PKCSObjectIdentifiers.rsaEncryption)
+        && !algorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)) {
+      throw new NoSuchAlgorithmException(algorithm.getId());
+    }
+    return fromDer(info.getPublicKeyData().getOctets());
+  }
+
+  /** The signed part of a request has at most four elements, that of a certificate at least six. */
+  private static SubjectPublicKeyInfo keyInfo(ASN1Sequence value) {
+    if (value.size() == 2) {
+      return SubjectPublicKeyInfo.getInstance(value);
+    }
+    return ASN1Sequence.getInstance(value.getObjectAt(0)).size() <= 4
+        ? CertificationRequest.getInstance(value)
+            .getCertificationRequestInfo()
+            .getSubjectPublicKeyInfo()
+        : Certificate.getInstance(value).getSubjectPublicKeyInfo();
+  }
+
+  public static String pem(Ring.KeySet key) {
+    return pem("PUBLIC KEY", key.publicKey().getEncoded());
+  }
+
+  /** A block of that label (RFC 7468). */
+  public static String pem(String label, byte[] der) {
+    String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+    return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";
+  }
+}

@@ -1,0 +1,88 @@
+package io.countersign.deploy.cli.internal.file;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
+
+/**
+ * A signature file as other programs write it: raw bytes, perhaps with a line end after them, or
+ * hex, base64 or base64url.
+ */
+public final class SignatureInput {
+  private static final int MAX_BYTES = 64 * 1024;
+  private static final Pattern TEXT = Pattern.compile("[ -~\\s]+");
+
+  /** The label that {@code openssl dgst -hex} puts before the digits. */
+  private static final Pattern LABEL = Pattern.compile("^[\\w/-]+\\(.*\\)= ");
+
+  private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
+
+  /** The object identifier of CMS SignedData, which follows the outer header. */
+  private static final String CMS = "06092a864886f70d010702";
+
+  private SignatureInput() {}
+
+  /**
+   * The signature's bytes; those of a binary file may have any length.
+   *
+   * @param isLength whether a signature can have so many bytes
+   * @throws CommandFailure {@link ExitCode#BAD_SIGNATURE} if the file is in another format
+   */
+  public static Octets read(Path file, IntPredicate isLength) throws IOException {
+    byte[] raw;
+    try (InputStream in = Files.newInputStream(DocumentSource.filePath(file.toString()))) {
+      raw = in.readNBytes(MAX_BYTES);
+    }
+    if (raw.length == 0) {
+      throw refused(file, "is empty");
+    }
+    // Raw bytes may begin like a byte-order mark by chance, so they count unless all is text.
+    String text = new String(TextFile.toUtf8(raw), StandardCharsets.ISO_8859_1);
+    byte[] bytes = TEXT.matcher(text).matches() ? decoded(file, text) : unended(raw, isLength);
+    if (HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 20)).contains(CMS)) {
+      throw refused(file, "is a CMS signature: check it with 'openssl cms -verify'");
+    }
+    return Octets.of(bytes);
+  }
+
+  private static byte[] unended(byte[] raw, IntPredicate isLength) {
+    int length = raw.length;
+    for (char end : new char[] {'\n', '\r'}) {
+      if (length > 0 && !isLength.test(length) && raw[length - 1] == end) {
+        length--;
+      }
+    }
+    return Arrays.copyOf(raw, length);
+  }
+
+  private static byte[] decoded(Path file, String text) {
+    if (text.contains("-----BEGIN ")) {
+      throw refused(
+          file,
+          "is an OpenPGP, SSH or CMS block, not a plain RSA signature: use that format's tool");
+    }
+    String digits = LABEL.matcher(text).replaceFirst("").replaceAll("[\\s:]", "");
+    try {
+      return HEX.matcher(digits).matches()
+          ? HexFormat.of().parseHex(digits)
+          : Base64.getDecoder().decode(digits.replace('-', '+').replace('_', '/'));
+    } catch (IllegalArgumentException e) {
+      throw refused(file, "is text, but neither base64 nor hex: give the signature's file");
+    }
+  }
+
+  private static CommandFailure refused(Path file, String why) {
+    return new CommandFailure(ExitCode.BAD_SIGNATURE, file + " " + why);
+  }
+}

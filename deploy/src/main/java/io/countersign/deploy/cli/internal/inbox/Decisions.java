@@ -1,0 +1,61 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.coordinator.InboxView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.session.RequestIds;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SignedDissent;
+
+/** What people's decisions have in common. */
+final class Decisions {
+  private Decisions() {}
+
+  /**
+   * Signs a dissent and hands it in.
+   *
+   * @param act {@link Dissent#REFUSE} or {@link Dissent#WITHDRAW}
+   * @return the exit code
+   */
+  static int dissent(Approver.Options options, String request, String act, String reason)
+      throws InterruptedException {
+    try (Approver person = Approver.open(options)) {
+      String id = RequestIds.resolve(request, person.inbox());
+      Approver.VerifiedRequest asked = person.asked(id);
+      SignedDissent signed = signed(person, asked, act, reason);
+      InboxView after = person.inbox().dissent(id, signed.jws().text());
+      String word = act.equals(Dissent.REFUSE) ? "refused" : "withdrew the approval of";
+      report(person, asked, after, word, options.json());
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static SignedDissent signed(
+      Approver person, Approver.VerifiedRequest asked, String act, String reason) {
+    try {
+      return person.hand().dissent(asked.signed().id(), asked.shown().request(), act, reason);
+    } catch (EvidenceException e) {
+      throw new CommandFailure(ExitCode.LOCAL, "nothing is signed: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Says that a decision counts, and how the request stands with it.
+   *
+   * @param word what the person did, such as {@code approved}
+   */
+  static void report(
+      Approver person, Approver.VerifiedRequest asked, InboxView after, String word, boolean json) {
+    RequestSummary sheet =
+        RequestSummary.of(new Approver.VerifiedRequest(asked.signed(), after), person.name());
+    if (json) {
+      Console.json(sheet);
+      return;
+    }
+    String why = sheet.missing().isEmpty() ? "" : ": " + sheet.missing();
+    Console.print(person.name() + " " + word + " " + sheet.id());
+    Console.say("it is " + sheet.state() + why);
+  }
+}

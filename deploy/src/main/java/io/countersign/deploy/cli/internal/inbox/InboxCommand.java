@@ -1,0 +1,113 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.session.RequestIds;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign inbox}. */
+@Command(
+    name = "inbox",
+    description = {
+      "Show what waits for your decision, or one request, and fetch its document to read it.",
+      "Example: countersign inbox REQUEST --output charter.txt --card ada.p12",
+      "Exit codes: 0 shown, 1 local error, 2 not reached or no such request, 3 your card does not",
+      "count, 6 what the coordinator shows is not what was asked."
+    },
+    mixinStandardHelpOptions = true)
+public final class InboxCommand implements Callable<Integer> {
+  @Mixin private Approver.Options options = new Approver.Options();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "REQUEST",
+      description = "Id of one request, or a unique prefix (default: list them).")
+  private String request = "";
+
+  @Option(names = "--all", description = "List also what you decided and what has ended.")
+  private boolean all;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "Write the document of REQUEST to this new file, once its hash is right.")
+  private String output = "";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (!output.isEmpty() && request.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--output is for one request: name it, see countersign inbox");
+    }
+    Optional<OutputFile> target = output.isEmpty() ? Optional.empty() : Optional.of(target());
+    try (Approver person = Approver.open(options)) {
+      if (request.isEmpty()) {
+        list(person);
+      } else {
+        show(person, target);
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private void list(Approver person) throws InterruptedException {
+    List<RequestSummary> sheets =
+        person.inbox().list().stream()
+            .filter(view -> all || !view.over())
+            .map((RequestView view) -> RequestSummary.of(view, person.name(), person.ring()))
+            .filter(sheet -> all || sheet.decision().equals(RequestSummary.OPEN))
+            .toList();
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("agent", person.name());
+      result.put("requests", sheets);
+      Console.json(result);
+      return;
+    }
+    sheets.forEach(sheet -> Console.print(sheet.line()));
+    if (sheets.isEmpty()) {
+      Console.say("nothing waits for " + person.name());
+    }
+  }
+
+  private void show(Approver person, Optional<OutputFile> target) throws InterruptedException {
+    String id = RequestIds.resolve(request, person.inbox());
+    Approver.VerifiedRequest asked = person.asked(id);
+    if (target.isPresent()) {
+      Octets content = person.inbox().content(id);
+      asked.signed().requireContent(content.toByteArray());
+      target.get().writePrivately(content);
+      Console.say("the document is in " + output + ", its hash is that of the request");
+    }
+    RequestSummary sheet = RequestSummary.of(asked, person.name());
+    if (options.json()) {
+      Console.json(sheet);
+    } else {
+      sheet.lines().forEach(target.isPresent() ? target.get()::report : Console::print);
+    }
+  }
+
+  /** A document may be anything, so it goes to no terminal. No existing file is replaced. */
+  private OutputFile target() {
+    OutputFile target =
+        OutputFile.of(output, OutputFile.Existing.KEEP, List.of()).apartFromJson(options.json());
+    if (target.mayBeTerminal()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a document is not written to a terminal: name a new file, or pipe it into a viewer");
+    }
+    return target;
+  }
+}

@@ -1,0 +1,37 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.protocol.evidence.Dissent;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign refuse}. */
+@Command(
+    name = "refuse",
+    description = {
+      "Refuse a request with your card, for good. The reason is kept and shown to its requester.",
+      "Example: countersign refuse REQUEST --reason 'wrong draft' --card ada.p12",
+      "Exit codes: 0 refused, 1 local error, 2 not reached or no such request, 3 too late, or your",
+      "card does not count, 6 what was shown is not what was asked."
+    },
+    mixinStandardHelpOptions = true)
+public final class RefuseCommand implements Callable<Integer> {
+  @Mixin private Approver.Options options = new Approver.Options();
+
+  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  private String request = "";
+
+  @Option(
+      names = "--reason",
+      required = true,
+      paramLabel = "TEXT",
+      description = "Why, in at most 256 characters.")
+  private String reason = "";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    return Decisions.dissent(options, request, Dissent.REFUSE, reason);
+  }
+}

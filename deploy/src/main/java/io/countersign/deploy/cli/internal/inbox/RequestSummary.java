@@ -1,0 +1,114 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.ceremony.HashWords;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What a person is shown of a request before he decides.
+ *
+ * @param digest hash of the document, hex
+ * @param words the same to be read aloud
+ * @param notAfter seconds since 1970
+ * @param decision {@code open}, {@code approved} or {@code refused}: his own
+ * @param missing what the request waits for; empty if nothing is missing
+ */
+record RequestSummary(
+    String id,
+    String name,
+    long size,
+    String digest,
+    String words,
+    String key,
+    String purpose,
+    String algorithm,
+    String requester,
+    long notAfter,
+    String state,
+    String decision,
+    String missing) {
+  static final String OPEN = "open";
+  static final String APPROVED = "approved";
+  static final String REFUSED = "refused";
+
+  /** Of a request whose requester's signature was verified. */
+  static RequestSummary of(Approver.VerifiedRequest asked, String agent) {
+    SigningRequest request = asked.signed().request();
+    RequestView view = asked.shown().view();
+    return new RequestSummary(
+        asked.signed().id().hex(),
+        request.name(),
+        request.size(),
+        request.digest(),
+        words(request.digest()),
+        request.key(),
+        request.purpose(),
+        request.alg(),
+        request.requester(),
+        request.notAfter(),
+        view.state(),
+        decision(view, agent),
+        why(view));
+  }
+
+  /** As the coordinator says. */
+  static RequestSummary of(RequestView view, String agent, Ring ring) {
+    return new RequestSummary(
+        view.id(),
+        view.name(),
+        view.size(),
+        view.digest(),
+        words(view.digest()),
+        view.key(),
+        ring.key(view.key()).map(key -> key.record().purpose()).orElse(""),
+        view.algorithm(),
+        view.requester(),
+        view.notAfter(),
+        view.state(),
+        decision(view, agent),
+        why(view));
+  }
+
+  private static String words(String digest) {
+    return String.join("-", HashWords.of(Octets.ofHex(digest)));
+  }
+
+  private static String decision(RequestView view, String agent) {
+    if (view.people().approved().contains(agent)) {
+      return APPROVED;
+    }
+    boolean refused = view.people().declined().stream().anyMatch(no -> no.agent().equals(agent));
+    return refused ? REFUSED : OPEN;
+  }
+
+  private static String why(RequestView view) {
+    return view.reason().isEmpty() ? view.missing() : view.reason();
+  }
+
+  List<String> lines() {
+    return List.of(
+        "request   " + id,
+        "document  " + name + ", " + length(),
+        "digest    " + digest,
+        "in words  " + words,
+        "key       " + key + " (" + purpose + "), " + algorithm,
+        "asked by  " + requester + ", valid until " + Instant.ofEpochSecond(notAfter),
+        "state     " + state + (missing.isEmpty() ? "" : ": " + missing),
+        "you       " + (decision.equals(OPEN) ? "have not decided" : decision));
+  }
+
+  private String length() {
+    return size == SigningRequest.SIZE_UNKNOWN ? "size unknown" : size + " octets";
+  }
+
+  /** In one line of a list. */
+  String line() {
+    return "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
+        .formatted(
+            id, decision, name, length(), key, requester, Instant.ofEpochSecond(notAfter), state);
+  }
+}

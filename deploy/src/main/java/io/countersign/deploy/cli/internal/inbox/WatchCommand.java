@@ -1,0 +1,158 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.session.RequestIds;
+import io.countersign.deploy.cli.internal.session.RequestProgress;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign watch}. */
+@Command(
+    name = "watch",
+    description = {
+      "Follow a request, or all open ones of your own, until they end. With your card these are"
+          + " the",
+      "requests that your device could sign, without it those that this terminal asked for.",
+      "Example: countersign watch REQUEST --wait 1h",
+      "Exit codes: 0 all signed, 1 local error, 2 not reached or no such request, 3 one was refused"
+          + " or",
+      "has expired, 4 the wait is over and one is still open."
+    },
+    mixinStandardHelpOptions = true)
+public final class WatchCommand implements Callable<Integer> {
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** A coordinator that is restarting is back by then. */
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
+
+  @Mixin private Approver.Options options = new Approver.Options();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "REQUEST",
+      description = "Id of one request, or a unique prefix (default: all open ones).")
+  private String request = "";
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "0",
+      converter = DurationConverter.Seconds.class,
+      description = "How long at most (default: 0, until they end; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
+
+  private final Clock clock = Clock.systemUTC();
+  private final Map<String, RequestView> followed = new LinkedHashMap<>();
+  private final Map<String, RequestProgress> progress = new HashMap<>();
+
+  /** Where the requests are asked for. */
+  @FunctionalInterface
+  private interface Source {
+    List<RequestView> now() throws InterruptedException;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (!request.isEmpty()) {
+      request = RequestIds.digits(request);
+    }
+    if (options.isPerson()) {
+      try (Approver person = Approver.open(options)) {
+        return follow(
+            request.isEmpty()
+                ? () -> person.inbox().list()
+                : () -> List.of(person.inbox().show(id(person), POLL).view()));
+      }
+    }
+    try (Session session = options.requester()) {
+      return follow(
+          request.isEmpty()
+              ? () -> session.api().requests()
+              : () -> List.of(session.api().show(id(session), POLL)));
+    }
+  }
+
+  /** Keeps the whole id, so that a later request with the same prefix changes nothing. */
+  private String id(Approver person) throws InterruptedException {
+    request = RequestIds.resolve(request, person.inbox());
+    return request;
+  }
+
+  private String id(Session session) throws InterruptedException {
+    request = RequestIds.resolve(request, session.api());
+    return request;
+  }
+
+  private int follow(Source source) throws InterruptedException {
+    Instant end = wait.isZero() ? Instant.MAX : clock.instant().plus(wait);
+    Instant reached = clock.instant();
+    while (true) {
+      try {
+        source.now().forEach(this::observe);
+        reached = clock.instant();
+        if (followed.values().stream().allMatch(RequestView::over)) {
+          return report();
+        }
+      } catch (ApiException e) {
+        boolean nothingToTell = followed.isEmpty() && !clock.instant().isBefore(end);
+        boolean gone = clock.instant().isAfter(reached.plus(RECONNECT_TIMEOUT));
+        if (!e.transientFailure() || nothingToTell || gone) {
+          throw e;
+        }
+      }
+      if (!clock.instant().isBefore(end) && !followed.isEmpty()) {
+        return report();
+      }
+      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+    }
+  }
+
+  /** Of many requests those are followed that were open once. */
+  private void observe(RequestView view) {
+    if (!view.over() || followed.containsKey(view.id()) || !request.isEmpty()) {
+      followed.put(view.id(), view);
+      progress.computeIfAbsent(view.id(), id -> new RequestProgress(Console::say)).accept(view);
+    }
+  }
+
+  private int report() {
+    ExitCode exit = ExitCode.DONE;
+    for (RequestView view : followed.values()) {
+      if (!view.over()) {
+        exit = ExitCode.PENDING;
+      } else if (!view.state().equals(RequestView.SIGNED) && exit == ExitCode.DONE) {
+        exit = ExitCode.REFUSED;
+      }
+    }
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", exit.code());
+      result.put("requests", followed.values());
+      Console.json(result);
+    } else {
+      followed.values().forEach(view -> Console.print(view.id() + " " + view.state()));
+      if (followed.isEmpty()) {
+        Console.say("nothing is open");
+      }
+    }
+    return exit.code();
+  }
+}

@@ -1,0 +1,250 @@
+package io.countersign.deploy.cli.internal.lab;
+
+import io.countersign.deploy.chaos.ChaosDrill;
+import io.countersign.deploy.chaos.Settings;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.judge.Verdict;
+import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign drill chaos}: whether the loss of nodes loses anything. */
+@Command(
+    name = "chaos",
+    description = {
+      "Make a throw-away ring of processes, harm it in many ways while documents are signed and",
+      "people decide, heal it, and judge what is left: clients' history, logs, every signature.",
+      "As root on Linux each node gets a network namespace and a disk of its own; elsewhere all are",
+      "on loopback, and the faults that need more are left out and named.",
+      "Example: countersign drill chaos --minutes 2 --output /tmp/chaos",
+      "Exit codes: 0 nothing was lost, 1 local error, 6 something was lost, doubled or signed without",
+      "its people."
+    },
+    mixinStandardHelpOptions = true)
+final class DrillChaosCommand implements Callable<Integer> {
+  private static final int HEAP = 192;
+  private static final int MOST = 64;
+
+  @Mixin private HomeOptions options = new HomeOptions();
+
+  @Option(
+      names = "--minutes",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Minutes.class,
+      defaultValue = "2",
+      description = "How long the ring is harmed (default: 2m; a bare number is minutes).")
+  private Duration minutes = Duration.ZERO;
+
+  @Option(
+      names = "--documents",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "End earlier, after so many documents (default: no limit).")
+  private int documents;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "NUMBER",
+      description = "Repeats the choices of a drill (default: another each time).")
+  private Long seed = new SecureRandom().nextLong() >>> 1;
+
+  @Option(
+      names = "--faults",
+      split = ",",
+      paramLabel = "KIND",
+      description = {
+        "Kinds of faults, of kill, pause, clock, deaf, cut, split, loss, delay, disk-full, io-error,",
+        "power-cut, old-disk (default: all)."
+      })
+  private List<String> kinds = Settings.KINDS;
+
+  @Option(
+      names = "--lasting",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
+      defaultValue = "0",
+      description =
+          "How long each fault lasts (default: one to six seconds; a bare number is seconds).")
+  private Duration lasting = Duration.ZERO;
+
+  @Option(
+      names = "--at-once",
+      paramLabel = "N",
+      defaultValue = "2",
+      description = "Faults at the same time (default: 2).")
+  private int atOnce;
+
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "Documents in work at the same time, 1 to 64 (default: 4).")
+  private int clients;
+
+  @Option(
+      names = "--pause",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Millis.class,
+      defaultValue = "300",
+      description =
+          "Pause of a client between two documents (default: 300ms; a bare number is milliseconds).")
+  private Duration pause = Duration.ZERO;
+
+  @Option(
+      names = "--devices",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Devices of the ring (default: 3).")
+  private int devices;
+
+  @Option(
+      names = "--threshold",
+      paramLabel = "T",
+      defaultValue = "2",
+      description = "Devices needed for a signature (default: 2).")
+  private int threshold;
+
+  @Option(
+      names = "--output",
+      paramLabel = "DIR",
+      description = {
+        "New folder for what the judge reads, and report.html (default: chaos-SEED in the current",
+        "folder)."
+      })
+  private Path output = Path.of("");
+
+  @Option(
+      names = "--loopback",
+      description = "Give no node a host or disk of its own, although this machine could.")
+  private boolean loopback;
+
+  /** Folder for the ring; given to the process that has network and mounts for itself. */
+  @Option(names = "--apart", paramLabel = "DIR", hidden = true)
+  private Path apart = Path.of("");
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (minutes.isZero() || clients < 1 || clients > MOST || atOnce < 0) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--minutes must be positive, --clients 1 to " + MOST + ", others not negative");
+    }
+    kinds.stream()
+        .filter(kind -> !Settings.KINDS.contains(kind))
+        .forEach(
+            kind -> {
+              throw new CommandFailure(
+                  ExitCode.LOCAL, "--faults are " + Settings.KINDS + ", got '" + kind + "'");
+            });
+    Optional<String> shared = isApart() ? Optional.empty() : whyShared();
+    if (shared.isPresent()) {
+      Console.say("all nodes are on loopback: " + shared.get());
+    }
+    if (isApart()) {
+      return drill(Optional.empty(), apart);
+    }
+    Path report = report();
+    if (Files.exists(report)) {
+      throw new CommandFailure(ExitCode.LOCAL, report + " exists: name another --output");
+    }
+    Console.say("seed " + seed);
+    Path work = PrivateFiles.temporary(PrivateFiles.folder(options.home()), "chaos-");
+    int exit = shared.isPresent() ? drill(shared, work) : runApart(work);
+    if (exit == ExitCode.LOCAL.code()) {
+      Console.say("the ring's folder is left in " + work);
+    } else {
+      PrivateFiles.deleteTree(work);
+    }
+    return exit;
+  }
+
+  private boolean isApart() {
+    return !apart.toString().isEmpty();
+  }
+
+  private int drill(Optional<String> shared, Path work) throws IOException, InterruptedException {
+    Settings settings =
+        new Settings(
+            new RingPlan("chaos", 2048, new Threshold(threshold, devices)),
+            minutes,
+            documents,
+            clients,
+            pause.toMillis(),
+            atOnce,
+            kinds,
+            lasting.isZero() ? Optional.empty() : Optional.of(lasting),
+            shared,
+            seed);
+    Path report = PrivateFiles.folder(report());
+    Verdict verdict = new ChaosDrill(settings, work, report, Console::say, Clock.systemUTC()).run();
+    if (options.json()) {
+      Console.json(verdict);
+    } else {
+      verdict.lines().forEach(Console::print);
+    }
+    Console.say("see " + report.resolve("report.html"));
+    return (verdict.isGood() ? ExitCode.DONE : ExitCode.INTEGRITY).code();
+  }
+
+  private Path report() {
+    return (output.toString().isEmpty() ? Path.of("chaos-" + seed) : output).toAbsolutePath();
+  }
+
+  private Optional<String> whyShared() {
+    if (loopback) {
+      return Optional.of("--loopback");
+    }
+    return Settings.missing()
+        .or(
+            () ->
+                "root".equals(System.getProperty("user.name"))
+                    ? Optional.empty()
+                    : Optional.of("only root may make hosts and disks"));
+  }
+
+  /** The same in a process that has network and mounts for itself, which go with it. */
+  private int runApart(Path work) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("unshare", "--net", "--mount", "--"));
+    command.addAll(
+        JavaCommand.self(
+            HEAP,
+            List.of(
+                "drill",
+                "chaos",
+                "--apart=" + work,
+                "--home=" + options.home(),
+                "--format=" + (options.json() ? "json" : "text"),
+                "--minutes=" + minutes.toMillis() + "ms",
+                "--documents=" + documents,
+                "--seed=" + seed,
+                "--faults=" + String.join(",", kinds),
+                "--lasting=" + lasting.toMillis() + "ms",
+                "--at-once=" + atOnce,
+                "--clients=" + clients,
+                "--pause=" + pause.toMillis(),
+                "--devices=" + devices,
+                "--threshold=" + threshold,
+                "--output=" + report())));
+    Process process = new ProcessBuilder(command).inheritIO().start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "end-drill"));
+    return process.waitFor();
+  }
+}

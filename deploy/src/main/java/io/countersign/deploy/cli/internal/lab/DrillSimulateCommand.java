@@ -1,0 +1,120 @@
+package io.countersign.deploy.cli.internal.lab;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.simulate.Outcome;
+import io.countersign.deploy.simulate.Runs;
+import io.countersign.deploy.simulate.Simulation;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code countersign drill simulate}: a whole ring on virtual time, as often as wanted. */
+@Command(
+    name = "simulate",
+    description = {
+      "Run a whole ring in this process, on virtual time: clients ask while nodes are killed,",
+      "disks lose what was not synced, and the network drops, delays, doubles and reorders. After",
+      "every message it is checked what always has to hold. The same seed is the same run.",
+      "Exit codes: 0 everything held, 1 local error, 6 something did not: the seeds are printed."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {"", "Example: countersign drill simulate --seeds 1000 --from 1"})
+final class DrillSimulateCommand implements Callable<Integer> {
+  private static final int MOST_THREADS = 256;
+
+  /** Nobody reads more. */
+  private static final int MOST_BROKEN = 20;
+
+  /** Nodes that are broken on purpose say so all the time. */
+  private static final String LOG_LEVEL = "countersign.log";
+
+  @Option(
+      names = "--seeds",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = "How many runs (default: 100).")
+  private long seeds;
+
+  @Option(
+      names = "--from",
+      paramLabel = "SEED",
+      defaultValue = "1",
+      description = "The first seed; the others follow it (default: 1).")
+  private long from;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Runs at the same time (default: one for each core).")
+  private int threads = Runtime.getRuntime().availableProcessors();
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
+      description =
+          "Begin no further run after so long (default: run all; a bare number is seconds).")
+  private Duration seconds = Duration.ofDays(365);
+
+  @Option(
+      names = "--trace",
+      description = "Run one seed, --from, and print what happens, with the virtual time.")
+  private boolean trace;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      defaultValue = "text",
+      description = "text or json (default: text).")
+  private String format = "text";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (seeds < 1 || threads < 1 || threads > MOST_THREADS) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--seeds must be at least 1 and --threads 1 to " + MOST_THREADS);
+    }
+    if (System.getProperty(LOG_LEVEL) == null) {
+      System.setProperty(LOG_LEVEL, "OFF");
+    }
+    return (trace ? traced() : many()).code();
+  }
+
+  private ExitCode traced() {
+    Outcome outcome = Simulation.run(from, Console::print);
+    Console.say(
+        "seed %d: %s (digest %s)"
+            .formatted(from, outcome.broken().orElse("everything held"), outcome.digest()));
+    return outcome.broken().isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
+  }
+
+  private ExitCode many() throws InterruptedException {
+    Runs runs = Runs.of(from, seeds, threads, seconds, MOST_BROKEN, this::progress);
+    if (format.equals("json")) {
+      Console.json(runs);
+    } else {
+      Console.print(
+          String.format(
+              Locale.ROOT,
+              "%d seeds from %d: %d documents signed, %d seeds broken, %.0f s",
+              runs.seeds(),
+              runs.from(),
+              runs.signed(),
+              runs.broken().size(),
+              runs.millis() / 1e3));
+      runs.broken().forEach(broken -> Console.print(broken.shown()));
+    }
+    return runs.broken().isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
+  }
+
+  private void progress(long done) {
+    if (done % 1000 == 0 && done < seeds) {
+      Console.say(done + " of " + seeds + " seeds");
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.countersign.deploy.cli.internal.lab;
+
+import io.countersign.deploy.cli.internal.spi.CommandProvider;
+import java.util.List;
+
+/** Adds {@code bench} and {@code drill} to the command line. */
+public final class LabCommands implements CommandProvider {
+  @Override
+  public String heading() {
+    return "Measure and test";
+  }
+
+  @Override
+  public List<Class<?>> commands() {
+    return List.of(BenchCommand.class, DrillCommands.class);
+  }
+}

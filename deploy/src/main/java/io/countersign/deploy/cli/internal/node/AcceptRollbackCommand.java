@@ -1,0 +1,125 @@
+package io.countersign.deploy.cli.internal.node;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.node.LogOwners;
+import io.countersign.protocol.log.FileLogStore;
+import io.countersign.protocol.log.LogDamaged;
+import io.countersign.protocol.log.LogInUse;
+import io.countersign.protocol.log.LogOwner;
+import io.countersign.protocol.log.Rollback;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign node accept-rollback}: the way on for a node restored from an old copy. */
+@Command(
+    name = "accept-rollback",
+    description = {
+      "Let a node run again that halted because its folder is an older copy.",
+      "The lost log entries stay lost. The decision is recorded in the node's log.",
+      "Example: countersign node accept-rollback amber --reason 'disk failed, backup of 3 May'",
+      "Exit codes: 0 accepted or nothing to accept, 1 usage or local error, 6 damaged log."
+    },
+    mixinStandardHelpOptions = true)
+final class AcceptRollbackCommand implements Callable<Integer> {
+  private static final int MAX_REASON = 1000;
+
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "A node of the local ring.")
+  private String name = "";
+
+  @Option(
+      names = "--conf",
+      paramLabel = "FILE",
+      description = "The node's configuration, instead of NAME.")
+  private @Nullable Path conf;
+
+  @Option(
+      names = "--reason",
+      required = true,
+      paramLabel = "TEXT",
+      description = "Why the newest folder cannot be put back; auditors will read it.")
+  private String reason = "";
+
+  @Override
+  public Integer call() throws IOException {
+    if (name.isEmpty() == (conf == null)) {
+      throw new CommandFailure(ExitCode.LOCAL, "give either the node's NAME or --conf FILE");
+    }
+    if (reason.isBlank() || reason.length() > MAX_REASON) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "give --reason a text of 1 to " + MAX_REASON + " characters");
+    }
+    NodeConfig config = NodeConfigReader.read(conf == null ? local().config() : conf);
+    boolean accepted = accept(config);
+    if (accepted && conf == null) {
+      new NodeProcess(local()).release();
+    }
+    String next = conf == null ? "it starts with the ring" : "start the node again";
+    String result =
+        accepted ? "the rollback is accepted; " + next : "its log has no rollback to accept";
+    if (options.json()) {
+      Console.json(Map.of("node", config.node(), "accepted", accepted, "result", result));
+    } else {
+      Console.say(config.node() + ": " + result);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private boolean accept(NodeConfig config) throws IOException {
+    Clock clock = Clock.systemUTC();
+    try (NodeKeys keys = NodeKeys.open(config, clock)) {
+      LogOwner owner = LogOwners.of(config.node(), keys.identity());
+      Optional<Rollback> pending = Rollback.pending(FileLogStore.open(config.log()), owner, clock);
+      if (pending.isEmpty()) {
+        return false;
+      }
+      confirmation.require(
+          List.of(
+              pending.get().cause(config.node()) + ".",
+              "The node has forgotten what it did in the lost entries, and may answer a request"
+                  + " from that time differently. Make sure that no other copy of it runs."),
+          options.isNonInteractive());
+      String user = System.getProperty("user.name");
+      return Rollback.accept(FileLogStore.open(config.log()), owner, clock, user, reason)
+          .isPresent();
+    } catch (LogInUse e) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          config.node() + " is running, so it has not halted: see countersign status");
+    } catch (LogDamaged e) {
+      throw new CommandFailure(ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private RingFolder.NodeFolder local() {
+    RingFolder ring = options.existing();
+    if (!ring.nodeNames().contains(name)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "ring " + options.ring() + " has no node '" + name + "'; it has " + ring.nodeNames());
+    }
+    return ring.node(name);
+  }
+}

@@ -1,0 +1,31 @@
+package io.countersign.deploy.cli.internal.node;
+
+import io.countersign.deploy.node.NodeMain;
+import io.countersign.protocol.engine.internal.NativeFolder;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs one node in this process. It does not load picocli. */
+public final class NodeRunner {
+  private static final int PARENT_GONE = 75;
+
+  private NodeRunner() {}
+
+  /**
+   * Runs the node until it stops, and returns its exit code.
+   *
+   * @param parent id of a process whose exit halts this one, or 0 for none
+   */
+  public static int run(Path conf, long parent) {
+    if (parent > 0) {
+      CompletableFuture<Void> unused =
+          ProcessHandle.of(parent)
+              .map(ProcessHandle::onExit)
+              .orElse(CompletableFuture.completedFuture(null))
+              .thenRun(() -> Runtime.getRuntime().halt(PARENT_GONE));
+    }
+    NativeFolder.choose(conf.toAbsolutePath().resolveSibling(""));
+    return NodeMain.run(conf, Clock.systemUTC());
+  }
+}

@@ -1,0 +1,110 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.agent.Card;
+import io.countersign.agent.CardException;
+import io.countersign.agent.PinFile;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.Ring;
+import java.io.Console;
+import java.nio.file.Path;
+import java.util.Arrays;
+import picocli.CommandLine.Option;
+
+/**
+ * A person's software card, and who he is. Secrets: the PIN is read from its file, or typed, and
+ * wiped.
+ */
+public final class CardOptions {
+  private static final String SUFFIX = ".p12";
+
+  @Option(
+      names = "--card",
+      paramLabel = "FILE",
+      defaultValue = "${env:COUNTERSIGN_CARD}",
+      description = "Your card, PKCS#12 (or $COUNTERSIGN_CARD).")
+  private Path card = Path.of("");
+
+  @Option(
+      names = "--pin-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:COUNTERSIGN_PIN_FILE}",
+      description = "File of its PIN (or $COUNTERSIGN_PIN_FILE; without either you are asked).")
+  private Path pinFile = Path.of("");
+
+  @Option(
+      names = "--agent",
+      paramLabel = "NAME",
+      description = "Name of the agent (default: that of the card's file without .p12).")
+  private String agent = "";
+
+  public boolean isGiven() {
+    return !isNone(card);
+  }
+
+  /** Picocli puts null where neither the option nor the variable is there. */
+  private static boolean isNone(Path path) {
+    return path == null || path.toString().isEmpty();
+  }
+
+  /**
+   * The card, which the caller closes.
+   *
+   * @param options whether the PIN may be asked for
+   * @throws CommandFailure if it cannot be opened, or the ring's record has another card of him
+   */
+  public Card open(Ring ring, RingOptions options) {
+    if (!isGiven()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "this needs your card: name it with --card FILE or $COUNTERSIGN_CARD");
+    }
+    String file = card.getFileName().toString();
+    String name =
+        !agent.isEmpty() || !file.endsWith(SUFFIX)
+            ? agent
+            : file.substring(0, file.length() - SUFFIX.length());
+    Ring.Agent known =
+        ring.agent(name)
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.REFUSED,
+                        "ring "
+                            + ring.name()
+                            + " has no agent '"
+                            + name
+                            + "': name him with --agent"));
+    try {
+      char[] pin = isNone(pinFile) ? typed(name, options) : PinFile.read(pinFile);
+      try {
+        Card opened = Card.open(card, name, pin);
+        if (!opened.serial().equals(known.serial())) {
+          opened.close();
+          throw new CommandFailure(
+              ExitCode.REFUSED, "this is not the card of " + name + " in the ring's record");
+        }
+        return opened;
+      } finally {
+        Arrays.fill(pin, '\0');
+      }
+    } catch (CardException e) {
+      throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** From release 22 of Java on there is a console without a terminal, too: its input ends. */
+  @SuppressWarnings("SystemConsoleNull")
+  private static char[] typed(String name, RingOptions options) {
+    Console terminal = System.console();
+    char[] pin =
+        options.isNonInteractive() || terminal == null
+            ? null
+            : terminal.readPassword("PIN of the card of %s: ", name);
+    if (pin == null) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "the PIN is missing: name its file with --pin-file FILE or $COUNTERSIGN_PIN_FILE");
+    }
+    return pin;
+  }
+}

@@ -1,0 +1,28 @@
+package io.countersign.deploy.cli.internal.options;
+
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** Where a ring is made whose name stands in a file, and how a command answers. */
+public final class HomeOptions {
+  @Option(
+      names = "--home",
+      paramLabel = "DIR",
+      description = "Where rings are kept (default: $COUNTERSIGN_HOME, or ~/.countersign).")
+  private Path home = Path.of("");
+
+  @Option(
+      names = "--format",
+      paramLabel = "text|json",
+      defaultValue = "text",
+      description = "Form of the result on standard output (default: text).")
+  private RingOptions.Format format = RingOptions.Format.text;
+
+  public Path home() {
+    return RingOptions.home(home);
+  }
+
+  public boolean json() {
+    return format == RingOptions.Format.json;
+  }
+}

@@ -1,0 +1,106 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Name;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** Which ring a command is about, and how it answers. */
+public final class RingOptions {
+  public static final String DEFAULT_RING = "local";
+
+  @Option(
+      names = "--home",
+      paramLabel = "DIR",
+      description = "Where rings are kept (default: $COUNTERSIGN_HOME, or ~/.countersign).")
+  private Path home = Path.of("");
+
+  @Option(
+      names = "--ring",
+      paramLabel = "NAME",
+      defaultValue = "${env:COUNTERSIGN_RING:-" + DEFAULT_RING + "}",
+      description = "Name of the ring (default: $COUNTERSIGN_RING, or local).")
+  private String ring = DEFAULT_RING;
+
+  @Option(
+      names = "--format",
+      paramLabel = "text|json",
+      defaultValue = "text",
+      description = "Form of the result on standard output (default: text).")
+  private Format format = Format.text;
+
+  @Option(names = "--non-interactive", description = "Never ask anything: refuse instead.")
+  private boolean nonInteractive;
+
+  /** Forms of a result. */
+  @SuppressWarnings("checkstyle:ConstantName")
+  public enum Format {
+    text,
+    json
+  }
+
+  public String ring() {
+    if (!Name.isValid(ring)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a ring's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(ring) + "'");
+    }
+    return ring;
+  }
+
+  /** What was given, which some commands take for more than a name. */
+  public String ringWord() {
+    return ring;
+  }
+
+  public boolean isNonInteractive() {
+    return nonInteractive;
+  }
+
+  public boolean json() {
+    return format == Format.json;
+  }
+
+  public Path home() {
+    return home(home);
+  }
+
+  /** The folder that was given, else what the environment says. */
+  public static Path home(Path given) {
+    if (!given.toString().isEmpty()) {
+      return given.toAbsolutePath().normalize();
+    }
+    String set = System.getenv("COUNTERSIGN_HOME");
+    Path chosen =
+        set == null || set.isBlank()
+            ? Path.of(System.getProperty("user.home"), ".countersign")
+            : Path.of(set);
+    return chosen.toAbsolutePath().normalize();
+  }
+
+  public RingFolder folder() {
+    return RingFolder.of(home(), ring());
+  }
+
+  /** The folder of a ring that must be there. */
+  public RingFolder existing() {
+    RingFolder folder = folder();
+    if (!folder.exists() && !folder.hasRequester()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "there is no ring "
+              + ring()
+              + " in "
+              + home()
+              + ": make and start it with countersign up");
+    }
+    return folder;
+  }
+
+  @Override
+  public String toString() {
+    return "RingOptions[" + ring + ", nonInteractive=" + nonInteractive + "]";
+  }
+}

@@ -1,0 +1,52 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Which ring somebody trusts, for commands that need none: what {@code --ring} says is the SHA-256
+ * of its record number 0, a ring that is kept on this machine, or a file with that record.
+ */
+public final class RingPin {
+  private static final Pattern HASH = Pattern.compile("[0-9a-fA-F]{64}");
+
+  private RingPin() {}
+
+  /**
+   * @throws CommandFailure if it is none of the three
+   */
+  public static Octets of(RingOptions options) throws IOException {
+    String word = options.ringWord();
+    if (HASH.matcher(word).matches()) {
+      return Octets.ofHex(word.toLowerCase(Locale.ROOT));
+    }
+    if (Name.isValid(word) && options.folder().hasRequester()) {
+      return NodeConfigReader.readClient(options.folder().clientConfig()).recordPin();
+    }
+    Path file = Path.of(word);
+    // A file that came with the evidence must not be taken because it has the ring's name.
+    if (Name.isValid(word) || !Files.isRegularFile(file)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "which ring is trusted? --ring takes the SHA-256 of its record number 0 (sha256 in every"
+              + " node.conf), the file ring.jws with that record, or the name of a ring kept here;"
+              + " got '"
+              + Name.printable(word)
+              + "'"
+              + (Name.isValid(word) ? ", of which no requester is here" : ""));
+    }
+    String text = TextFile.line(file, Jws.MAX_CHARS);
+    return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
+  }
+}

@@ -1,0 +1,18 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.local.Compilers;
+import picocli.CommandLine.Option;
+
+/** How the nodes of a local ring are compiled. */
+final class CompilerOptions {
+  @Option(
+      names = "--compilers",
+      paramLabel = "HOW",
+      description =
+          "Java's compilers in the nodes: quick (default); brief starts soonest; both starts later and costs least after some ten thousand signatures.")
+  private Compilers compilers = Compilers.quick;
+
+  Compilers compilers() {
+    return compilers;
+  }
+}

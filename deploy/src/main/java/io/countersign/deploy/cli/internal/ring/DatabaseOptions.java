@@ -1,0 +1,73 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.SharedDatabase;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The coordinators of a new local ring, and the database that several of them share. */
+final class DatabaseOptions {
+  static final String URL = "--database-url";
+  private static final String PASSWORD = "--database-password-file";
+  private static final String HOW =
+      URL + " jdbc:postgresql://HOST:5432/NAME, --database-user and " + PASSWORD;
+
+  @Option(
+      names = "--coordinators",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = {
+        "Coordinators: 1, with a journal of its own, or 3 to 9, of which any minority may be lost;",
+        "those share a PostgreSQL database (default: 1)."
+      })
+  private int coordinators;
+
+  @Option(names = URL, paramLabel = "URL", description = "The database, for JDBC.")
+  private @Nullable String url;
+
+  @Option(
+      names = "--database-user",
+      paramLabel = "NAME",
+      defaultValue = "countersign",
+      description = "Who uses it (default: countersign).")
+  private String user = "countersign";
+
+  @Option(
+      names = PASSWORD,
+      paramLabel = "FILE",
+      description = "File whose first line is the user's password.")
+  private @Nullable Path password;
+
+  /**
+   * How many there shall be.
+   *
+   * @throws CommandFailure if they lack what they need
+   */
+  int coordinators() {
+    if (coordinators > 1 && (url == null || password == null)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "several coordinators share a PostgreSQL database: add " + HOW);
+    }
+    return coordinators;
+  }
+
+  /** Gives the ring's coordinators the database, if one is named. */
+  void giveTo(RingFolder ring) throws IOException {
+    String where = url;
+    Path secret = password;
+    if (where == null || secret == null) {
+      if (where != null || secret != null) {
+        throw new CommandFailure(ExitCode.LOCAL, "a database needs " + HOW);
+      }
+      return;
+    }
+    if (!new SharedDatabase(where, user, secret).giveTo(ring)) {
+      Console.say("the ring's coordinators have a database: " + URL + " is ignored");
+    }
+  }
+}

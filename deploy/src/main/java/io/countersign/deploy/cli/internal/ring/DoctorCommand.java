@@ -1,0 +1,88 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.deploy.doctor.RingCheck;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign doctor}. */
+@Command(
+    name = "doctor",
+    description = {
+      "Look at a ring's nodes on this machine, running or not, and at what the ring answers; say"
+          + " what",
+      "is wrong and what to do. Changes nothing.",
+      "Exit codes: 0 all is good, 1 something on this machine is wrong, 2 only what answers from",
+      "elsewhere is."
+    },
+    mixinStandardHelpOptions = true)
+public final class DoctorCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Option(names = "--all", description = "Show also what is good.")
+  private boolean all;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Diagnosis found = new RingCheck(options.folder(), Clock.systemUTC()).examine();
+    if (options.json()) {
+      Console.json(found);
+    } else {
+      lines(found, all).forEach(Console::print);
+    }
+    return exit(found.verdict()).code();
+  }
+
+  private static ExitCode exit(Verdict worst) {
+    return switch (worst) {
+      case GOOD, NOTE -> ExitCode.DONE;
+      case AWAY -> ExitCode.REMOTE;
+      case WRONG -> ExitCode.LOCAL;
+    };
+  }
+
+  /** A line for each thing, those inside it below; what is good in one word. */
+  static List<String> lines(Diagnosis found, boolean all) {
+    List<String> lines = new ArrayList<>();
+    add(lines, found, "", all);
+    return lines;
+  }
+
+  private static void add(List<String> lines, Diagnosis one, String indent, boolean all) {
+    String text = one.text().isEmpty() ? word(one) : one.text();
+    String mark = one.parts().isEmpty() ? sign(one.verdict()) + " " : "";
+    lines.add(indent + mark + one.subject() + ": " + text);
+    for (Diagnosis part : one.parts()) {
+      if (all || part.verdict() != Verdict.GOOD || indent.isEmpty()) {
+        add(lines, part, indent + "  ", all);
+      }
+    }
+  }
+
+  private static String word(Diagnosis group) {
+    long wrong = group.leaves().filter(leaf -> leaf.verdict() == Verdict.WRONG).count();
+    long away = group.leaves().filter(leaf -> leaf.verdict() == Verdict.AWAY).count();
+    if (wrong > 0) {
+      return wrong + " to mend here";
+    }
+    return away > 0 ? away + " to mend elsewhere" : "good";
+  }
+
+  private static String sign(Verdict verdict) {
+    return switch (verdict) {
+      case GOOD -> "+";
+      case NOTE -> "-";
+      case AWAY -> "?";
+      case WRONG -> "!";
+    };
+  }
+}

@@ -1,0 +1,130 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What a new local ring shall be. */
+public final class NewRingOptions {
+  private static final String ON = "on";
+  private static final String OFF = "off";
+
+  @Option(
+      names = "--bits",
+      paramLabel = "2048|3072|4096",
+      defaultValue = "3072",
+      description = "Bits of the keys' modulus (default: 3072).")
+  private int bits;
+
+  @Option(
+      names = "--threshold",
+      paramLabel = "T",
+      defaultValue = "3",
+      description = "Devices needed for a signature (default: 3).")
+  private int threshold;
+
+  @Option(
+      names = "--devices",
+      paramLabel = "N",
+      defaultValue = "5",
+      description = "Devices, at most 16 (default: 5).")
+  private int devices;
+
+  @Option(
+      names = "--heartbeat-sources",
+      paramLabel = "M",
+      defaultValue = "3",
+      description = {
+        "Heartbeat sources, at most 9, of which every device must hear a majority (default: 3).",
+        "0 makes devices without a guard: their shares are open whatever they hear."
+      })
+  private int sources;
+
+  @Option(
+      names = "--satellites",
+      paramLabel = "M",
+      defaultValue = "0",
+      description = {
+        "Satellites, at most 9, of which a majority must say that a device may go on; they come",
+        "beside heartbeat sources (default: 0)."
+      })
+  private int satellites;
+
+  @Option(
+      names = "--disarm-after",
+      paramLabel = "DURATION",
+      defaultValue = "30s",
+      converter = DurationConverter.Millis.class,
+      description =
+          "Silence after which a device signs nothing (default: 30s; a bare number is milliseconds).")
+  private Duration disarmAfter = Duration.ZERO;
+
+  @Option(
+      names = "--erase-after",
+      paramLabel = "DURATION|never",
+      defaultValue = "never",
+      converter = DurationConverter.EraseAfter.class,
+      description =
+          "Silence after which a running device destroys its shares for good, such as 3d (default: never; a bare number is milliseconds).")
+  private Duration eraseAfter = HeartbeatPolicy.NEVER;
+
+  @Option(
+      names = "--split",
+      paramLabel = "on|off",
+      defaultValue = OFF,
+      description = {
+        "on: each device's message server is a process of its own, and the device listens to",
+        "nobody else (default: off, one process)."
+      })
+  private String split = OFF;
+
+  @Mixin private DatabaseOptions database = new DatabaseOptions();
+
+  /** What several coordinators need. */
+  DatabaseOptions database() {
+    return database;
+  }
+
+  public RingPlan plan(String ring) {
+    return new RingPlan(
+        ring,
+        bits,
+        new Threshold(threshold, devices),
+        new RingPlan.Guarding(
+            sources,
+            satellites,
+            Duration.ofMillis(Math.max(100, Math.min(1000, disarmAfter.toMillis() / 10))),
+            disarmAfter,
+            eraseAfter),
+        isSplit(),
+        database.coordinators());
+  }
+
+  private boolean isSplit() {
+    return switch (split) {
+      case ON -> true;
+      case OFF -> false;
+      default ->
+          throw new CommandFailure(
+              ExitCode.LOCAL, "--split must be on or off, got '" + split + "'");
+    };
+  }
+
+  /** What is said of a ring whose devices nobody guards; empty for any other. */
+  public static Optional<String> unguarded(Ring ring) {
+    return ring.record().guards().isEmpty()
+        ? Optional.of(
+            "the devices of ring "
+                + ring.name()
+                + " have NO GUARD (--heartbeat-sources 0): their shares are open whatever happens")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,42 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The answer of {@code status} on a machine that hosts nodes of a ring but no requester. */
+final class NodeHost {
+  private NodeHost() {}
+
+  /**
+   * Returns the folder if it has a requester.
+   *
+   * @throws CommandFailure saying which nodes run here, if it has only nodes
+   */
+  static RingFolder requireRequester(RingFolder folder) {
+    if (folder.hasRequester() || folder.nodeNames().isEmpty()) {
+      return folder;
+    }
+    List<String> states = new ArrayList<>();
+    for (String name : folder.nodeNames()) {
+      states.add(name + " " + state(new NodeProcess(folder.node(name))));
+    }
+    throw new CommandFailure(
+        ExitCode.LOCAL,
+        "on this machine %s. Only a requester can ask the ring for its status, and %s is missing:"
+                .formatted(String.join(", ", states), folder.clientConfig())
+            + " run this where a requester is, or run 'countersign doctor' here");
+  }
+
+  private static String state(NodeProcess node) {
+    try {
+      return node.find().map(process -> "runs as " + process.pid()).orElse("does not run");
+    } catch (IOException e) {
+      return "cannot be looked at (" + e.getMessage() + ")";
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.ceremony.RingMaking;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.RingPlan;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.time.Clock;
+
+/** Makes the local ring that a command wants. */
+final class RingCreation {
+  private final RingOptions options;
+  private final NewRingOptions shape;
+  private final ImportOptions existing;
+
+  RingCreation(RingOptions options, NewRingOptions shape, ImportOptions existing) {
+    this.options = options;
+    this.shape = shape;
+    this.existing = existing;
+  }
+
+  /**
+   * Makes it.
+   *
+   * @throws FileAlreadyExistsException if there is one of its name
+   */
+  void run() throws IOException, InterruptedException {
+    RingPlan plan = shape.plan(options.ring());
+    try {
+      RingFolder made =
+          new RingMaking(options.home(), Console::say, Clock.systemUTC())
+              .make(plan, existing.main(plan));
+      shape.database().giveTo(made);
+    } finally {
+      existing.forget();
+    }
+  }
+
+  /**
+   * The same, unless the ring is there or another process makes it now.
+   *
+   * @return whether it was made here
+   */
+  boolean runIfMissing() throws IOException, InterruptedException {
+    RingFolder ring = options.folder();
+    if (!ring.exists()) {
+      try {
+        run();
+        return true;
+      } catch (FileAlreadyExistsException e) {
+        if (!ring.exists()) {
+          throw e;
+        }
+      }
+    }
+    existing.refuseFor(options.ring());
+    shape.database().giveTo(ring);
+    return false;
+  }
+}

@@ -1,0 +1,68 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code countersign status}. */
+@Command(
+    name = "status",
+    description = {
+      "Show devices, agents, keys and requests by name.",
+      "Exit codes: 0 shown, 1 local error, 2 the coordinator is not reached."
+    },
+    mixinStandardHelpOptions = true)
+public final class StatusCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    RingFolder folder = NodeHost.requireRequester(options.existing());
+    try (Session session = Session.open(folder)) {
+      StatusView status = session.api().status();
+      if (options.json()) {
+        Console.json(status);
+      } else {
+        StatusText.lines(status).forEach(Console::print);
+        if (session.config().coordinators().size() > 1) {
+          Console.print("coordinators");
+          session
+              .api()
+              .coordinators()
+              .forEach((name, state) -> Console.print("  %-14s %s".formatted(name, state)));
+        }
+      }
+      Consumer<String> out = options.json() ? Console::say : Console::print;
+      if (session.ring().sequence() < status.record()) {
+        fetchRecords(session);
+      }
+      ErasingNotice.lines(session.ring(), folder).forEach(out);
+      ExpiryNotice.print(session, folder);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  /** Another requester may have turned erasing on or off. */
+  private static void fetchRecords(Session session) throws InterruptedException {
+    try {
+      RecordSync.fetch(session);
+    } catch (ApiException | EvidenceException | IOException e) {
+      Console.say(
+          "cannot tell whether erasing was changed after record %d (%s): run countersign admin record"
+              .formatted(session.ring().sequence(), e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.LocalRing;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.SupervisionException;
+import io.countersign.protocol.engine.FastPrimitives;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign up}. */
+@Command(
+    name = "up",
+    description = {
+      "Make the local ring if there is none, and start all of it in the background. Its devices",
+      "sign only while they hear two of its three heartbeat sources.",
+      "Doing it again is harmless. Example: countersign up && countersign sign FILE",
+      "A node that ends with a code that a restart does not mend is given up and named; after",
+      "'countersign node start NAME', or down and up, it is tried again.",
+      "Exit codes: 0 all is up, 1 local error, 2 a node was given up, or not all came up in time",
+      "(the others go on starting)."
+    },
+    mixinStandardHelpOptions = true)
+public final class UpCommand implements Callable<Integer> {
+  /** The options of {@link NewRingOptions}. */
+  private static final List<String> SHAPE =
+      List.of(
+          "--bits",
+          "--threshold",
+          "--devices",
+          "--heartbeat-sources",
+          "--satellites",
+          "--disarm-after",
+          "--erase-after",
+          "--split",
+          "--coordinators");
+
+  @SuppressWarnings("NullAway.Init") // Picocli sets it before anything runs.
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec;
+
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private NewRingOptions shape = new NewRingOptions();
+  @Mixin private ImportOptions existing = new ImportOptions();
+
+  @Mixin private CompilerOptions compiling = new CompilerOptions();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "3m",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait until all is up (default: 3m; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    FastPrimitives.install();
+    RingFolder ring = options.folder();
+    if (!new RingCreation(options, shape, existing).runIfMissing()) {
+      ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
+    }
+    LocalRing local = new LocalRing(ring);
+    boolean started = start(local);
+    Console.say(
+        started
+            ? "starting " + ring.nodeNames().size() + " nodes of ring " + options.ring()
+            : "ring " + options.ring() + " is running already");
+    if (!started && spec.commandLine().getParseResult().hasMatchedOption("--compilers")) {
+      Console.say("--compilers is only for a ring that is started: countersign down, then again");
+    }
+    try (Session session = Session.open(ring)) {
+      NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
+      ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
+      ExpiryNotice.print(session, ring);
+      Readiness readiness = new Readiness(session.api(), Console::say);
+      StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
+      if (options.json()) {
+        Console.json(status);
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  /** Says which options do nothing: what a ring is was settled when it was made. */
+  static Optional<String> ignored(String ring, CommandLine.ParseResult parsed) {
+    List<String> ignored = SHAPE.stream().filter(parsed::hasMatchedOption).toList();
+    if (ignored.isEmpty()) {
+      return Optional.empty();
+    }
+    String are = ignored.size() == 1 ? " is" : " are";
+    boolean ofGuards = ignored.contains("--disarm-after") || ignored.contains("--erase-after");
+    return Optional.of(
+        "ring "
+            + ring
+            + " exists: "
+            + String.join(", ", ignored)
+            + are
+            + " only for a new ring"
+            + (ofGuards ? "; 'countersign admin guard' changes the guards of this one" : ""));
+  }
+
+  private boolean start(LocalRing local) throws IOException, InterruptedException {
+    try {
+      return local.startSupervisor(options.home(), options.ring(), compiling.compilers());
+    } catch (SupervisionException e) {
+      throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.countersign.deploy.cli.internal.session;
+
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.protocol.evidence.Ring;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * A terminal's update of its copy of the ring's records from the coordinator. Each record is
+ * checked against the admin key, so the coordinator need not be trusted.
+ */
+public final class RecordSync {
+  private RecordSync() {}
+
+  /**
+   * Stores and applies the records that the coordinator has and this terminal has not.
+   *
+   * @throws IOException if one cannot be stored
+   */
+  public static void fetch(Session session) throws IOException, InterruptedException {
+    for (Optional<Ring.Next> next = next(session); next.isPresent(); next = next(session)) {
+      session.keys().records().keep(next.get());
+      session.ring().take(next.get());
+    }
+  }
+
+  /**
+   * As {@link #fetch}, before a command that judges a request by the ring's record. A record that
+   * cannot be stored still counts for this command, and an unreachable coordinator is left for the
+   * command itself to report or wait for.
+   */
+  public static void refresh(Session session) throws InterruptedException {
+    try {
+      for (Optional<Ring.Next> next = next(session); next.isPresent(); next = next(session)) {
+        keepIfPossible(session, next.get());
+        session.ring().take(next.get());
+      }
+    } catch (ApiException e) {
+      if (!e.transientFailure()) {
+        throw e;
+      }
+    }
+  }
+
+  private static Optional<Ring.Next> next(Session session) throws InterruptedException {
+    Ring ring = session.ring();
+    long wanted = ring.sequence() + 1;
+    Optional<String> text = session.api().record(wanted);
+    // The connection fetches records by itself when the coordinator has a new certificate.
+    return ring.sequence() >= wanted ? next(session) : text.map(ring::next);
+  }
+
+  private static void keepIfPossible(Session session, Ring.Next next) {
+    try {
+      session.keys().records().keep(next);
+    } catch (IOException e) {
+      Console.say(
+          "record %s of the ring cannot be stored and will be fetched again next time: %s"
+              .formatted(next.sequence(), e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RequestIds;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign cancel}. */
+@Command(
+    name = "cancel",
+    description = {
+      "Cancel a pending request of this requester: nobody is asked any more.",
+      "Example: countersign cancel REQUEST",
+      "Exit codes: 0 it will not be signed, 1 local error, 2 not reached or no such request, 3 it is",
+      "signed already."
+    },
+    mixinStandardHelpOptions = true)
+public final class CancelCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  private String request = "";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    String digits = RequestIds.digits(request);
+    try (Session session = Session.open(options.existing())) {
+      RequestView view = session.api().cancel(RequestIds.resolve(digits, session.api()));
+      if (options.json()) {
+        Console.json(view);
+      } else {
+        Console.print(view.id() + " " + view.state() + ": " + view.reason());
+      }
+      boolean signed = view.state().equals(RequestView.SIGNED);
+      return (signed ? ExitCode.REFUSED : ExitCode.DONE).code();
+    }
+  }
+}

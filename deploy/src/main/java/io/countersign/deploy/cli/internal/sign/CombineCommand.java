@@ -1,0 +1,103 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.file.DocumentSource;
+import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.RingPin;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.Document;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code countersign combine}: the coordinator's work, done by whoever received the bundle (M17).
+ */
+@Command(
+    name = "combine",
+    description = {
+      "Make the signature of a file from a bundle of partial signatures, offline and with no"
+          + " secret.",
+      "Checks all that verify --evidence checks, then writes FILE.sig. A bundle comes from",
+      "countersign sign FILE --combine later --output BUNDLE; any evidence file is one too.",
+      "Example: countersign combine release.bundle release.jar",
+      "Exit codes: 0 made, 1 local error, 6 the bundle was altered or a value in it is wrong,",
+      "12 it is incomplete, 13 something in it had expired or was revoked."
+    },
+    mixinStandardHelpOptions = true)
+public final class CombineCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // Picocli sets it before anything runs.
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec;
+
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Parameters(index = "0", paramLabel = "BUNDLE", description = "The partial signatures.")
+  private Path bundle = Path.of("");
+
+  @Parameters(index = "1", paramLabel = "FILE", description = "The document.")
+  private String file = "";
+
+  @Option(names = "--force", description = "Replace a differing signature file.")
+  private boolean force;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "OUT",
+      description = "Where to write the signature (default: FILE.sig; '-' is standard output).")
+  private String output = "";
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    DocumentSource source = new DocumentSource(file);
+    EvidenceFile given = EvidenceFiles.read(bundle);
+    boolean trusted =
+        spec.commandLine().getParseResult().hasMatchedOption("--ring")
+            || System.getenv("COUNTERSIGN_RING") != null;
+    Octets pin =
+        trusted
+            ? RingPin.of(options)
+            : EvidenceFiles.checked(() -> EvidenceCheck.claimedRing(given));
+    OutputFile target =
+        OutputFile.of(
+                output.isEmpty() ? source.defaultOutput() : output,
+                OutputFile.Existing.forced(force),
+                CommandInputs.of(options, bundle, source.path()))
+            .apartFromJson(options.json());
+    Document document = EvidenceFiles.document(file);
+    Findings found =
+        EvidenceFiles.checked(
+            () -> EvidenceCheck.combine(given, pin, EvidenceFiles.subject(document)));
+    target.write(found.signature().octets());
+    EvidenceFiles.lines(found).forEach(Console::say);
+    if (!trusted) {
+      Console.say(
+          "no --ring was given: whether that is the right ring and key, only verify with the public"
+              + " key that you trust can tell");
+    }
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", ExitCode.DONE.code());
+      result.put("signature", target.toString());
+      result.put("evidence", EvidenceView.of(found));
+      Console.json(result);
+    } else if (!target.isStandardOutput()) {
+      Console.print(target.toString());
+    }
+    return ExitCode.DONE.code();
+  }
+}

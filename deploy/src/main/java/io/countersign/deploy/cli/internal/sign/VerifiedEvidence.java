@@ -1,0 +1,41 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.Octets;
+
+/**
+ * The evidence of a signed request, fetched from the coordinator and checked against the pinned
+ * ring. It is also the bundle of {@code sign --combine later}.
+ *
+ * @param file the bytes to store
+ */
+record VerifiedEvidence(Octets file, Findings findings) {
+  /**
+   * Fetches and checks it.
+   *
+   * @param id the whole id of the request
+   * @param signature as the coordinator released it
+   * @throws CommandFailure if it does not show that this signature was made for this request
+   */
+  static VerifiedEvidence fetch(Session session, String id, Subject document, Octets signature)
+      throws InterruptedException {
+    byte[] bytes = session.api().evidence(id);
+    Findings found =
+        EvidenceFiles.checked(
+            () ->
+                EvidenceCheck.combine(
+                    EvidenceFile.parse(bytes), session.ring().genesis(), document));
+    if (!found.signature().octets().equals(signature) || !found.requestId().hex().equals(id)) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY, "the coordinator's evidence is of another signature or request");
+    }
+    return new VerifiedEvidence(Octets.of(bytes), found);
+  }
+}

@@ -1,0 +1,156 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.DocumentSource;
+import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.deploy.cli.internal.file.SignatureInput;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.RingPin;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.Requests;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign verify}: offline, against a public key alone or with all evidence. */
+@Command(
+    name = "verify",
+    description = {
+      "Verify a signature file offline. Finds scheme and hash by itself.",
+      "Example: countersign verify release.jar release.jar.sig --public-key release.jar.public.pem",
+      "With --evidence it checks as well who asked, who approved and which devices signed, and"
+          + " says",
+      "so; --ring says which ring is trusted: the SHA-256 of its record number 0, or a file with"
+          + " it.",
+      "Exit codes: 0 good, 1 local error, 6 the evidence was altered or is of something else,",
+      "10 bad signature, 11 made with another key, 12 evidence incomplete, 13 expired or revoked"
+          + " then."
+    },
+    mixinStandardHelpOptions = true)
+public final class VerifyCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The document; '-' is standard input.")
+  private String file = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "SIGNATURE",
+      description = "Its signature: raw, base64 or hex.")
+  private Path signatureFile = Path.of("");
+
+  @Option(
+      names = "--public-key",
+      paramLabel = "PEM",
+      description = "The public key or a certificate: PEM, DER, OpenSSH or JWK.")
+  private Path publicKey = Path.of("");
+
+  @Option(
+      names = "--evidence",
+      paramLabel = "EVIDENCE",
+      description = "The evidence file; the key is the ring's then (see --ring).")
+  private Path evidence = Path.of("");
+
+  @Override
+  public Integer call() throws IOException {
+    boolean proven = !evidence.toString().isEmpty();
+    if (proven != publicKey.toString().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "give either --public-key PEM or --evidence EVIDENCE with --ring");
+    }
+    return proven ? withEvidence() : withKey();
+  }
+
+  private int withEvidence() throws IOException {
+    Octets pin = RingPin.of(options);
+    Subject document = EvidenceFiles.subject(EvidenceFiles.document(file));
+    try {
+      Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
+      EvidenceFile given = EvidenceFiles.read(evidence);
+      Findings found =
+          EvidenceFiles.checked(() -> EvidenceCheck.verify(given, pin, document, signature));
+      return report(
+          ExitCode.DONE, "good " + found.request().alg() + " signature", Optional.of(found));
+    } catch (CommandFailure refused) {
+      return reported(refused);
+    }
+  }
+
+  private int withKey() throws IOException {
+    RSAPublicKey key = PublicKeyFile.read(publicKey);
+    int size = (key.getModulus().bitLength() + 7) / 8;
+    try (InputStream document =
+        file.equals("-") ? System.in : Files.newInputStream(DocumentSource.filePath(file))) {
+      Octets bytes = SignatureInput.read(signatureFile, length -> length == size);
+      if (bytes.length() != size) {
+        return report(
+            ExitCode.WRONG_KEY,
+            "the signature has %d bytes, one of this key has %d: it was made with another key, or cut"
+                .formatted(bytes.length(), size));
+      }
+      PlainSignature signature = new PlainSignature(key, bytes.toByteArray());
+      Optional<String> algorithm = signature.verify(document);
+      return algorithm.isPresent()
+          ? report(ExitCode.DONE, "good " + algorithm.get() + " signature")
+          : report(ExitCode.BAD_SIGNATURE, "bad signature: " + whyBad(signature));
+    } catch (CommandFailure refused) {
+      return reported(refused);
+    }
+  }
+
+  private static String whyBad(PlainSignature signature) throws IOException {
+    return signature
+        .brokenHash()
+        .map(hash -> "this key made it with " + hash + ", which is not accepted: ask for SHA-256")
+        .orElse("the document or the signature was changed, or another key made it");
+  }
+
+  /** A verdict is a result; a local error is not. */
+  private int reported(CommandFailure refused) {
+    if (refused.exit() == ExitCode.LOCAL) {
+      throw refused;
+    }
+    return report(refused.exit(), String.valueOf(refused.getMessage()));
+  }
+
+  private int report(ExitCode exit, String sentence) {
+    return report(exit, sentence, Optional.empty());
+  }
+
+  private int report(ExitCode exit, String sentence, Optional<Findings> found) {
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", exit.code());
+      result.put("good", exit == ExitCode.DONE);
+      result.put("detail", sentence);
+      found.ifPresent(all -> result.put("evidence", EvidenceView.of(all)));
+      Console.json(result);
+    } else {
+      Console.print(
+          Requests.printable(file.replace('/', '\u2215')).replace('\u2215', '/') + ": " + sentence);
+      found.map(EvidenceFiles::lines).orElse(List.of()).forEach(line -> Console.print("  " + line));
+    }
+    return exit.code();
+  }
+}

@@ -1,0 +1,71 @@
+package io.countersign.deploy.cli.internal.terminal;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The {@code --yes} option and the question before a step that cannot be undone. Only a person at a
+ * terminal is asked: a script, with no terminal or with {@code --non-interactive}, goes ahead.
+ */
+public final class Confirmation {
+  /** A terminal that can be asked a question. */
+  interface Terminal {
+    /** Returns the typed line, or null at the end of input. */
+    @Nullable String ask(String question);
+  }
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Do not ask for confirmation (only a terminal is asked).")
+  private boolean yes;
+
+  private final Optional<Terminal> terminal;
+
+  public Confirmation() {
+    this(systemTerminal());
+  }
+
+  public Confirmation(Optional<Terminal> terminal) {
+    this.terminal = terminal;
+  }
+
+  /**
+   * Shows on standard error what is about to happen, then asks whether to go on.
+   *
+   * @throws CommandFailure if the answer is not yes
+   */
+  public void require(List<String> consequences, boolean nonInteractive) {
+    consequences.forEach(Console::say);
+    if (yes || nonInteractive || terminal.isEmpty()) {
+      return;
+    }
+    String answer = terminal.get().ask("Continue? [y/N] ");
+    if (answer == null || !Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "not confirmed, so nothing was changed: answer yes, or add --yes");
+    }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // isTerminal covers the newer Java releases.
+  private static Optional<Terminal> systemTerminal() {
+    java.io.Console console = System.console();
+    return console == null || !isTerminal(console)
+        ? Optional.empty()
+        : Optional.of(question -> console.readLine("%s", question));
+  }
+
+  /** Java 22 and later may have a console without a terminal, and add a method that tells. */
+  private static boolean isTerminal(java.io.Console console) {
+    try {
+      return (Boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
+    } catch (ReflectiveOperationException e) {
+      return true;
+    }
+  }
+}

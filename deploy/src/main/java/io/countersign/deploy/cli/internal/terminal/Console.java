@@ -1,0 +1,122 @@
+package io.countersign.deploy.cli.internal.terminal;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Results to standard output, talk to standard error. Whoever wrote a text, nothing in it reaches a
+ * terminal that could forge a line or the terminal's state, octets that are a result apart.
+ */
+public final class Console {
+  private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+  private static final PrintStream ERR = new PrintStream(System.err, true, StandardCharsets.UTF_8);
+
+  private Console() {}
+
+  /** A line of talk. */
+  public static void say(String line) {
+    ERR.println(shown(line));
+  }
+
+  /** A line of the result. */
+  public static void print(String line) {
+    OUT.println(shown(line));
+  }
+
+  /** Lines may be several, and have tabs; every other control becomes a question mark. */
+  public static String shown(String text) {
+    return replaced(text, point -> "?");
+  }
+
+  private static String replaced(String text, IntFunction<String> substitute) {
+    StringBuilder clean = new StringBuilder(text.length());
+    text.codePoints()
+        .forEach(
+            point -> {
+              if (point != '\n' && point != '\t' && Name.isControl(point)) {
+                clean.append(substitute.apply(point));
+              } else {
+                clean.appendCodePoint(point);
+              }
+            });
+    return clean.toString();
+  }
+
+  /** The same value with its controls as JSON escapes them. */
+  static String escaped(String json) {
+    return replaced(
+        json,
+        point ->
+            new String(Character.toChars(point))
+                .chars()
+                .mapToObj("\\u%04x"::formatted)
+                .collect(Collectors.joining()));
+  }
+
+  /** A result for programs. */
+  public static void json(Object value) {
+    try {
+      OUT.println(escaped(Json.pretty().writeValueAsString(value)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * A result of octets.
+   *
+   * @throws CommandFailure if it could not be written whole
+   */
+  public static void bytes(byte[] bytes) {
+    OUT.write(bytes, 0, bytes.length);
+    if (writeFailed()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "the result could not be written to standard output: ask again");
+    }
+  }
+
+  /** Whether something of the result was not written: a full disk, or a reader that has ended. */
+  public static boolean writeFailed() {
+    return OUT.checkError();
+  }
+
+  /**
+   * After {@link #writeFailed}: true if the cause is a reader that has ended, as {@code head} does.
+   *
+   * <p>A PrintStream hides the error, so the write is repeated. Java gives only the error's
+   * translated text, so that is compared with the text of a pipe known to be closed.
+   */
+  public static boolean isClosedPipe() {
+    try {
+      new FileOutputStream(FileDescriptor.out).write('\n');
+      return false;
+    } catch (IOException e) {
+      return closedPipeMessage().equals(e.getMessage());
+    }
+  }
+
+  private static String closedPipeMessage() {
+    try {
+      Pipe pipe = Pipe.open();
+      pipe.source().close();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        sink.write(ByteBuffer.allocate(1));
+      }
+      return "";
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.countersign.deploy.cli.internal.terminal;
+
+import io.countersign.deploy.cli.ExitCode;
+import java.io.IOException;
+import java.io.Reader;
+
+/** Ends this process when its standard input ends: a pipe ends with whoever holds its other end. */
+public final class StdinWatcher {
+  private StdinWatcher() {}
+
+  public static void haltAtEnd(Reader input) {
+    Thread watching =
+        new Thread(
+            () -> {
+              try {
+                while (input.read() >= 0) {}
+              } catch (IOException e) {
+                Console.say("standard input failed: " + e.getMessage());
+              }
+              Runtime.getRuntime().halt(ExitCode.LOCAL.code());
+            },
+            "watch-input");
+    watching.setDaemon(true);
+    watching.start();
+  }
+}

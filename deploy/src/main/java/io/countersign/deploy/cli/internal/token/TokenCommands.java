@@ -1,0 +1,211 @@
+package io.countersign.deploy.cli.internal.token;
+
+import io.countersign.coordinator.TokenView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.time.internal.Durations;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.security.cert.CertificateEncodingException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code countersign token}: access tokens for programs that have no client certificate.
+ *
+ * <p>Secrets: a new token, on its way into its file.
+ */
+@Command(
+    name = "token",
+    description = {
+      "Give programs access to /v1 that have no client certificate, such as a monitor or a build.",
+      "A token reads what this requester may read; one that may submit hands in requests that he",
+      "signed. Coordinators take them with coordinator.tokens = on in their node.conf."
+    },
+    mixinStandardHelpOptions = true)
+public final class TokenCommands {
+  private static final String FORM = "countersign_[A-Za-z0-9_-]{43}";
+  private static final int MOST_DAYS = 366;
+  private static final int OCTETS = 32;
+
+  @Command(
+      name = "create",
+      description = {
+        "Make a token and write it to a file of mode 0600; the ring keeps only its hash.",
+        "Doing it again with the same file is harmless. Example: countersign token create monitor",
+        "Exit codes: 0 it counts, 1 local error, 2 not reached or refused."
+      },
+      mixinStandardHelpOptions = true)
+  int create(
+      @Mixin RingOptions options,
+      @Parameters(paramLabel = "NAME", description = "Name of the token.") String name,
+      @Option(
+              names = "--may",
+              paramLabel = "read|submit",
+              defaultValue = TokenView.READ,
+              description = "What it is good for (default: read).")
+          String may,
+      @Option(
+              names = "--days",
+              paramLabel = "DURATION",
+              converter = DurationConverter.Days.class,
+              defaultValue = "90",
+              description = "How long it counts, 1 to 366 whole days (default: 90).")
+          Duration validity,
+      @Option(
+              names = "--output",
+              paramLabel = "FILE",
+              defaultValue = "",
+              description = "Where it is written (default: NAME.token; '-' is standard output).")
+          String output)
+      throws InterruptedException {
+    requireName(name);
+    long days = validity.toDays();
+    if (days < 1 || days > MOST_DAYS || !validity.equals(Duration.ofDays(days))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--days must be 1 to " + MOST_DAYS + " whole days, got " + Durations.text(validity));
+    }
+    OutputFile file =
+        OutputFile.of(
+                output.isEmpty() ? OutputFile.derived(name + ".token") : output,
+                OutputFile.Existing.KEEP,
+                CommandInputs.of(options))
+            .apartFromJson(options.json());
+    try (Session session = Session.open(options.existing())) {
+      Octets hash = Octets.of(text(file).getBytes(StandardCharsets.US_ASCII)).sha256();
+      TokenView made = session.api().makeToken(name, hash, may, (int) days);
+      if (options.json()) {
+        Console.json(made);
+      } else {
+        file.report(line(made));
+      }
+      if (!file.isFile()) {
+        return ExitCode.DONE.code();
+      }
+      ClientConfig.Coordinator first = session.config().coordinators().get(0);
+      String there = first.name() + ":" + first.api().port();
+      Console.say("it is in " + file + "; try it:");
+      Console.say(
+          "  countersign token certificates >coordinators.pem && curl --cacert coordinators.pem"
+              + " --connect-to "
+              + there
+              + ":"
+              + first.api()
+              + " -H \"Authorization: Bearer $(cat "
+              + Shell.quote(file.toString())
+              + ")\" https://"
+              + there
+              + "/v1/health");
+    }
+    return ExitCode.DONE.code();
+  }
+
+  /** The token of a file that a try before this one left, or a new one. */
+  private static String text(OutputFile file) throws InterruptedException {
+    Optional<Octets> content = file.content();
+    if (content.isPresent()) {
+      String kept = new String(content.get().toByteArray(), StandardCharsets.UTF_8).strip();
+      if (!kept.matches(FORM)) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, file + " is there and holds no token: name another with --output");
+      }
+      return kept;
+    }
+    byte[] octets = new byte[OCTETS];
+    new SecureRandom().nextBytes(octets);
+    String token = "countersign_" + Base64.getUrlEncoder().withoutPadding().encodeToString(octets);
+    file.writePrivately(Octets.of((token + "\n").getBytes(StandardCharsets.US_ASCII)));
+    return token;
+  }
+
+  @Command(
+      name = "list",
+      description = "List this requester's tokens that count.",
+      mixinStandardHelpOptions = true)
+  int list(@Mixin RingOptions options) throws InterruptedException {
+    try (Session session = Session.open(options.existing())) {
+      List<TokenView> tokens = session.api().tokens();
+      if (options.json()) {
+        Console.json(tokens);
+      } else {
+        tokens.forEach(token -> Console.print(line(token)));
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  @Command(
+      name = "end",
+      description = "End a token: it counts no more.",
+      mixinStandardHelpOptions = true)
+  int end(
+      @Mixin RingOptions options,
+      @Parameters(paramLabel = "NAME", description = "Name of the token.") String name)
+      throws InterruptedException {
+    requireName(name);
+    try (Session session = Session.open(options.existing())) {
+      TokenView ended = session.api().endToken(name);
+      if (options.json()) {
+        Console.json(ended);
+      } else {
+        Console.print("token " + ended.name() + " has ended");
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  @Command(
+      name = "certificates",
+      description = {
+        "Print the certificates of the ring's coordinators as PEM: what a program has to trust,"
+            + " and",
+        "nothing else. Each has its coordinator's name."
+      },
+      mixinStandardHelpOptions = true)
+  int certificates(@Mixin RingOptions options) {
+    try (Session session = Session.open(options.existing())) {
+      for (Ring.Party coordinator : session.ring().inForce(Role.COORDINATOR)) {
+        Console.print(
+            PublicKeyFile.pem("CERTIFICATE", coordinator.tls().getEncoded()).stripTrailing());
+      }
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("a pinned certificate has no encoding", e);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static void requireName(String name) {
+    if (!Name.isValid(name)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a token's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
+    }
+  }
+
+  private static String line(TokenView token) {
+    return "token %s of %s may %s until %s"
+        .formatted(
+            token.name(), token.requester(), token.may(), Instant.ofEpochSecond(token.until()));
+  }
+}

@@ -1,0 +1,119 @@
+package io.countersign.deploy.cli.internal.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.deploy.doctor.internal.ExpiryWarnings;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.testing.TestRing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code admin renew} for a ring whose keys are all on other machines, and the warnings. */
+class RingRenewalTest {
+  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final Instant LATER =
+      Instant.ofEpochSecond(MADE.ring().record().issued()).plus(Duration.ofDays(1100));
+
+  private final Ring ring = MADE.freshRing();
+  private final Path folder;
+
+  RingRenewalTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  @Test
+  void oneRecordRenewsEverythingThatIsNotRevoked() throws IOException {
+    MADE.take(ring, RingChange.of(ring).revoke(TestRing.VISITOR).revoke("agents-3"));
+    assertThat(ExpiryWarnings.of(ring, LATER))
+        .hasSize(2)
+        .allMatch(warning -> warning.contains(" expired "))
+        .allMatch(warning -> warning.endsWith("run 'countersign admin renew --all'"));
+    RingChange change = prepare(LATER).of(ring);
+    RingRecord record = change.record(LATER);
+
+    ProposedRecord.check(record, ring, LATER, /* asIssued= */ false);
+    assertThat(Renewal.requestName(ring, record)).isEqualTo("renewal-2-of-test");
+    MADE.take(ring, change);
+
+    assertThat(ExpiryWarnings.of(ring, LATER)).isEmpty();
+    assertThat(prepare(LATER).isEmpty()).isTrue();
+  }
+
+  @Test
+  void warningsStartSixtyDaysAhead() throws IOException {
+    RingRenewal renewal = prepare(LATER);
+    MADE.take(ring, renewal.of(ring));
+    Instant start = renewal.until().minus(Duration.ofDays(60));
+
+    assertThat(ExpiryWarnings.of(ring, start)).isEmpty();
+    assertThat(ExpiryWarnings.of(ring, start.plusSeconds(1)))
+        .hasSize(2)
+        .first()
+        .asString()
+        .startsWith("the cards of agent-1-1, agent-1-2, agent-2-1 and 3 more will expire on ");
+  }
+
+  @Test
+  void aRepeatedCommandAsksForTheSameRecordUnlessTheDraftIsStale() throws IOException {
+    RingRecord first = prepare(LATER).of(ring).record(LATER);
+
+    assertThat(prepare(LATER.plus(Duration.ofDays(3))).of(ring).record(LATER)).isEqualTo(first);
+    assertThat(prepare(LATER.plus(Duration.ofDays(500))).until())
+        .isAfter(LATER.plus(Duration.ofDays(1300)));
+  }
+
+  @Test
+  void refusesTheStolenKeyAndASecondCertificateWithoutProof() {
+    Ring.Party before = ring.party(TestRing.COORDINATOR).orElseThrow();
+    X509Certificate sameKey =
+        TlsIdentity.fresh("other", LATER, Duration.ofDays(1)).reissue(before.tls(), LATER);
+    assertThatThrownBy(() -> RenewCommand.checkReplacement(before, sameKey, true))
+        .hasMessageContaining("for the stolen key");
+
+    X509Certificate wrong = TestRing.freshCertificate(before.name());
+    RenewCommand.checkReplacement(before, wrong, false);
+    MADE.take(ring, RingChange.of(ring).renew(before.name(), wrong, true));
+
+    assertThatThrownBy(
+            () ->
+                RenewCommand.checkReplacement(
+                    ring.party(before.name()).orElseThrow(),
+                    TestRing.freshCertificate(before.name()),
+                    false))
+        .hasMessageContaining("could be locked out");
+  }
+
+  @Test
+  void aRenewalKeepsTheFormerKeyUnlessThePartyIsKnownToHoldTheCurrentOne() throws IOException {
+    X509Certificate held = ring.party(TestRing.COORDINATOR).orElseThrow().tls();
+    X509Certificate wrong = TestRing.freshCertificate(TestRing.COORDINATOR);
+    MADE.take(ring, RingChange.of(ring).renew(TestRing.COORDINATOR, wrong, true));
+
+    for (Instant now : new Instant[] {LATER, LATER.plus(Duration.ofDays(800))}) {
+      MADE.take(ring, prepare(now).of(ring));
+
+      Ring.Party after = ring.party(TestRing.COORDINATOR).orElseThrow();
+      assertThat(after.tls().getNotAfter()).isAfter(now);
+      assertThat(Stream.of(after.tls(), after.formerTls().orElseThrow()))
+          .anyMatch(pinned -> pinned.getPublicKey().equals(held.getPublicKey()));
+    }
+  }
+
+  private RingRenewal prepare(Instant now) throws IOException {
+    return RingRenewal.prepare(
+        ring, new LocalParties(new RingFolder(folder)), folder.resolve("records"), now, 825);
+  }
+}

@@ -1,0 +1,188 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.deploy.keyfile.TestCertificates;
+import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.crypto.params.RSAKeyParameters;
+import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code verify} on keys and signatures in the forms that other programs write. */
+class VerifyFormsTest {
+  private static final byte[] DOCUMENT = "release 1\n".getBytes(UTF_8);
+  private static final byte[] CHANGED = "release 2\n".getBytes(UTF_8);
+
+  private final PrivateKey key =
+      KeyFactory.getInstance("RSA").generatePrivate(InsecureExistingKeys.blum());
+  private final X509Certificate certificate = TestCertificates.of(key);
+  private final RSAPublicKey publicKey = (RSAPublicKey) certificate.getPublicKey();
+  private final byte[] spki = publicKey.getEncoded();
+  private final byte[] signature = signed(Signature.getInstance("SHA256withRSA"));
+
+  @TempDir private Path folder;
+
+  VerifyFormsTest() throws GeneralSecurityException {}
+
+  @Test
+  void everyFormOfTheKeyVerifies() throws IOException, GeneralSecurityException {
+    byte[] pkcs1 = SubjectPublicKeyInfo.getInstance(spki).getPublicKeyData().getOctets();
+    byte[] ssh =
+        OpenSSHPublicKeyUtil.encodePublicKey(
+            new RSAKeyParameters(false, publicKey.getModulus(), publicKey.getPublicExponent()));
+    String modulus = Base64.getUrlEncoder().encodeToString(publicKey.getModulus().toByteArray());
+    String pem = PublicKeyFile.pem("PUBLIC KEY", spki);
+
+    for (byte[] form :
+        List.of(
+            spki,
+            pkcs1,
+            certificate.getEncoded(),
+            Base64.getMimeEncoder().encode(spki),
+            pem.replace("\n", "\r\n").getBytes(UTF_16),
+            bytes("\ufeff0 is our key\n" + pem),
+            bytes(PublicKeyFile.pem("RSA PUBLIC KEY", pkcs1)),
+            bytes(PublicKeyFile.pem("CERTIFICATE", certificate.getEncoded())),
+            bytes("ssh-rsa " + Base64.getEncoder().encodeToString(ssh) + " release\n"),
+            bytes("{\"kty\":\"RSA\",\"e\":\"AQAB\",\"n\":\"" + modulus + "\"}"))) {
+      assertThat(verify(DOCUMENT, signature, form)).isZero();
+      assertThat(verify(CHANGED, signature, form)).isEqualTo(10);
+    }
+  }
+
+  @Test
+  void aFileThatIsNoPublicRsaKeyIsNamedForWhatItIs() throws GeneralSecurityException {
+    byte[] ec = KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic().getEncoded();
+    byte[] secret = bytes(PublicKeyFile.pem("PRIVATE KEY", key.getEncoded()));
+
+    assertThatThrownBy(() -> PublicKeyFile.read(file("key", ec))).hasMessageContaining("not RSA");
+    assertThatThrownBy(() -> PublicKeyFile.read(file("key", secret)))
+        .hasMessageContaining("holds a private key");
+    assertThatThrownBy(() -> PublicKeyFile.read(file("key", DOCUMENT)))
+        .hasMessageContaining("holds no RSA public key");
+  }
+
+  @Test
+  void textBehindACertificateIsNeverTakenForItsKey() throws GeneralSecurityException {
+    String pem = PublicKeyFile.pem("PUBLIC KEY", spki);
+    byte[] both =
+        org.bouncycastle.util.Arrays.concatenate(certificate.getEncoded(), bytes("\n" + pem));
+
+    assertThatThrownBy(() -> PublicKeyFile.read(file("key", both)))
+        .hasMessageContaining("holds no RSA public key");
+  }
+
+  @Test
+  void everyEncodingOfTheSignatureVerifies() throws IOException {
+    String base64 = Base64.getMimeEncoder().encodeToString(signature);
+    byte[] ended = Arrays.copyOf(signature, signature.length + 2);
+    ended[signature.length] = '\r';
+    ended[signature.length + 1] = '\n';
+
+    for (byte[] form :
+        List.of(
+            ended,
+            bytes(base64),
+            base64.getBytes(UTF_16),
+            Base64.getUrlEncoder().withoutPadding().encode(signature),
+            bytes(HexFormat.ofDelimiter(":").withUpperCase().formatHex(signature)),
+            bytes("RSA-SHA2-256(a file)= " + HexFormat.of().formatHex(signature) + "\n"))) {
+      assertThat(verify(DOCUMENT, form, spki)).isZero();
+      assertThat(verify(CHANGED, form, spki)).isEqualTo(10);
+    }
+  }
+
+  @Test
+  void anotherFormatIsNotBlamedOnTheKey() throws IOException {
+    assertThat(verify(DOCUMENT, bytes("-----BEGIN PGP SIGNATURE-----\n"), spki)).isEqualTo(10);
+    assertThat(verify(DOCUMENT, bytes("<html>404</html>"), spki)).isEqualTo(10);
+    assertThat(verify(DOCUMENT, new byte[384], spki)).isEqualTo(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SHA224", "SHA384", "SHA512", "SHA512/256", "SHA3-256"})
+  void otherHashesVerify(String hash) throws IOException, GeneralSecurityException {
+    byte[] made = signed(Signature.getInstance(hash + "withRSA"));
+
+    assertThat(verify(DOCUMENT, made, spki)).isZero();
+    assertThat(verify(CHANGED, made, spki)).isEqualTo(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SHA-256,SHA-256,32",
+    "SHA-256,SHA-256,222",
+    "SHA-256,SHA-256,0",
+    "SHA-256,SHA-1,20",
+    "SHA-512,SHA-512,64",
+    "SHA-384,SHA-256,48"
+  })
+  void pssVerifiesWithAnySaltLength(String hash, String mask, int salt)
+      throws IOException, GeneralSecurityException {
+    Signature signer = Signature.getInstance("RSASSA-PSS");
+    signer.setParameter(new PSSParameterSpec(hash, "MGF1", new MGF1ParameterSpec(mask), salt, 1));
+    byte[] made = signed(signer);
+
+    assertThat(verify(DOCUMENT, made, spki)).isZero();
+    assertThat(verify(CHANGED, made, spki)).isEqualTo(10);
+  }
+
+  @Test
+  void sha1IsRefusedByName() throws IOException, GeneralSecurityException {
+    byte[] made = signed(Signature.getInstance("SHA1withRSA"));
+
+    assertThat(verify(DOCUMENT, made, spki)).isEqualTo(10);
+    assertThat(new PlainSignature(publicKey, made).brokenHash()).contains("SHA-1");
+  }
+
+  private byte[] signed(Signature signer) throws GeneralSecurityException {
+    signer.initSign(key);
+    signer.update(DOCUMENT);
+    return signer.sign();
+  }
+
+  private int verify(byte[] document, byte[] signatureFile, byte[] keyFile) throws IOException {
+    String[] words = {
+      "verify",
+      file("document", document).toString(),
+      file("signature", signatureFile).toString(),
+      "--public-key",
+      file("key", keyFile).toString()
+    };
+    return CountersignCommand.commandLine(words).execute(words);
+  }
+
+  private Path file(String name, byte[] content) throws IOException {
+    return Files.write(folder.resolve(name), content);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}
