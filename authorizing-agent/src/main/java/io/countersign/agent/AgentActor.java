@@ -18,7 +18,7 @@ import java.util.List;
  */
 final class AgentActor {
   private final ActorContext<Message> context;
-  private final Desk desk;
+  private final Dependencies deps;
 
   /** What an agent is told. */
   sealed interface Message {}
@@ -35,21 +35,21 @@ final class AgentActor {
   private record LogLost(Throwable cause) implements Message {}
 
   /** What the agent works with; all of it the node's, the card apart. */
-  record Desk(
+  record Dependencies(
       AgentCore core,
       Card card,
-      CardReader reader,
+      SigningPool signers,
       GroupCommitter log,
       Clock clock,
       ActorRef<AgentNode.Message> node) {}
 
-  private AgentActor(ActorContext<Message> context, Desk desk) {
+  private AgentActor(ActorContext<Message> context, Dependencies deps) {
     this.context = context;
-    this.desk = desk;
+    this.deps = deps;
   }
 
-  static Behavior<Message> create(Desk desk, AgentMemory memory) {
-    return Behaviors.setup(context -> new AgentActor(context, desk).serving(memory));
+  static Behavior<Message> create(Dependencies deps, AgentMemory memory) {
+    return Behaviors.setup(context -> new AgentActor(context, deps).serving(memory));
   }
 
   private Behavior<Message> serving(AgentMemory memory) {
@@ -75,11 +75,11 @@ final class AgentActor {
   }
 
   private Instant now() {
-    return desk.clock().instant();
+    return deps.clock().instant();
   }
 
   private Behavior<Message> step(AgentMemory memory, Input input) {
-    Step step = desk.core().step(memory, input);
+    Step step = deps.core().step(memory, input);
     step.effects().forEach(this::carryOut);
     return serving(step.memory());
   }
@@ -90,15 +90,15 @@ final class AgentActor {
     } else if (effect instanceof Effect.Append append) {
       append(append);
     } else if (effect instanceof Effect.Send send) {
-      desk.node().tell(new AgentNode.Answer(send.to(), send.message()));
+      deps.node().tell(new AgentNode.Answer(send.to(), send.message()));
     } else if (effect instanceof Effect.Note note) {
-      desk.node().tell(new AgentNode.Noted(note));
+      deps.node().tell(new AgentNode.Noted(note));
     }
   }
 
   private void sign(Effect.SignWithCard sign) {
     context.pipeToSelf(
-        desk.reader().sign(desk.card(), sign.approval()),
+        deps.signers().sign(deps.card(), sign.approval()),
         (jws, failure) ->
             failure == null
                 ? new CardSigned(sign.request(), sign.approval(), jws)
@@ -107,14 +107,14 @@ final class AgentActor {
 
   private void append(Effect.Append append) {
     context.pipeToSelf(
-        desk.log().submit(List.of(append.entry())),
+        deps.log().submit(List.of(append.entry())),
         (records, failure) ->
             failure == null ? new Synced(append.request()) : new LogLost(failure));
   }
 
   /** I7: what waits for the log is never sent; the node ends. */
   private Behavior<Message> onLogLost(LogLost lost) {
-    desk.node().tell(new AgentNode.LogLost(lost.cause()));
+    deps.node().tell(new AgentNode.LogLost(lost.cause()));
     return Behaviors.ignore();
   }
 }

@@ -65,11 +65,11 @@ final class AgentCore {
     AskApproval ask = asked.ask();
     try {
       check.requireAddressed(ask, asked.now());
-      Kept kept = memory.kept(ask.request());
-      if (kept != null && asked.now().getEpochSecond() <= kept.expires()) {
-        return answer(memory, asked.from(), approved(ask.request(), kept.approval()));
+      CachedApproval cached = memory.cached(ask.request());
+      if (cached != null && asked.now().getEpochSecond() <= cached.expires()) {
+        return answer(memory, asked.from(), approved(ask.request(), cached.approval()));
       }
-      Pending pending = memory.pending(ask.request());
+      PendingApproval pending = memory.pending(ask.request());
       if (pending != null) {
         return new Step(memory.withPending(ask.request(), pending.and(asked.from())), List.of());
       }
@@ -105,7 +105,7 @@ final class AgentCore {
   private static Step begin(AgentMemory memory, Input.Asked asked, Approval approval) {
     Octets request = asked.ask().request();
     return new Step(
-        memory.withPending(request, Pending.of(asked.from())),
+        memory.withPending(request, PendingApproval.of(asked.from())),
         List.of(new Effect.SignWithCard(request, approval)));
   }
 
@@ -117,31 +117,31 @@ final class AgentCore {
   /** What waits for a slow disk stays under way, so that the bound on that holds it too. */
   private static Step onCardSigned(AgentMemory memory, Input.CardSigned signed) {
     Octets request = signed.request();
-    Pending pending = memory.pending(request);
+    PendingApproval pending = memory.pending(request);
     if (pending == null) {
       return new Step(memory, List.of());
     }
-    Kept kept = new Kept(signed.jws(), signed.approval().expires());
+    CachedApproval cached = new CachedApproval(signed.jws(), signed.approval().expires());
     return new Step(
-        memory.withPending(request, pending.signed(kept)),
+        memory.withPending(request, pending.signed(cached)),
         List.of(new Effect.Append(request, ApprovalEntry.of(signed.approval(), signed.jws()))));
   }
 
   private Step onSynced(AgentMemory memory, Input.Synced synced) {
     Octets request = synced.request();
-    Pending pending = memory.pending(request);
+    PendingApproval pending = memory.pending(request);
     if (pending == null || pending.signed() == null) {
       return new Step(memory, List.of());
     }
-    Kept kept = pending.signed();
+    CachedApproval cached = pending.signed();
     List<Effect> effects = new ArrayList<>();
     for (String asker : pending.askers()) {
-      effects.add(new Effect.Send(asker, approved(request, kept.approval())));
+      effects.add(new Effect.Send(asker, approved(request, cached.approval())));
     }
     AgentMemory after =
         memory
             .withoutPending(request)
-            .withKept(request, kept, limits.keptPerAgent(), synced.now().getEpochSecond());
+            .withCached(request, cached, limits.keptPerAgent(), synced.now().getEpochSecond());
     return new Step(after, effects);
   }
 
@@ -158,7 +158,7 @@ final class AgentCore {
   }
 
   private static Set<String> askers(AgentMemory memory, Octets request) {
-    Pending pending = memory.pending(request);
+    PendingApproval pending = memory.pending(request);
     return pending == null ? new LinkedHashSet<>() : pending.askers();
   }
 

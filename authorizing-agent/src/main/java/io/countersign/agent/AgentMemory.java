@@ -11,55 +11,55 @@ import org.jspecify.annotations.Nullable;
  * id. Immutable. The approvals given are the fold over the node's log; those under way, signed or
  * not, are lost with the process, and nobody has seen them.
  *
- * @param kept approvals given, but for the latest
+ * @param cached approvals given, but for the latest
  * @param recent the latest, few, so that one more is cheap however many there are
  */
-record AgentMemory(Map<Octets, Kept> kept, Map<Octets, Kept> recent, Map<Octets, Pending> pending) {
+record AgentMemory(Map<Octets, CachedApproval> cached, Map<Octets, CachedApproval> recent, Map<Octets, PendingApproval> pending) {
   /** The latest are at most this part of all. */
   private static final int RECENT_PART = 64;
 
   AgentMemory {
-    kept = Collections.unmodifiableMap(kept);
+    cached = Collections.unmodifiableMap(cached);
     recent = Collections.unmodifiableMap(recent);
     pending = Collections.unmodifiableMap(pending);
   }
 
-  static AgentMemory of(Map<Octets, Kept> kept) {
-    return new AgentMemory(new LinkedHashMap<>(kept), Map.of(), Map.of());
+  static AgentMemory of(Map<Octets, CachedApproval> cached) {
+    return new AgentMemory(new LinkedHashMap<>(cached), Map.of(), Map.of());
   }
 
-  @Nullable Kept kept(Octets request) {
-    Kept latest = recent.get(request);
-    return latest == null ? kept.get(request) : latest;
+  @Nullable CachedApproval cached(Octets request) {
+    CachedApproval latest = recent.get(request);
+    return latest == null ? cached.get(request) : latest;
   }
 
-  @Nullable Pending pending(Octets request) {
+  @Nullable PendingApproval pending(Octets request) {
     return pending.get(request);
   }
 
-  AgentMemory withPending(Octets request, Pending value) {
-    Map<Octets, Pending> more = new LinkedHashMap<>(pending);
+  AgentMemory withPending(Octets request, PendingApproval value) {
+    Map<Octets, PendingApproval> more = new LinkedHashMap<>(pending);
     more.put(request, value);
-    return new AgentMemory(kept, recent, more);
+    return new AgentMemory(cached, recent, more);
   }
 
   AgentMemory withoutPending(Octets request) {
-    Map<Octets, Pending> fewer = new LinkedHashMap<>(pending);
+    Map<Octets, PendingApproval> fewer = new LinkedHashMap<>(pending);
     fewer.remove(request);
-    return new AgentMemory(kept, recent, fewer);
+    return new AgentMemory(cached, recent, fewer);
   }
 
   /**
    * Keeps one more, dropping now and then what has expired and the oldest, so that there are never
    * more than the bound.
    */
-  AgentMemory withKept(Octets request, Kept value, int most, long nowSeconds) {
-    Map<Octets, Kept> latest = new LinkedHashMap<>(recent);
+  AgentMemory withCached(Octets request, CachedApproval value, int most, long nowSeconds) {
+    Map<Octets, CachedApproval> latest = new LinkedHashMap<>(recent);
     latest.put(request, value);
     if (latest.size() <= most / RECENT_PART) {
-      return new AgentMemory(kept, latest, pending);
+      return new AgentMemory(cached, latest, pending);
     }
-    Map<Octets, Kept> more = new LinkedHashMap<>(kept);
+    Map<Octets, CachedApproval> more = new LinkedHashMap<>(cached);
     more.values().removeIf(old -> old.expires() < nowSeconds);
     more.keySet().removeAll(latest.keySet());
     more.putAll(latest);

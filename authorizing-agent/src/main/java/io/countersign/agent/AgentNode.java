@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  * nothing else (M7, I8).
  *
  * <p>If the log cannot be written it never sends what was waiting, and does nothing until it can:
- * see {@link HaltedNode}.
+ * see {@link HaltedAgentNode}.
  */
 public final class AgentNode {
-  private static final int REQUEST_OCTETS = 32;
+  private static final int REQUEST_ID_BYTES = 32;
 
   /** Records of refusals that wait for the log at once; while a slow disk holds more, they wait. */
   private static final int NOTES_WAITING = 128;
@@ -54,10 +54,10 @@ public final class AgentNode {
   private final ActorContext<Message> context;
   private final AgentSetup setup;
   private final EnvelopeOpener opener;
-  private final InboundLimit inbound;
+  private final InboundGate inbound;
   private final EnvelopeSealer sealer;
   private final GroupCommitter log;
-  private final CardReader reader;
+  private final SigningPool signers;
   private final Coalescer refusals;
   private final RecordTaker records;
   private final Map<String, ActorRef<AgentActor.Message>> agents = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ public final class AgentNode {
   sealed interface Message {}
 
   /**
-   * @param release gives its bytes back to the {@link InboundLimit}; to be run once
+   * @param release gives its bytes back to the {@link InboundGate}; to be run once
    */
   record FromWire(SealedEnvelope sealed, Runnable release) implements Message {}
 
@@ -99,7 +99,7 @@ public final class AgentNode {
       ActorContext<Message> context,
       AgentSetup setup,
       EnvelopeOpener opener,
-      InboundLimit inbound) {
+      InboundGate inbound) {
     this.inbound = inbound;
     this.context = context;
     this.setup = setup;
@@ -115,11 +115,11 @@ public final class AgentNode {
     int most = Math.max(1, setup.seats().size()) * setup.limits().pendingPerAgent();
     // Approvals under way and notes are bounded, so that a slow disk never finds this queue full.
     this.log = GroupCommitter.start(setup.log(), most + NOTES_WAITING);
-    this.reader =
+    this.signers =
         setup
             .reader()
-            .map(CardReader::new)
-            .orElseGet(() -> new CardReader(setup.limits().cardThreads(), most));
+            .map(SigningPool::new)
+            .orElseGet(() -> new SigningPool(setup.limits().cardThreads(), most));
     this.refusals = new Coalescer(setup.clock());
     this.records =
         new RecordTaker(
@@ -138,7 +138,7 @@ public final class AgentNode {
     EnvelopeOpener opener =
         new EnvelopeOpener(
             setup.name(), setup.ring(), Set.of(Role.COORDINATOR), setup.agreement(), setup.clock());
-    InboundLimit inbound = new InboundLimit();
+    InboundGate inbound = new InboundGate();
     Behavior<Message> node =
         Behaviors.setup(
             context ->
@@ -151,17 +151,17 @@ public final class AgentNode {
     timers.startTimerWithFixedDelay(Flush.REFUSALS, Coalescer.WINDOW);
     for (AgentSetup.Seat seat : setup.seats()) {
       var agent = setup.agentOf(seat);
-      var desk =
-          new AgentActor.Desk(
+      var deps =
+          new AgentActor.Dependencies(
               new AgentCore(setup.ring(), agent, seat.policy(), setup.limits()),
               seat.card(),
-              reader,
+              signers,
               log,
               setup.clock(),
               context.getSelf());
       AgentMemory memory = setup.history().memoryOf(setup.ring(), agent);
       ActorRef<AgentActor.Message> child =
-          context.spawn(AgentActor.create(desk, memory), agent.name());
+          context.spawn(AgentActor.create(deps, memory), agent.name());
       context.watch(child); // An agent's actor that fails takes the node with it.
       agents.put(agent.name(), child);
     }
@@ -215,7 +215,7 @@ public final class AgentNode {
     if (dropped > 0) {
       String detail =
           "%d messages were dropped unopened: %d bytes waited already"
-              .formatted(dropped, InboundLimit.MAX_BYTES);
+              .formatted(dropped, InboundGate.MAX_BYTES);
       record(refusals.note("bad-message", "front:full", null, detail));
     }
   }
@@ -276,7 +276,7 @@ public final class AgentNode {
 
   /** Hands a question to its agent, if that is hosted here; its bytes count until it is read. */
   private boolean forward(String from, AgentProtocol.AskApproval ask, Runnable release) {
-    if (ask.request().length() != REQUEST_OCTETS
+    if (ask.request().length() != REQUEST_ID_BYTES
         || !Name.isValid(ask.agent())
         || !Name.isValid(ask.device())) {
       throw new WireException("wire:payload", "not the form of a request's id or of a name");
@@ -292,7 +292,7 @@ public final class AgentNode {
     if (setup.people().contains(ask.agent())) {
       return Behaviors.same(); // He decides himself; who asks learns that from our state.
     }
-    Refusal refusal = Refusals.notHere(setup, ask);
+    Refusal refusal = Refusals.cardMissing(setup, ask);
     record(refusals.note("refused", refusal.check(), ask.request(), refusal.detail()));
     boolean lasting = refusal.code() == Refusal.Code.BAD_REQUEST;
     return send(from, Refusals.declined(ask, lasting, refusal));
@@ -358,14 +358,14 @@ public final class AgentNode {
   }
 
   private Behavior<Message> onLogLost(LogLost lost) {
-    return new HaltedNode(context, setup, opener, sealer, log, speaker)
+    return new HaltedAgentNode(context, setup, opener, sealer, log, speaker)
         .begin(lost.cause(), signal -> onStop());
   }
 
   private Behavior<Message> onStop() throws IOException {
     opener.close();
     sealer.close();
-    reader.close();
+    signers.close();
     setup.seats().forEach(seat -> seat.card().close());
     log.close();
     return Behaviors.same();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** An approval as it stands in the node's log: kind {@code approval}. */
-record ApprovalEntry(Octets request, String agent, Kept kept) {
+record ApprovalEntry(Octets request, String agent, CachedApproval cached) {
   private static final String KIND = "approval";
 
   static LogEntry of(Approval approval, String jws) {
@@ -36,6 +36,6 @@ record ApprovalEntry(Octets request, String agent, Kept kept) {
                 new ApprovalEntry(
                     Octets.ofHex(request),
                     entry.text("agent"),
-                    new Kept(entry.text("approval"), entry.number("expires"))));
+                    new CachedApproval(entry.text("approval"), entry.number("expires"))));
   }
 }

@@ -31,12 +31,12 @@ import java.util.stream.Stream;
 public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   private final int most;
   private final Clock clock;
-  private final Map<String, Map<Octets, Known>> agents = new HashMap<>();
+  private final Map<String, Map<Octets, LoggedApproval>> agents = new HashMap<>();
   private final LatestRecords notices = new LatestRecords(NodeNotices::topic);
   private HeadWitness heads = HeadWitness.NONE;
 
   /** An approval with its record, which share their texts. */
-  private record Known(Kept approval, LogRecord record) {}
+  private record LoggedApproval(CachedApproval approval, LogRecord record) {}
 
   /**
    * @param clock tells what has expired
@@ -62,9 +62,9 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     Stream<LogRecord> approvals =
         agents.values().stream()
-            .flatMap(kept -> kept.values().stream())
+            .flatMap(cached -> cached.values().stream())
             .filter(known -> known.approval().expires() >= now.getEpochSecond())
-            .map(Known::record);
+            .map(LoggedApproval::record);
     return Optional.of(Stream.concat(notices.stream(), approvals).toList().stream());
   }
 
@@ -75,19 +75,19 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
 
   /** What has expired goes only for want of room, for the clock may be ahead. */
   private void keep(ApprovalEntry entry, LogRecord record) {
-    Map<Octets, Known> kept = agents.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
-    kept.put(entry.request(), new Known(entry.kept(), record));
-    if (kept.size() > most) {
-      kept.values().removeIf(this::isOver);
+    Map<Octets, LoggedApproval> cached = agents.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
+    cached.put(entry.request(), new LoggedApproval(entry.cached(), record));
+    if (cached.size() > most) {
+      cached.values().removeIf(this::isExpired);
     }
-    if (kept.size() > most) {
-      var oldest = kept.keySet().iterator();
+    if (cached.size() > most) {
+      var oldest = cached.keySet().iterator();
       oldest.next();
       oldest.remove();
     }
   }
 
-  private boolean isOver(Known known) {
+  private boolean isExpired(LoggedApproval known) {
     return known.approval().expires() < clock.instant().getEpochSecond();
   }
 
@@ -95,20 +95,20 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
    * What an agent remembers, but for approvals of a card or for a device that are no longer his.
    */
   synchronized AgentMemory memoryOf(Ring ring, Ring.Agent agent) {
-    Map<Octets, Kept> good = new LinkedHashMap<>();
+    Map<Octets, CachedApproval> good = new LinkedHashMap<>();
     agents
         .getOrDefault(agent.name(), Map.of())
         .forEach(
             (request, known) -> {
-              if (!isOver(known) && isOf(ring, agent, known.approval())) {
+              if (!isExpired(known) && matches(ring, agent, known.approval())) {
                 good.put(request, known.approval());
               }
             });
     return AgentMemory.of(good);
   }
 
-  private static boolean isOf(Ring ring, Ring.Agent agent, Kept kept) {
-    Jws jws = Jws.parse(kept.approval(), Approval.TYPE, SignedApproval.MAX_CHARS);
+  private static boolean matches(Ring ring, Ring.Agent agent, CachedApproval cached) {
+    Jws jws = Jws.parse(cached.approval(), Approval.TYPE, SignedApproval.MAX_CHARS);
     Approval approval = Json.read("approval", jws.payload().toByteArray(), Approval.class);
     return jws.keyId().equals(agent.serial())
         && approval.device().equals(agent.device())

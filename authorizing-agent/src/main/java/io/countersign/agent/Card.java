@@ -101,7 +101,7 @@ public final class Card implements AutoCloseable {
    * @throws CardException as {@link #open}
    */
   public static List<byte[]> made(Path file, String name, char[] pin) {
-    return CardFile.made(file, name, pin);
+    return CardFile.issuedCertificates(file, name, pin);
   }
 
   /** Name of the agent. */
@@ -119,17 +119,17 @@ public final class Card implements AutoCloseable {
   }
 
   /**
-   * RSASSA-PKCS1-v1_5-SHA256 over the octets: about a millisecond of computing, so never on an
+   * RSASSA-PKCS1-v1_5-SHA256 over the bytes: about a millisecond of computing, so never on an
    * actor's dispatcher.
    *
    * @throws IllegalStateException if the card was closed, or its signature does not verify
    */
-  public byte[] sign(byte[] octets) {
+  public byte[] sign(byte[] bytes) {
     Rs256 key = rs256;
     if (key == null) {
       throw new IllegalStateException("the card of " + name + " was closed");
     }
-    return key.sign(octets);
+    return key.sign(bytes);
   }
 
   /** Forgets the private key. Idempotent. */

@@ -23,10 +23,10 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * card, and until when, stands in the ring's record.
  */
 final class CardCertificate {
-  private static final int SERIAL_OCTETS = 16;
+  private static final int SERIAL_BYTES = 16;
 
   /** RFC 5280, 4.1.2.5: a certificate without a well-defined end. */
-  private static final Instant NO_END = Instant.parse("9999-12-31T23:59:59Z");
+  private static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -42,9 +42,9 @@ final class CardCertificate {
       byte[] certificate =
           new X509v3CertificateBuilder(
                   subject,
-                  new BigInteger(1, Arrays.copyOf(hash, SERIAL_OCTETS)),
+                  new BigInteger(1, Arrays.copyOf(hash, SERIAL_BYTES)),
                   Date.from(BEGIN),
-                  Date.from(NO_END),
+                  Date.from(NO_EXPIRY),
                   subject,
                   SubjectPublicKeyInfo.getInstance(spki))
               .build(signer.build(pair.getPrivate()))

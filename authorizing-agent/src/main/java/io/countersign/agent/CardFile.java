@@ -30,22 +30,22 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
  */
 final class CardFile {
   /** A card with a 4096-bit key has about 5 KiB. */
-  private static final int MAX_OCTETS = 64 * 1024;
+  private static final int MAX_BYTES = 64 * 1024;
 
   private CardFile() {}
 
   static void write(Path file, String name, char[] pin, KeyPair pair) {
-    ByteArrayOutputStream octets = new ByteArrayOutputStream();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
       KeyStore store = emptyStore(pin);
       store.load(null, null);
       X509Certificate certificate = CardCertificate.selfSigned(name, pair);
       store.setKeyEntry(name, pair.getPrivate(), pin, new Certificate[] {certificate});
-      store.store(octets, pin);
+      store.store(bytes, pin);
     } catch (GeneralSecurityException | IOException e) {
       throw new CardException("card " + file + " cannot be made: " + e.getMessage(), e);
     }
-    writeOnce(file, octets.toByteArray());
+    writeOnce(file, bytes.toByteArray());
   }
 
   static KeyPair read(Path file, String name, char[] pin) {
@@ -66,18 +66,18 @@ final class CardFile {
     }
   }
 
-  static List<byte[]> made(Path file, String name, char[] pin) {
+  static List<byte[]> issuedCertificates(Path file, String name, char[] pin) {
     OwnerOnly.require("card", file);
     try {
       Certificate[] chain = load(file, pin).getCertificateChain(name);
-      List<byte[]> made = new ArrayList<>();
+      List<byte[]> issued = new ArrayList<>();
       for (Certificate one : chain == null ? new Certificate[0] : chain) {
         X509Certificate certificate = (X509Certificate) one;
         if (!certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal())) {
-          made.add(certificate.getEncoded());
+          issued.add(certificate.getEncoded());
         }
       }
-      return made;
+      return issued;
     } catch (GeneralSecurityException | IOException e) {
       throw new CardException("the certificates of card " + file + " cannot be read", e);
     }
@@ -87,13 +87,13 @@ final class CardFile {
     if (!Files.isRegularFile(file)) {
       throw new CardException("card " + file + " is a pipe or a device: name the card's file");
     }
-    if (Files.size(file) > MAX_OCTETS) {
-      throw new IOException(Files.size(file) + " octets, at most " + MAX_OCTETS);
+    if (Files.size(file) > MAX_BYTES) {
+      throw new IOException(Files.size(file) + " bytes, at most " + MAX_BYTES);
     }
-    byte[] octets = Files.readAllBytes(file);
+    byte[] bytes = Files.readAllBytes(file);
     KeyStore store = emptyStore(pin);
     try {
-      store.load(new ByteArrayInputStream(octets), pin);
+      store.load(new ByteArrayInputStream(bytes), pin);
     } catch (IOException e) {
       if (e.getCause() instanceof UnrecoverableKeyException) {
         throw wrongPin(file, e);
@@ -119,7 +119,7 @@ final class CardFile {
   }
 
   /** What is there is never replaced; what could not be finished is removed again. */
-  private static void writeOnce(Path file, byte[] octets) {
+  private static void writeOnce(Path file, byte[] bytes) {
     boolean created = false;
     boolean done = false;
     try {
@@ -129,7 +129,7 @@ final class CardFile {
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
               OwnerOnly.MODE_0600)) {
         created = true;
-        ByteBuffer left = ByteBuffer.wrap(octets);
+        ByteBuffer left = ByteBuffer.wrap(bytes);
         while (left.hasRemaining()) {
           channel.write(left);
         }

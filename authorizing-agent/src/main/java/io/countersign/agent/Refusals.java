@@ -24,13 +24,13 @@ final class Refusals {
    * Asking again later may help: a request begins, an agent comes back from his holiday, a node
    * that was away learns of a new key (M26) or takes the record before the one to be approved.
    */
-  private static final Set<String> PASSING =
+  private static final Set<String> TRANSIENT =
       Set.of("request:not-yet", "request:key", "agent:policy", "ring-record:sequence");
 
   private Refusals() {}
 
   /** Why a node has nobody who could answer. */
-  static Refusal notHere(AgentSetup setup, AskApproval ask) {
+  static Refusal cardMissing(AgentSetup setup, AskApproval ask) {
     boolean registered =
         setup.ring().agentsAt(setup.name()).stream().anyMatch(a -> a.name().equals(ask.agent()));
     return registered
@@ -48,7 +48,7 @@ final class Refusals {
     Code code = CODES.getOrDefault(failed.check(), Code.BAD_REQUEST);
     String detail = String.valueOf(failed.getMessage());
     return declined(
-        ask, !PASSING.contains(failed.check()), Refusal.of(code, failed.check(), detail));
+        ask, !TRANSIENT.contains(failed.check()), Refusal.of(code, failed.check(), detail));
   }
 
   /**

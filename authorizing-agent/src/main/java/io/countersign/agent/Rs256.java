@@ -36,19 +36,19 @@ final class Rs256 {
   /**
    * @throws IllegalStateException if what was computed does not verify
    */
-  byte[] sign(byte[] octets) {
+  byte[] sign(byte[] bytes) {
     try {
       Signature signer = signature();
       signer.initSign(privateKey);
-      signer.update(octets);
-      byte[] made = signer.sign();
+      signer.update(bytes);
+      byte[] result = signer.sign();
       Signature verifier = signature();
       verifier.initVerify(publicKey);
-      verifier.update(octets);
-      if (!verifier.verify(made)) {
+      verifier.update(bytes);
+      if (!verifier.verify(result)) {
         throw new IllegalStateException("the card's signature does not verify");
       }
-      return made;
+      return result;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the card cannot sign", e);
     }

@@ -63,7 +63,7 @@ class AgentCoreTest {
   }
 
   @Test
-  void answersARepeatedQuestionWithTheSameOctetsAndNoSecondSignature() {
+  void answersARepeatedQuestionWithTheSameBytesAndNoSecondSignature() {
     SignedRequest request = Asking.request(1);
     Approved first = sent(cardSigns(signs(asked(ask(request)))).get(1), Approved.class);
     List<Effect> again = asked(ask(request), NOW.plusSeconds(100));
@@ -97,9 +97,9 @@ class AgentCoreTest {
     for (int nonce = 1; nonce <= 4; nonce++) {
       cardSigns(signs(asked(ask(Asking.request(nonce)))));
     }
-    assertThat(memory.kept()).hasSize(3);
-    assertThat(memory.kept(Asking.request(1).id())).isNull();
-    assertThat(memory.kept(Asking.request(4).id())).isNotNull();
+    assertThat(memory.cached()).hasSize(3);
+    assertThat(memory.cached(Asking.request(1).id())).isNull();
+    assertThat(memory.cached(Asking.request(4).id())).isNotNull();
   }
 
   @Test
@@ -149,7 +149,7 @@ class AgentCoreTest {
   }
 
   @Test
-  void refusesOnHolidayUntilHeIsBack() {
+  void theRefusePolicyDeclinesTemporarily() {
     AgentCore holiday = core(RING.ring(), AgentPolicy.REFUSE);
     Step step = holiday.step(memory, new Input.Asked(COORDINATOR, ask(Asking.request(1)), NOW));
     Declined declined = declined(step.effects());
@@ -326,7 +326,7 @@ class AgentCoreTest {
 
   /** M19: his card signs nothing for a key that is not his, whoever asks. */
   @Test
-  void givesNothingForAKeyThatHeMayNotUse() {
+  void approvesNothingForAKeyThatTheAgentMayNotUse() {
     RingForge forge = new RingForge(Asking.RING);
     Ring ring = forge.open(forge.withRights(AGENT, List.of(RingRecord.SWA)));
 

@@ -90,7 +90,7 @@ class AgentNodeTest {
       probe();
     }
     assertThat(fixture.nothingSent()).isTrue();
-    store.letGo();
+    store.releaseSyncs();
     Approved first = fixture.answer(Approved.class);
     assertThat(probe()).isNotNull();
     node.tell(fixture.seal(ask(request)));
@@ -101,7 +101,7 @@ class AgentNodeTest {
   void givesBackTheBytesOfWhatItHasRead() throws IOException, InterruptedException {
     SealedEnvelope junk =
         new SealedEnvelope(Octets.EMPTY, Octets.EMPTY, 1, 1, 2, Octets.of(new byte[1 << 20]));
-    for (int i = 0; i < 2 * InboundLimit.MAX_BYTES / junk.length(); i++) {
+    for (int i = 0; i < 2 * InboundGate.MAX_BYTES / junk.length(); i++) {
       node.tell(junk);
       assertThat(probe()).isNotNull();
     }
@@ -120,7 +120,7 @@ class AgentNodeTest {
       assertThat(fixture.answer(Declined.class).refusal().code()).isEqualTo(Refusal.Code.BUSY);
     }
     assertThat(fixture.nothingSent()).isTrue();
-    store.letGo();
+    store.releaseSyncs();
     for (int i = 0; i < under; i++) {
       assertThat(fixture.answer(Approved.class).agent()).isEqualTo(AGENT);
     }
@@ -128,10 +128,10 @@ class AgentNodeTest {
   }
 
   @Test
-  void approvesNothingWhileTheLogCannotBeWrittenSaysWhyAndThenBeginsAnew()
+  void approvesNothingWhileTheLogCannotBeWrittenSaysWhyAndThenRestarts()
       throws IOException, InterruptedException {
     var watcher = KIT.createTestProbe();
-    store.breakDown();
+    store.failSyncs();
     node.tell(fixture.seal(ask(Asking.request(1))));
 
     Optional<String> reason = Optional.empty();
@@ -149,7 +149,7 @@ class AgentNodeTest {
     node.tell(fixture.seal(ask(Asking.request(2))));
     assertThat(fixture.answer(Declined.class).refusal().check()).isEqualTo("log:unwritable");
 
-    store.mend();
+    store.repair();
     watcher.expectTerminated(node, Duration.ofSeconds(20));
     assertThat(fixture.nothingSent()).isTrue();
     restart();
@@ -157,7 +157,7 @@ class AgentNodeTest {
   }
 
   @Test
-  void givesTheSameOctetsAfterARestart() throws IOException, InterruptedException {
+  void givesTheSameBytesAfterARestart() throws IOException, InterruptedException {
     SignedRequest request = Asking.request(1);
     node.tell(fixture.seal(ask(request)));
     Approved before = fixture.answer(Approved.class);
@@ -180,9 +180,9 @@ class AgentNodeTest {
     ApprovalHistory whole = fixture.history(fixture.replayed());
     ApprovalHistory again = fixture.history(whole.records(Asking.NOW).orElseThrow().toList());
 
-    Kept kept = fixture.memory(again, AGENT).kept(request.id());
-    assertThat(kept).isNotNull().isEqualTo(fixture.memory(whole, AGENT).kept(request.id()));
-    assertThat(before.approval()).isEqualTo(kept.approval());
+    CachedApproval cached = fixture.memory(again, AGENT).cached(request.id());
+    assertThat(cached).isNotNull().isEqualTo(fixture.memory(whole, AGENT).cached(request.id()));
+    assertThat(before.approval()).isEqualTo(cached.approval());
   }
 
   @Test
@@ -263,7 +263,7 @@ class AgentNodeTest {
   }
 
   @Test
-  void refusesForTheAgentWhoIsOnHoliday() throws InterruptedException {
+  void declinesForAnAgentWithTheRefusePolicy() throws InterruptedException {
     SignedRequest request = Asking.request(1);
     node.tell(
         fixture.seal(
@@ -277,8 +277,8 @@ class AgentNodeTest {
   }
 
   @Test
-  void answersNothingForWhoDecidesHimselfAndSaysSo() throws IOException, InterruptedException {
-    fixture.decidesHimself("agent-1-2");
+  void answersNothingForAManualApproverAndReportsThat() throws IOException, InterruptedException {
+    fixture.decidesManually("agent-1-2");
     restart();
     SignedRequest request = Asking.request(1);
     Octets document = Octets.of(Asking.DOCUMENT);
@@ -295,7 +295,7 @@ class AgentNodeTest {
   }
 
   @Test
-  void recordsWhereOtherNodesLogsStandOnceInALifeAndPeriod() throws Exception {
+  void logsPeersHeadsOncePerIncarnationAndPeriod() throws Exception {
     HeadStatement first = head("device-1", 5);
     HeadStatement forged = new HeadStatement("device-2", 5, first.hash(), first.signature());
     HeadStatement own = tellHeads(List.of(first, forged, head(NODE, 1)));

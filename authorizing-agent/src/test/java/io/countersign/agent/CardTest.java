@@ -89,7 +89,7 @@ class CardTest {
   }
 
   @Test
-  void refusesAnAlteredFileAtEveryOctet() throws IOException {
+  void refusesAnAlteredFileAtEveryByte() throws IOException {
     Path file = folder.resolve("legal-1.p12");
     Card.create(file, "legal-1", PIN, PAIR);
     byte[] good = Files.readAllBytes(file);

@@ -25,17 +25,17 @@ final class GatedStore implements LogStore {
     gate.drainPermits();
   }
 
-  void letGo() {
+  void releaseSyncs() {
     gate.release(1000);
   }
 
   /** Syncs fail from now on. */
-  void breakDown() {
+  void failSyncs() {
     broken = true;
   }
 
   /** Syncs succeed again. */
-  void mend() {
+  void repair() {
     broken = false;
   }
 

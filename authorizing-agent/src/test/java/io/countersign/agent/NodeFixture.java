@@ -69,7 +69,7 @@ final class NodeFixture {
   }
 
   /** From the next start on this agent has his card with him. */
-  void decidesHimself(String agent) {
+  void decidesManually(String agent) {
     people = List.of(agent);
   }
 

@@ -81,7 +81,7 @@ class OwnHandTest {
   }
 
   @Test
-  void signsNothingForAnotherRequestThanHeMeans() {
+  void signsNothingForARequestWithAnotherId() {
     SignedRequest meant = Asking.request(1);
     String shown = Asking.request(2).jws().text();
 
@@ -96,7 +96,7 @@ class OwnHandTest {
   }
 
   @Test
-  void saysNoUnderHisCard() {
+  void signsARefusalWithTheCard() {
     SignedRequest request = Asking.request(1);
 
     String made =

@@ -28,7 +28,7 @@ import java.util.List;
  * with the reason and questions with "not now", tries its log until that takes a record, and then
  * fails with {@link LogStopped}, to begin anew with what the log says.
  */
-final class HaltedNode {
+final class HaltedAgentNode {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final ActorContext<Message> context;
@@ -38,7 +38,7 @@ final class HaltedNode {
   private final GroupCommitter log;
   private final HeadSpeaker speaker;
 
-  HaltedNode(
+  HaltedAgentNode(
       ActorContext<Message> context,
       AgentSetup setup,
       EnvelopeOpener opener,
@@ -56,7 +56,7 @@ final class HaltedNode {
   /**
    * @param failure of the log
    * @param stopped closes what the node has
-   * @throws LogStopped if waiting does not mend that failure
+   * @throws LogStopped if waiting does not repair that failure
    */
   Behavior<Message> begin(Throwable failure, Function<PostStop, Behavior<Message>> stopped) {
     Halt halt = halt(failure);

@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The threads on which cards sign: few, with a bounded queue, apart from every dispatcher. Thread:
  * safe for concurrent use.
  */
-final class CardReader implements AutoCloseable {
+final class SigningPool implements AutoCloseable {
   private final Executor executor;
   private final Runnable end;
 
   /** On threads of somebody else, who ends them. */
-  CardReader(Executor others) {
+  SigningPool(Executor others) {
     executor = others;
     end = () -> {};
   }
@@ -28,7 +28,7 @@ final class CardReader implements AutoCloseable {
   /**
    * @param most signatures that may wait
    */
-  CardReader(int threads, int most) {
+  SigningPool(int threads, int most) {
     AtomicInteger count = new AtomicInteger();
     ThreadPoolExecutor own =
         new ThreadPoolExecutor(

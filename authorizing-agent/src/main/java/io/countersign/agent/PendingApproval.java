@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
  * @param askers coordinators that wait for it, in the order in which they asked
  * @param signed what the card made of it, which nobody may see yet
  */
-record Pending(Set<String> askers, @Nullable Kept signed) {
-  Pending {
+record PendingApproval(Set<String> askers, @Nullable CachedApproval signed) {
+  PendingApproval {
     askers = new LinkedHashSet<>(askers);
   }
 
-  static Pending of(String asker) {
-    return new Pending(Set.of(asker), null);
+  static PendingApproval of(String asker) {
+    return new PendingApproval(Set.of(asker), null);
   }
 
-  Pending and(String asker) {
-    Pending more = new Pending(askers, signed);
+  PendingApproval and(String asker) {
+    PendingApproval more = new PendingApproval(askers, signed);
     more.askers.add(asker);
     return more;
   }
 
-  Pending signed(Kept approval) {
-    return new Pending(askers, approval);
+  PendingApproval signed(CachedApproval approval) {
+    return new PendingApproval(askers, approval);
   }
 }

@@ -6,4 +6,4 @@ package io.countersign.agent;
  * @param approval the card's JWS, octet for octet
  * @param expires seconds since 1970; dropped later
  */
-record Kept(String approval, long expires) {}
+record CachedApproval(String approval, long expires) {}

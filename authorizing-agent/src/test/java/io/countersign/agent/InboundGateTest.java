@@ -10,10 +10,10 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class InboundLimitTest {
+class InboundGateTest {
   private static final int MEBIBYTE = 1024 * 1024;
 
-  private final InboundLimit limit = new InboundLimit();
+  private final InboundGate limit = new InboundGate();
   private final BehaviorTestKit<SealedEnvelope> front =
       BehaviorTestKit.create(limit.inFrontOf(Behaviors.ignore()));
   private final TestInbox<AgentNode.Message> node = front.childInbox("node");
@@ -23,7 +23,7 @@ class InboundLimitTest {
     send(40, MEBIBYTE);
 
     List<AgentNode.Message> waiting = node.getAllReceived();
-    assertThat(waiting).hasSize(InboundLimit.MAX_BYTES / MEBIBYTE - 1);
+    assertThat(waiting).hasSize(InboundGate.MAX_BYTES / MEBIBYTE - 1);
     assertThat(limit.takeDropped()).isEqualTo(40 - waiting.size());
 
     waiting.forEach(message -> ((AgentNode.FromWire) message).release().run());

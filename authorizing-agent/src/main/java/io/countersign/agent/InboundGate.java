@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * more than sending one, so any member could otherwise fill the heap. Excess envelopes are dropped
  * unopened and counted; the coordinator asks again. Thread-safe.
  */
-final class InboundLimit {
+final class InboundGate {
   static final int MAX_BYTES = 16 * 1024 * 1024;
 
   /** The cost of an envelope's objects and of its place in the mailbox. */
@@ -36,7 +36,7 @@ final class InboundLimit {
                     }
                     return Behaviors.same();
                   })
-              .onSignal(ChildFailed.class, InboundLimit::fail)
+              .onSignal(ChildFailed.class, InboundGate::fail)
               .build();
         });
   }
