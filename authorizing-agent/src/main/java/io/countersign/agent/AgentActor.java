@@ -93,6 +93,8 @@ final class AgentActor {
       deps.node().tell(new AgentNode.Answer(send.to(), send.message()));
     } else if (effect instanceof Effect.Note note) {
       deps.node().tell(new AgentNode.Noted(note));
+    } else {
+      throw new IllegalStateException("no handler for " + effect.getClass().getName());
     }
   }
 

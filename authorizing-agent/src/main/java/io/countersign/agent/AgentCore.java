@@ -58,7 +58,10 @@ final class AgentCore {
     if (input instanceof Input.Synced synced) {
       return onSynced(memory, synced);
     }
-    return onCardFailed(memory, (Input.CardFailed) input);
+    if (input instanceof Input.CardFailed failed) {
+      return onCardFailed(memory, failed);
+    }
+    throw new IllegalStateException("no handler for " + input.getClass().getName());
   }
 
   private Step onAsked(AgentMemory memory, Input.Asked asked) {

@@ -1,5 +1,8 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NodeEndpoint;
+import io.countersign.protocol.internal.node.NoticeLog;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -47,24 +50,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AgentNode {
   private static final int REQUEST_ID_BYTES = 32;
-
-  /** Records of refusals that wait for the log at once; while a slow disk holds more, they wait. */
-  private static final int NOTES_WAITING = 128;
+  private static final String REFUSED = "refused";
 
   private final ActorContext<Message> context;
   private final AgentSetup setup;
-  private final EnvelopeOpener opener;
-  private final InboundGate inbound;
-  private final EnvelopeSealer sealer;
+  private final NodeEndpoint endpoint;
+  private final InboundBudget inbound;
   private final GroupCommitter log;
   private final SigningPool signers;
-  private final Coalescer refusals;
+  private final NoticeLog notices;
   private final RecordTaker records;
   private final Map<String, ActorRef<AgentActor.Message>> agents = new LinkedHashMap<>();
   private final HeadSpeaker speaker;
   private HeadWitness heads;
-  private int notesWaiting;
-  private long notesLeftOut;
 
   /** What the node is told; only an envelope comes from outside. */
   sealed interface Message {}
@@ -98,53 +96,41 @@ public final class AgentNode {
   private AgentNode(
       ActorContext<Message> context,
       AgentSetup setup,
-      EnvelopeOpener opener,
-      InboundGate inbound) {
+      NodeEndpoint endpoint,
+      InboundBudget inbound) {
     this.inbound = inbound;
     this.context = context;
     this.setup = setup;
-    this.opener = opener;
-    this.sealer =
-        new EnvelopeSealer(
-            setup.name(),
-            setup.ring(),
-            setup.identity()::sign,
-            setup.agreement(),
-            setup.clock(),
-            setup.random());
+    this.endpoint = endpoint;
     int most = Math.max(1, setup.seats().size()) * setup.limits().pendingPerAgent();
     // Approvals under way and notes are bounded, so that a slow disk never finds this queue full.
-    this.log = GroupCommitter.start(setup.log(), most + NOTES_WAITING);
+    this.log = GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING);
     this.signers =
         setup
             .reader()
             .map(SigningPool::new)
             .orElseGet(() -> new SigningPool(setup.limits().cardThreads(), most));
-    this.refusals = new Coalescer(setup.clock());
+    this.notices = new NoticeLog(setup.clock(), REFUSED, context::getLog, this::appendNotice);
     this.records =
         new RecordTaker(
             setup.ring(),
             setup.records(),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
-    this.speaker =
-        new HeadSpeaker(
-            new NodeIdentity(setup.name(), setup.identity().publicKey().serial()),
-            setup.identity()::sign);
+    this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
     this.heads = setup.history().heads();
   }
 
   /** Its life begins with this call and not with its actor: what is sealed from now on is read. */
   public static Behavior<SealedEnvelope> create(AgentSetup setup) {
-    EnvelopeOpener opener =
-        new EnvelopeOpener(
-            setup.name(), setup.ring(), Set.of(Role.COORDINATOR), setup.agreement(), setup.clock());
-    InboundGate inbound = new InboundGate();
+    NodeEndpoint endpoint =
+        new NodeEndpoint(setup.name(), setup.ring(), Set.of(Role.COORDINATOR), setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
+    InboundBudget inbound = new InboundBudget(InboundGate.MAX_BYTES);
     Behavior<Message> node =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new AgentNode(context, setup, opener, inbound).start(timers)));
-    return inbound.inFrontOf(node);
+                    timers -> new AgentNode(context, setup, endpoint, inbound).start(timers)));
+    return InboundGate.create(inbound, node);
   }
 
   private Behavior<Message> start(TimerScheduler<Message> timers) {
@@ -182,7 +168,7 @@ public final class AgentNode {
     noteDropped();
     boolean forwarded = false;
     try {
-      EnvelopeOpener.Opened opened = opener.open(wire.sealed());
+      EnvelopeOpener.Opened opened = endpoint.open(wire.sealed());
       if (opened.message() instanceof AgentProtocol.AskApproval ask) {
         forwarded = forward(opened.from(), ask, wire.release());
         return forwarded ? Behaviors.same() : onAskForAbsent(opened.from(), ask);
@@ -199,9 +185,7 @@ public final class AgentNode {
       throw new WireException(
           "wire:type", opened.from() + " sent what an agents' node does not answer");
     } catch (WireException refused) {
-      record(
-          refusals.note(
-              "bad-message", refused.check(), null, String.valueOf(refused.getMessage())));
+      notices.badMessage(refused.check(), String.valueOf(refused.getMessage()));
       return Behaviors.same();
     } finally {
       if (!forwarded) {
@@ -216,7 +200,7 @@ public final class AgentNode {
       String detail =
           "%d messages were dropped unopened: %d bytes waited already"
               .formatted(dropped, InboundGate.MAX_BYTES);
-      record(refusals.note("bad-message", "front:full", null, detail));
+      notices.badMessage("front:full", detail);
     }
   }
 
@@ -231,17 +215,7 @@ public final class AgentNode {
             setup.name(),
             setup.clock().instant(),
             setup.limits().witnessEvery());
-    heads = taken.witness();
-    for (HeadWitness.Finding finding : taken.findings()) {
-      if (finding.alarm()) {
-        context.getLog().warn("{}", finding.text());
-      }
-      append(finding.entry());
-    }
-    taken
-        .wrong()
-        .map(wrong -> from + " passed on " + wrong)
-        .ifPresent(detail -> record(refusals.note("bad-message", "heads:statement", null, detail)));
+    heads = notices.witnessed(taken, from + " passed on");
     Duration monotonic = NodeClock.monotonic(setup.clock());
     HeadStatement own = speaker.state(setup.log().head(), monotonic);
     return send(from, new AgentProtocol.AgentHeadTold(own));
@@ -253,7 +227,7 @@ public final class AgentNode {
       records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
     } catch (EvidenceException e) {
       String detail = from + " told a record of the ring: " + e.getMessage();
-      record(refusals.note("bad-message", e.check(), null, detail));
+      notices.badMessage(e.check(), detail);
     }
     return Behaviors.same();
   }
@@ -293,7 +267,7 @@ public final class AgentNode {
       return Behaviors.same(); // He decides himself; who asks learns that from our state.
     }
     Refusal refusal = Refusals.cardMissing(setup, ask);
-    record(refusals.note("refused", refusal.check(), ask.request(), refusal.detail()));
+    logRefusal(new Effect.Note(ask.request(), refusal.check(), refusal.detail()));
     boolean lasting = refusal.code() == Refusal.Code.BAD_REQUEST;
     return send(from, Refusals.declined(ask, lasting, refusal));
   }
@@ -312,59 +286,42 @@ public final class AgentNode {
   }
 
   private Behavior<Message> send(String to, AgentProtocol message) {
-    setup.outbox().send(to, sealer.seal(to, message));
+    endpoint.send(to, message);
     return Behaviors.same();
   }
 
   private Behavior<Message> onNoted(Noted noted) {
-    Effect.Note note = noted.note();
-    record(refusals.note("refused", note.check(), note.request(), note.detail()));
+    logRefusal(noted.note());
     return Behaviors.same();
   }
 
+  private void logRefusal(Effect.Note note) {
+    notices.refused(REFUSED, Map.of("check", note.check()), note.request(), note.detail());
+  }
+
   private Behavior<Message> onFlush() {
-    refusals.flush().forEach(entry -> record(Optional.of(entry)));
+    notices.flush();
     return Behaviors.same();
   }
 
   private Behavior<Message> onRecorded() {
-    notesWaiting--;
-    if (notesLeftOut > 0) {
-      Map<String, Object> body = Map.of("check", "log:slow", "notRecorded", notesLeftOut);
-      notesLeftOut = 0;
-      record(Optional.of(LogEntry.of("refused", body)));
-    }
+    notices.written();
     return Behaviors.same();
   }
 
-  private void record(Optional<LogEntry> entry) {
-    entry.ifPresent(this::record);
-  }
-
-  private void record(LogEntry entry) {
-    context.getLog().warn("{} {} {}", entry.kind(), entry.request().orElse("-"), entry.body());
-    append(entry);
-  }
-
-  private void append(LogEntry entry) {
-    if (notesWaiting >= NOTES_WAITING) {
-      notesLeftOut++;
-      return;
-    }
-    notesWaiting++;
+  private void appendNotice(LogEntry entry) {
     context.pipeToSelf(
         log.submit(List.of(entry)),
-        (records, failure) -> failure == null ? new Recorded() : new LogLost(failure));
+        (written, failure) -> failure == null ? new Recorded() : new LogLost(failure));
   }
 
   private Behavior<Message> onLogLost(LogLost lost) {
-    return new HaltedAgentNode(context, setup, opener, sealer, log, speaker)
-        .begin(lost.cause(), signal -> onStop());
+    return new HaltedAgentNode(context, setup, endpoint, log, speaker, lost.cause())
+        .start(signal -> onStop());
   }
 
   private Behavior<Message> onStop() throws IOException {
-    opener.close();
-    sealer.close();
+    endpoint.close();
     signers.close();
     setup.seats().forEach(seat -> seat.card().close());
     log.close();

@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -127,15 +128,11 @@ final class CardFile {
           FileChannel.open(
               file,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              OwnerOnly.MODE_0600)) {
+              DurableFiles.PRIVATE_FILE)) {
         created = true;
-        ByteBuffer left = ByteBuffer.wrap(bytes);
-        while (left.hasRemaining()) {
-          channel.write(left);
-        }
-        channel.force(true);
+        DurableFiles.writeAndSync(channel, bytes);
       }
-      syncFolder(file);
+      DurableFiles.syncParent(file);
       done = true;
     } catch (FileAlreadyExistsException e) {
       throw new CardException("card " + file + " exists already: a card is made once", e);
@@ -144,15 +141,6 @@ final class CardFile {
     } finally {
       if (created && !done) {
         remove(file);
-      }
-    }
-  }
-
-  private static void syncFolder(Path file) throws IOException {
-    Path folder = file.toAbsolutePath().getParent();
-    if (folder != null) {
-      try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-        channel.force(true);
       }
     }
   }

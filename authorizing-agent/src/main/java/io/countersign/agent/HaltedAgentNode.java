@@ -1,5 +1,8 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.wire.WireMessage;
+import io.countersign.protocol.internal.node.HaltedState;
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -24,107 +27,93 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An agents' node whose log could not be written (I7): no approval leaves it. It answers probes
- * with the reason and questions with "not now", tries its log until that takes a record, and then
- * fails with {@link LogStopped}, to begin anew with what the log says.
+ * The behavior of an agents' node whose audit log cannot be written. It sends no approval (I7),
+ * answers probes with the reason and declines requests temporarily. Once the log accepts an entry
+ * again it fails with {@link LogStopped}, so that the node restarts from its log.
  */
 final class HaltedAgentNode {
-  private static final Duration RETRY = Duration.ofSeconds(1);
-
   private final ActorContext<Message> context;
   private final AgentSetup setup;
-  private final EnvelopeOpener opener;
-  private final EnvelopeSealer sealer;
+  private final NodeEndpoint endpoint;
   private final GroupCommitter log;
   private final HeadSpeaker speaker;
+  private final HaltedState halted;
 
+  /**
+   * Halts after the given failure of the log.
+   *
+   * @throws LogStopped if waiting cannot fix that failure
+   */
   HaltedAgentNode(
       ActorContext<Message> context,
       AgentSetup setup,
-      EnvelopeOpener opener,
-      EnvelopeSealer sealer,
+      NodeEndpoint endpoint,
       GroupCommitter log,
-      HeadSpeaker speaker) {
+      HeadSpeaker speaker,
+      Throwable failure) {
     this.context = context;
     this.setup = setup;
-    this.opener = opener;
-    this.sealer = sealer;
+    this.endpoint = endpoint;
     this.log = log;
     this.speaker = speaker;
+    this.halted = new HaltedState(failure, setup.clock().instant(), LogStopped::new);
   }
 
-  /**
-   * @param failure of the log
-   * @param stopped closes what the node has
-   * @throws LogStopped if waiting does not repair that failure
-   */
-  Behavior<Message> begin(Throwable failure, Function<PostStop, Behavior<Message>> stopped) {
-    Halt halt = halt(failure);
-    context.getLog().error("{} approves nothing: {}", setup.name(), halt.reason());
+  /** Returns the behavior; {@code onStop} releases the node's resources. */
+  Behavior<Message> start(Function<PostStop, Behavior<Message>> onStop) {
+    context.getLog().error("{} approves nothing: {}", setup.name(), halted.reason());
     return Behaviors.withTimers(
         timers -> {
-          timers.startTimerWithFixedDelay(Flush.REFUSALS, RETRY);
-          return waiting(halt, stopped);
+          timers.startTimerWithFixedDelay(Flush.REFUSALS, HaltedState.RETRY_INTERVAL);
+          return Behaviors.receive(Message.class)
+              .onMessage(FromWire.class, this::onWire)
+              .onMessage(Flush.class, tick -> onTick())
+              .onMessage(LogLost.class, this::onLogLost)
+              .onMessage(Recorded.class, recorded -> onRecorded())
+              .onSignal(PostStop.class, onStop)
+              .onAnyMessage(message -> Behaviors.same())
+              .build();
         });
   }
 
-  private Behavior<Message> waiting(Halt halt, Function<PostStop, Behavior<Message>> stopped) {
-    return Behaviors.receive(Message.class)
-        .onMessage(FromWire.class, wire -> onWire(wire, halt))
-        .onMessage(Flush.class, tick -> onTick(halt))
-        .onMessage(LogLost.class, lost -> waiting(halt.now(halt(lost.cause())), stopped))
-        .onMessage(Recorded.class, recorded -> onRecorded())
-        .onSignal(PostStop.class, stopped)
-        .onAnyMessage(message -> Behaviors.same())
-        .build();
-  }
-
-  private Halt halt(Throwable failure) {
-    return Halt.of(failure, setup.clock().instant()).orElseThrow(() -> new LogStopped(failure));
-  }
-
-  private Behavior<Message> onWire(FromWire wire, Halt halt) {
+  private Behavior<Message> onWire(FromWire wire) {
     wire.release().run();
-    try {
-      EnvelopeOpener.Opened opened = opener.open(wire.sealed());
-      if (opened.message() instanceof AgentProtocol message) {
-        answer(opened.from(), message, halt);
-      }
-    } catch (WireException e) {
-      // It cannot be recorded, and nothing comes of it.
-      context.getLog().warn("{}: {}", e.check(), e.getMessage());
-    }
+    endpoint
+        .openOrWarn(wire.sealed(), context.getLog())
+        .ifPresent(opened -> answer(opened.from(), opened.message()));
     return Behaviors.same();
   }
 
-  private void answer(String to, AgentProtocol message, Halt halt) {
+  private void answer(String to, WireMessage message) {
     if (message instanceof AgentProtocol.AgentProbe probe) {
-      send(to, new AgentProtocol.AgentHalted(probe.id(), setup.name(), halt.reason()));
-    } else if (message instanceof AgentProtocol.AgentHeads told) {
+      endpoint.send(to, new AgentProtocol.AgentHalted(probe.id(), setup.name(), halted.reason()));
+    } else if (message instanceof AgentProtocol.AgentHeads heads) {
       OwnHead.require(
-          to, told.heads(), setup.ring().party(setup.name()).orElseThrow(), setup.log());
+          to, heads.heads(), setup.ring().party(setup.name()).orElseThrow(), setup.log());
       Duration monotonic = NodeClock.monotonic(setup.clock());
-      send(to, new AgentProtocol.AgentHeadTold(speaker.state(setup.log().head(), monotonic)));
+      endpoint.send(
+          to, new AgentProtocol.AgentHeadTold(speaker.state(setup.log().head(), monotonic)));
     } else if (message instanceof AgentProtocol.AskApproval ask) {
-      String detail =
-          setup.name() + " approves nothing: " + halt.reason() + "; it goes on by itself";
-      Refusal refusal = Refusal.of(Refusal.Code.NOT_READY, "log:unwritable", detail);
-      send(to, Refusals.declined(ask, false, refusal));
+      Refusal refusal = halted.refusal(setup.name() + " approves nothing");
+      endpoint.send(to, Refusals.declined(ask, false, refusal));
     }
   }
 
-  private void send(String to, AgentProtocol message) {
-    setup.outbox().send(to, sealer.seal(to, message));
+  private Behavior<Message> onTick() {
+    halted.retry(
+        entry ->
+            context.pipeToSelf(
+                log.submit(List.of(entry)),
+                (written, failure) -> failure == null ? new Recorded() : new LogLost(failure)));
+    return Behaviors.same();
   }
 
-  private Behavior<Message> onTick(Halt halt) {
-    context.pipeToSelf(
-        log.submit(List.of(halt.entry())),
-        (records, failure) -> failure == null ? new Recorded() : new LogLost(failure));
+  private Behavior<Message> onLogLost(LogLost lost) {
+    halted.writeFailed(lost.cause());
     return Behaviors.same();
   }
 
   private Behavior<Message> onRecorded() {
-    throw new LogStopped(setup.name() + " begins anew: its log can be written again");
+    throw new LogStopped(setup.name() + " restarts: its log can be written again");
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -7,22 +8,15 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * The bound on the bytes of envelopes that wait for an {@link AgentNode}. Opening an envelope costs
- * more than sending one, so any member could otherwise fill the heap. Excess envelopes are dropped
- * unopened and counted; the coordinator asks again. Thread-safe.
- */
+/** The parent actor of an {@link AgentNode}, which drops envelopes that exceed the inbound budget. */
 final class InboundGate {
+  /** The most bytes of envelopes that may wait for the node and its agents. */
   static final int MAX_BYTES = 16 * 1024 * 1024;
 
-  /** The cost of an envelope's objects and of its place in the mailbox. */
-  private static final int OVERHEAD = 1024;
+  private InboundGate() {}
 
-  private final AtomicLong waiting = new AtomicLong();
-  private final AtomicLong dropped = new AtomicLong();
-
-  /** An actor that forwards envelopes to the node, its child, and fails as the node does. */
-  Behavior<SealedEnvelope> inFrontOf(Behavior<AgentNode.Message> node) {
+  /** Returns an actor that spawns the node, forwards admitted envelopes and fails when it does. */
+  static Behavior<SealedEnvelope> create(InboundBudget budget, Behavior<AgentNode.Message> node) {
     return Behaviors.setup(
         context -> {
           ActorRef<AgentNode.Message> child = context.spawn(node, "node");
@@ -31,36 +25,14 @@ final class InboundGate {
               .onMessage(
                   SealedEnvelope.class,
                   envelope -> {
-                    if (admit(envelope)) {
-                      child.tell(new AgentNode.FromWire(envelope, () -> release(envelope)));
+                    if (budget.admit(envelope)) {
+                      child.tell(new AgentNode.FromWire(envelope, () -> budget.release(envelope)));
                     }
                     return Behaviors.same();
                   })
               .onSignal(ChildFailed.class, InboundGate::fail)
               .build();
         });
-  }
-
-  /** The number of envelopes dropped since the last call. */
-  long takeDropped() {
-    return dropped.getAndSet(0);
-  }
-
-  private boolean admit(SealedEnvelope envelope) {
-    if (waiting.addAndGet(cost(envelope)) <= MAX_BYTES) {
-      return true;
-    }
-    release(envelope);
-    dropped.incrementAndGet();
-    return false;
-  }
-
-  private void release(SealedEnvelope envelope) {
-    waiting.addAndGet(-cost(envelope));
-  }
-
-  private static long cost(SealedEnvelope envelope) {
-    return OVERHEAD + (long) envelope.length();
   }
 
   private static Behavior<SealedEnvelope> fail(ChildFailed failed) {

@@ -12,10 +12,6 @@ import java.util.Set;
 
 /** Files that only their owner may read. */
 final class OwnerOnly {
-  /** Creates a file with mode 0600. */
-  static final FileAttribute<Set<PosixFilePermission>> MODE_0600 =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
   private static final Set<PosixFilePermission> OWNERS =
       EnumSet.of(
           PosixFilePermission.OWNER_READ,

@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.node.InboundBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
@@ -13,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class InboundGateTest {
   private static final int MEBIBYTE = 1024 * 1024;
 
-  private final InboundGate limit = new InboundGate();
+  private final InboundBudget limit = new InboundBudget(InboundGate.MAX_BYTES);
   private final BehaviorTestKit<SealedEnvelope> front =
-      BehaviorTestKit.create(limit.inFrontOf(Behaviors.ignore()));
+      BehaviorTestKit.create(InboundGate.create(limit, Behaviors.ignore()));
   private final TestInbox<AgentNode.Message> node = front.childInbox("node");
 
   @Test
