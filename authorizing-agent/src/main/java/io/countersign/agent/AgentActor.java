@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -37,7 +38,8 @@ final class AgentActor {
   /** What the agent works with; all of it the node's, the card apart. */
   record Dependencies(
       AgentCore core,
-      Card card,
+      ApproverCard card,
+      Ring.Agent agent,
       SigningPool signers,
       GroupCommitter log,
       Clock clock,
@@ -100,7 +102,7 @@ final class AgentActor {
 
   private void sign(Effect.SignWithCard sign) {
     context.pipeToSelf(
-        deps.signers().sign(deps.card(), sign.approval()),
+        deps.signers().sign(deps.card(), deps.agent(), sign.approval()),
         (jws, failure) ->
             failure == null
                 ? new CardSigned(sign.request(), sign.approval(), jws)

@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import java.util.Optional;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -36,14 +37,14 @@ final class AgentCore {
 
   private final String agent;
   private final String device;
-  private final RequestCheck check;
-  private final AgentPolicy policy;
+  private final Ring ring;
+  private final ApprovalPolicy policy;
   private final AgentLimits limits;
 
-  AgentCore(Ring ring, Ring.Agent agent, AgentPolicy policy, AgentLimits limits) {
+  AgentCore(Ring ring, Ring.Agent agent, ApprovalPolicy policy, AgentLimits limits) {
     this.agent = agent.name();
     this.device = agent.device();
-    this.check = new RequestCheck(ring, agent.name());
+    this.ring = ring;
     this.policy = policy;
     this.limits = limits;
   }
@@ -67,6 +68,7 @@ final class AgentCore {
   private Step onAsked(AgentMemory memory, Input.Asked asked) {
     AskApproval ask = asked.ask();
     try {
+      RequestCheck check = new RequestCheck(ring, agent);
       check.requireAddressed(ask, asked.now());
       CachedApproval cached = memory.cached(ask.request());
       if (cached != null && asked.now().getEpochSecond() <= cached.expires()) {
@@ -76,11 +78,9 @@ final class AgentCore {
       if (pending != null) {
         return new Step(memory.withPending(ask.request(), pending.and(asked.from())), List.of());
       }
-      Approval approval = check.approvalOf(ask, asked.now());
-      requireWilling();
-      return memory.pending().size() < limits.pendingPerAgent()
-          ? begin(memory, asked, approval)
-          : answer(memory, asked.from(), busy(ask));
+      ApprovalPolicy.VerifiedRequest request = check.verify(ask, asked.now());
+      Approval approval = check.approvalOf(request);
+      return applyDecision(memory, asked, approval, policy.decide(request));
     } catch (EvidenceException failed) {
       return declined(memory, asked, Refusals.of(ask, failed));
     } catch (RuntimeException lastResort) {
@@ -99,10 +99,19 @@ final class AgentCore {
             new Effect.Send(asked.from(), declined)));
   }
 
-  private void requireWilling() {
-    if (policy == AgentPolicy.REFUSE) {
-      throw new EvidenceException("agent:policy", agent + " refuses everything at present");
+  private Step applyDecision(AgentMemory memory, Input.Asked asked, Approval approval, ApprovalPolicy.Decision decision) {
+    if (decision instanceof ApprovalPolicy.Approve) {
+      return memory.pending().size() < limits.pendingPerAgent()
+          ? begin(memory, asked, approval)
+          : answer(memory, asked.from(), busy(asked.ask()));
     }
+    if (decision instanceof ApprovalPolicy.Refuse refuse) {
+      return declined(memory, asked, Refusals.byPolicy(asked.ask(), refuse));
+    }
+    if (decision instanceof ApprovalPolicy.Defer) {
+      return new Step(memory, List.of());
+    }
+    throw new IllegalStateException("no handler for decision " + decision);
   }
 
   private static Step begin(AgentMemory memory, Input.Asked asked, Approval approval) {

@@ -54,6 +54,7 @@ public final class AgentNode {
 
   private final ActorContext<Message> context;
   private final AgentSetup setup;
+  private final List<HostedAgent> hosted;
   private final NodeEndpoint endpoint;
   private final InboundBudget inbound;
   private final GroupCommitter log;
@@ -96,13 +97,15 @@ public final class AgentNode {
   private AgentNode(
       ActorContext<Message> context,
       AgentSetup setup,
+      List<HostedAgent> hosted,
       NodeEndpoint endpoint,
       InboundBudget inbound) {
     this.inbound = inbound;
     this.context = context;
     this.setup = setup;
+    this.hosted = hosted;
     this.endpoint = endpoint;
-    int most = Math.max(1, setup.seats().size()) * setup.limits().pendingPerAgent();
+    int most = Math.max(1, hosted.size()) * setup.limits().pendingPerAgent();
     // Approvals under way and notes are bounded, so that a slow disk never finds this queue full.
     this.log = GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING);
     this.signers =
@@ -122,6 +125,18 @@ public final class AgentNode {
 
   /** Its life begins with this call and not with its actor: what is sealed from now on is read. */
   public static Behavior<SealedEnvelope> create(AgentSetup setup) {
+    return create(setup, List.of());
+  }
+
+  /**
+   * Creates a node that also hosts agents with their own card or policy implementations. The node
+   * closes their cards when it stops.
+   *
+   * @throws IllegalArgumentException if the ring does not list such a card for an agent at this
+   *     node, or an agent occurs twice
+   */
+  public static Behavior<SealedEnvelope> create(AgentSetup setup, List<HostedAgent> additional) {
+    List<HostedAgent> hosted = setup.hostedWith(additional);
     NodeEndpoint endpoint =
         new NodeEndpoint(setup.name(), setup.ring(), Set.of(Role.COORDINATOR), setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
     InboundBudget inbound = new InboundBudget(InboundGate.MAX_BYTES);
@@ -129,18 +144,19 @@ public final class AgentNode {
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new AgentNode(context, setup, endpoint, inbound).start(timers)));
+                    timers -> new AgentNode(context, setup, hosted, endpoint, inbound).start(timers)));
     return InboundGate.create(inbound, node);
   }
 
   private Behavior<Message> start(TimerScheduler<Message> timers) {
     timers.startTimerWithFixedDelay(Flush.REFUSALS, Coalescer.WINDOW);
-    for (AgentSetup.Seat seat : setup.seats()) {
-      var agent = setup.agentOf(seat);
+    for (HostedAgent one : hosted) {
+      Ring.Agent agent = setup.ring().agent(one.card().name()).orElseThrow();
       var deps =
           new AgentActor.Dependencies(
-              new AgentCore(setup.ring(), agent, seat.policy(), setup.limits()),
-              seat.card(),
+              new AgentCore(setup.ring(), agent, one.policy(), setup.limits()),
+              one.card(),
+              agent,
               signers,
               log,
               setup.clock(),
@@ -274,7 +290,7 @@ public final class AgentNode {
 
   private AgentProtocol.AgentState state(long id) {
     Stream<String> cards =
-        setup.seats().stream().map(seat -> seat.card().name() + " " + seat.policy().label());
+        hosted.stream().map(one -> one.card().name() + " " + one.policy().label());
     Stream<String> people =
         setup.people().stream().map(person -> person + " " + AgentProtocol.AgentState.ASK);
     return new AgentProtocol.AgentState(
@@ -323,8 +339,9 @@ public final class AgentNode {
   private Behavior<Message> onStop() throws IOException {
     endpoint.close();
     signers.close();
-    setup.seats().forEach(seat -> seat.card().close());
-    log.close();
+    try (log) {
+      hosted.forEach(one -> one.card().close());
+    }
     return Behaviors.same();
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import java.util.stream.Stream;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
@@ -121,20 +122,27 @@ public record AgentSetup(
             + identity.publicKey().serial()
             + ", the ring lists "
             + self.serial());
+    requireHostable(name, ring, seats.stream().map(Seat::card).toList(), people);
+  }
+
+  /** Returns the agents of {@link #seats} followed by the additional ones, which it checks alike. */
+  List<HostedAgent> hostedWith(List<HostedAgent> additional) {
+    List<HostedAgent> all =
+        Stream.concat(seats.stream().map(seat -> new HostedAgent(seat.card(), seat.policy())), additional.stream()).toList();
+    requireHostable(name, ring, all.stream().map(HostedAgent::card).toList(), people);
+    return all;
+  }
+
+  private static void requireHostable(String name, Ring ring, List<? extends ApproverCard> cards, List<String> people) {
     Set<String> seen = new HashSet<>();
-    for (Seat seat : seats) {
-      requireRegistered(ring, name, seat.card());
-      check(seen.add(seat.card().name()), "the card of " + seat.card().name() + " twice");
+    for (ApproverCard card : cards) {
+      requireRegistered(ring, name, card);
+      check(seen.add(card.name()), "the card of " + card.name() + " is listed twice: remove one");
     }
     for (String person : people) {
       requireAt(ring, name, person);
-      check(seen.add(person), person + " twice");
+      check(seen.add(person), person + " is listed twice: remove one");
     }
-  }
-
-  /** The agent that a seat is of. */
-  Ring.Agent agentOf(Seat seat) {
-    return ring.agent(seat.card().name()).orElseThrow();
   }
 
   private static Ring.Agent requireAt(Ring ring, String node, String agent) {
@@ -144,7 +152,7 @@ public record AgentSetup(
             () -> new IllegalArgumentException("the ring lists no agent " + agent + " at " + node));
   }
 
-  private static void requireRegistered(Ring ring, String node, Card card) {
+  private static void requireRegistered(Ring ring, String node, ApproverCard card) {
     Ring.Agent agent = requireAt(ring, node, card.name());
     check(
         agent.serial().equals(card.serial()),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * who copies it as well as it resists guessing; the launcher draws it at random. Thread: safe for
  * concurrent use.
  */
-public final class Card implements AutoCloseable {
+public final class Card implements ApproverCard {
   /** Least size of a user key (node policy, DESIGN.md "Decided now" 10). */
   public static final int MIN_BITS = 2048;
 
@@ -104,16 +104,17 @@ public final class Card implements AutoCloseable {
     return CardFile.issuedCertificates(file, name, pin);
   }
 
-  /** Name of the agent. */
+  @Override
   public String name() {
     return name;
   }
 
+  @Override
   public RSAPublicKey publicKey() {
     return publicKey;
   }
 
-  /** Serial of the user key: 32 hex digits, the {@code kid} of what the card signs. */
+  @Override
   public String serial() {
     return Ring.serial(publicKey);
   }
@@ -124,6 +125,7 @@ public final class Card implements AutoCloseable {
    *
    * @throws IllegalStateException if the card was closed, or its signature does not verify
    */
+  @Override
   public byte[] sign(byte[] bytes) {
     Rs256 key = rs256;
     if (key == null) {

@@ -19,13 +19,22 @@ import org.jspecify.annotations.Nullable;
 public final class OwnHand {
   private final Ring ring;
   private final Ring.Agent agent;
-  private final Card card;
+  private final ApproverCard card;
   private final InstantSource clock;
 
   /**
    * @throws IllegalArgumentException if the ring has no agent of the card's name
    */
   public OwnHand(Ring ring, Card card, InstantSource clock) {
+    this(ring, (ApproverCard) card, clock);
+  }
+
+  /**
+   * Creates an approver who signs with any kind of card.
+   *
+   * @throws IllegalArgumentException if the ring lists no agent with the card's name
+   */
+  public OwnHand(Ring ring, ApproverCard card, InstantSource clock) {
     this.ring = ring;
     this.card = card;
     this.clock = clock;
@@ -49,7 +58,7 @@ public final class OwnHand {
     RequestCheck check = new RequestCheck(ring, agent.name());
     AskApproval ask = new AskApproval(id, agent.name(), agent.device(), signedRequest, content);
     check.requireAddressed(ask, clock.instant());
-    Approval approval = check.approvalOf(ask, clock.instant());
+    Approval approval = check.approvalOf(check.verify(ask, clock.instant()));
     return SignedApproval.sign(approval, card.serial(), card::sign);
   }
 

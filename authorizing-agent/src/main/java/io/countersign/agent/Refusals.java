@@ -17,15 +17,14 @@ final class Refusals {
           "request:digest-only", Code.NOT_AUTHORIZED,
           "content:kind", Code.NOT_AUTHORIZED,
           "agent:revoked", Code.NOT_AUTHORIZED,
-          "agent:expired", Code.NOT_AUTHORIZED,
-          "agent:policy", Code.NOT_AUTHORIZED);
+          "agent:expired", Code.NOT_AUTHORIZED);
 
   /**
    * Asking again later may help: a request begins, an agent comes back from his holiday, a node
    * that was away learns of a new key (M26) or takes the record before the one to be approved.
    */
   private static final Set<String> TRANSIENT =
-      Set.of("request:not-yet", "request:key", "agent:policy", "ring-record:sequence");
+      Set.of("request:not-yet", "request:key", "ring-record:sequence");
 
   private Refusals() {}
 
@@ -65,6 +64,12 @@ final class Refusals {
             + (frames.length == 0 ? "" : " in " + frames[0])
             + "; its operator should report this line";
     return declined(ask, false, Refusal.of(Code.BAD_REQUEST, "message:unexpected", detail));
+  }
+
+  static Declined byPolicy(AskApproval ask, ApprovalPolicy.Refuse refuse) {
+    String check = "agent:policy";
+    Refusal refusal = Refusal.of(Code.NOT_AUTHORIZED, check, check + ": " + refuse.reason());
+    return declined(ask, refuse.permanent(), refusal);
   }
 
   static Declined declined(AskApproval ask, boolean lasting, Refusal refusal) {

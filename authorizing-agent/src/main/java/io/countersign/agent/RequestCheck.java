@@ -78,7 +78,7 @@ final class RequestCheck {
    *     request:digest-only}, {@code request:digest}, {@code content:kind}, {@code content:admin},
    *     {@code ring-record:sequence}, {@code ring-record:change}
    */
-  Approval approvalOf(AskApproval ask, Instant now) {
+  ApprovalPolicy.VerifiedRequest verify(AskApproval ask, Instant now) {
     SignedRequest signed = SignedRequest.verified(ask.signedRequest(), ring);
     // A1: the id is the hash of what the requester signed, so one id never has two digests.
     check(
@@ -92,7 +92,18 @@ final class RequestCheck {
     requireKeyAllows(request, key.record());
     requireDocument(signed, key, ask.content());
     ProposedRecord.check(request, ask.content(), ring, now, /* asIssued= */ true);
-    long issued = now.getEpochSecond();
+    return new ApprovalPolicy.VerifiedRequest(ring, agent, signed, Optional.ofNullable(ask.content()), now);
+  }
+
+  /**
+   * Returns the approval that the card is to sign for a verified request.
+   *
+   * @throws EvidenceException {@code request:expired} if it would be valid for under a second
+   */
+  Approval approvalOf(ApprovalPolicy.VerifiedRequest verified) {
+    SignedRequest signed = verified.signed();
+    SigningRequest request = signed.request();
+    long issued = verified.now().getEpochSecond();
     long expires = Math.min(request.notAfter(), Renewal.cardEnd(listed(), request));
     check(expires > issued, "request:expired", "valid for less than a second more");
     return new Approval(

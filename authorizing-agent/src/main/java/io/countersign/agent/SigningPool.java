@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.SignedApproval;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -51,13 +52,22 @@ final class SigningPool implements AutoCloseable {
    *
    * @return the JWS; fails if the card does, or too many wait
    */
-  CompletionStage<String> sign(Card card, Approval approval) {
+  CompletionStage<String> sign(ApproverCard card, Ring.Agent agent, Approval approval) {
     try {
       return CompletableFuture.supplyAsync(
-          () -> SignedApproval.sign(approval, card.serial(), card::sign).jws().text(), executor);
+          () -> SignedApproval.sign(approval, agent.serial(), bytes -> signAndVerify(card, agent, bytes)).jws().text(), executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Keeps a faulty signature from leaving the node, since it can reveal the key's primes. */
+  private static byte[] signAndVerify(ApproverCard card, Ring.Agent agent, byte[] message) {
+    byte[] signature = card.sign(message.clone());
+    if (!agent.verify(message, signature)) {
+      throw new IllegalStateException("the card's signature does not verify");
+    }
+    return signature;
   }
 
   @Override

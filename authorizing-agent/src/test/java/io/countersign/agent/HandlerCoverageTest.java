@@ -15,5 +15,6 @@ class HandlerCoverageTest {
   void everyInputAndEffectIsHandled() {
     Handlers.in(AgentCore.class, "step").assertCover(Input.class);
     Handlers.in(AgentActor.class, "carryOut").assertCover(Effect.class);
+    Handlers.in(AgentCore.class, "applyDecision").assertCover(ApprovalPolicy.Decision.class);
   }
 }

@@ -54,6 +54,7 @@ final class NodeFixture {
   private final List<LogRecord> replayed = new ArrayList<>();
   private AgentLimits limits = AgentLimits.DEFAULT;
   private List<String> people = List.of();
+  private List<HostedAgent> additional = List.of();
 
   NodeFixture(ActorTestKit kit, Path folder) {
     this.kit = kit;
@@ -71,6 +72,11 @@ final class NodeFixture {
   /** From the next start on this agent has his card with him. */
   void decidesManually(String agent) {
     people = List.of(agent);
+  }
+
+  /** Hosts this agent instead of the default cards, from the next start on. */
+  void hostOnly(HostedAgent agent) {
+    additional = List.of(agent);
   }
 
   GatedStore store() throws IOException {
@@ -149,7 +155,7 @@ final class NodeFixture {
                 RING.agreement(NODE),
                 Stream.of(
                         seat("agent-1-1", AgentPolicy.AUTO), seat("agent-1-2", AgentPolicy.REFUSE))
-                    .filter(seat -> !people.contains(seat.card().name()))
+                    .filter(seat -> additional.isEmpty() && !people.contains(seat.card().name()))
                     .toList(),
                 people,
                 log,
@@ -162,7 +168,7 @@ final class NodeFixture {
                 RANDOM,
                 () -> 4096,
                 limits,
-                next -> {})));
+                next -> {}), additional));
   }
 
   private AgentSetup.Seat seat(String agent, AgentPolicy policy) {
