@@ -1,11 +1,11 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.evidence.Ring;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -14,17 +14,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One agent: carries out what {@link AgentCore} wants. Its one state is serving; what he remembers
- * is the behavior's parameter.
+ * The actor of one hosted agent. Feeds inputs to {@link AgentCore} and executes the effects that it
+ * returns. The agent's state is the behavior's parameter.
  */
 final class AgentActor {
   private final ActorContext<Message> context;
   private final Dependencies deps;
 
-  /** What an agent is told. */
+  /** The messages of an agent's actor. */
   sealed interface Message {}
 
-  /** A coordinator, whose name the node has verified, asks. */
+  /** An approval request from an authenticated coordinator. */
   record Ask(String from, AgentProtocol.AskApproval ask, Runnable release) implements Message {}
 
   private record CardSigned(Octets request, Approval approval, String jws) implements Message {}
@@ -35,7 +35,9 @@ final class AgentActor {
 
   private record LogLost(Throwable cause) implements Message {}
 
-  /** What the agent works with; all of it the node's, the card apart. */
+  /**
+   * The actor's collaborators. The signing pool, the log and the clock are shared across the node.
+   */
   record Dependencies(
       AgentCore core,
       ApproverCard card,
@@ -116,7 +118,7 @@ final class AgentActor {
             failure == null ? new Synced(append.request()) : new LogLost(failure));
   }
 
-  /** I7: what waits for the log is never sent; the node ends. */
+  /** Halts the node. An approval that was not logged is never sent (I7). */
   private Behavior<Message> onLogLost(LogLost lost) {
     deps.node().tell(new AgentNode.LogLost(lost.cause()));
     return Behaviors.ignore();

@@ -1,6 +1,5 @@
 package io.countersign.agent;
 
-import java.util.Optional;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -16,21 +15,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one agent decides (M6, M15, M16), as a pure function of what he remembers and what happens:
+ * The state machine of one hosted agent: maps its state and an input to a new state and effects.
  *
  * <pre>
- * Asked       given before   -> the same approval again (I6)
- *             under way      -> nothing; the asker gets it too
- *             check fails    -> Declined, naming the check (I8)
- *             the check itself fails -> Declined, message:unexpected, not lasting
- *             too many       -> Declined, not lasting
- *             good           -> the card signs
- * CardSigned                 -> recorded; still under way
- * Synced                     -> sent to all who asked (I7); from now on given
- * CardFailed                 -> Declined, not lasting
+ * Asked       already approved   -> send the same approval again (I6)
+ *             in progress        -> add the sender to those who wait for it
+ *             a check fails      -> Declined, naming the check (I8)
+ *             a check or the policy throws -> Declined temporarily, message:unexpected
+ *             policy refuses     -> Declined, agent:policy
+ *             policy defers      -> no answer
+ *             too many pending   -> Declined temporarily
+ *             policy approves    -> have the card sign
+ * CardSigned                     -> append to the audit log; still in progress
+ * Synced                         -> send to all who wait (I7), and cache
+ * CardFailed                     -> Declined temporarily
  * </pre>
  *
- * <p>Immutable; no secrets: the card is behind {@link Effect.SignWithCard}.
+ * <p>Immutable. Holds no secrets: it reaches the card only through {@link Effect.SignWithCard}.
  */
 final class AgentCore {
   private static final long RETRY_MILLIS = 250;
@@ -84,8 +85,8 @@ final class AgentCore {
     } catch (EvidenceException failed) {
       return declined(memory, asked, Refusals.of(ask, failed));
     } catch (RuntimeException lastResort) {
-      // A check failed in a way that nobody foresaw. Nothing was done and nothing is remembered;
-      // ending the node would let one question silence all its agents.
+      // A bug in a check or the policy. No state has changed, and stopping the node would let one
+      // request silence all of its agents.
       return declined(memory, asked, Refusals.unexpected(ask, agent, lastResort));
     }
   }
@@ -99,7 +100,8 @@ final class AgentCore {
             new Effect.Send(asked.from(), declined)));
   }
 
-  private Step applyDecision(AgentMemory memory, Input.Asked asked, Approval approval, ApprovalPolicy.Decision decision) {
+  private Step applyDecision(
+      AgentMemory memory, Input.Asked asked, Approval approval, ApprovalPolicy.Decision decision) {
     if (decision instanceof ApprovalPolicy.Approve) {
       return memory.pending().size() < limits.pendingPerAgent()
           ? begin(memory, asked, approval)
@@ -122,11 +124,13 @@ final class AgentCore {
   }
 
   private Declined busy(AskApproval ask) {
-    String detail = agent + " has " + limits.pendingPerAgent() + " approvals under way";
+    String detail = agent + " has " + limits.pendingPerAgent() + " approvals in progress";
     return Refusals.declined(ask, false, Refusal.busy(detail, RETRY_MILLIS));
   }
 
-  /** What waits for a slow disk stays under way, so that the bound on that holds it too. */
+  /**
+   * Logs the approval. It stays pending until synced, so that the pending limit covers a slow disk.
+   */
   private static Step onCardSigned(AgentMemory memory, Input.CardSigned signed) {
     Octets request = signed.request();
     PendingApproval pending = memory.pending(request);

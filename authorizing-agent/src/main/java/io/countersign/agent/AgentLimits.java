@@ -3,12 +3,12 @@ package io.countersign.agent;
 import java.time.Duration;
 
 /**
- * Bounds of an agents' node.
+ * The resource limits of an agents' node.
  *
- * @param pendingPerAgent approvals of one agent that may be under way; more are answered Busy
- * @param keptPerAgent approvals of one agent kept for repeated questions; the oldest goes first
- * @param cardThreads threads that compute signatures
- * @param witnessEvery how often at most a head of one other node's log is recorded
+ * @param pendingPerAgent the most approvals in progress for one agent; further requests get Busy
+ * @param keptPerAgent the most approvals cached for one agent; the oldest is evicted first
+ * @param cardThreads the number of threads that compute signatures
+ * @param witnessEvery the minimum interval between logging two log heads of the same peer
  */
 public record AgentLimits(
     int pendingPerAgent, int keptPerAgent, int cardThreads, Duration witnessEvery) {
@@ -21,7 +21,7 @@ public record AgentLimits(
 
   public AgentLimits {
     if (witnessEvery.toMillis() < 1) {
-      throw new IllegalArgumentException("witnessEvery must be a time, got " + witnessEvery);
+      throw new IllegalArgumentException("witnessEvery must be at least 1 ms, got " + witnessEvery);
     }
     if (pendingPerAgent < 1 || keptPerAgent < 1 || cardThreads < 1) {
       throw new IllegalArgumentException(

@@ -7,15 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one agent remembers: approvals given, oldest first, and approvals under way, each by request
- * id. Immutable. The approvals given are the fold over the node's log; those under way, signed or
- * not, are lost with the process, and nobody has seen them.
+ * The immutable state of one agent: its cached and pending approvals, by request id. Cached
+ * approvals are rebuilt from the audit log at a restart. Pending ones are lost, which is safe
+ * because none was sent.
  *
- * @param cached approvals given, but for the latest
- * @param recent the latest, few, so that one more is cheap however many there are
+ * @param cached the approvals already sent, oldest first, except for those in {@code recent}
+ * @param recent the newest few, held apart so that adding one does not copy the whole cache
  */
-record AgentMemory(Map<Octets, CachedApproval> cached, Map<Octets, CachedApproval> recent, Map<Octets, PendingApproval> pending) {
-  /** The latest are at most this part of all. */
+record AgentMemory(
+    Map<Octets, CachedApproval> cached,
+    Map<Octets, CachedApproval> recent,
+    Map<Octets, PendingApproval> pending) {
+  /** {@code recent} holds at most 1/64 of the limit. */
   private static final int RECENT_PART = 64;
 
   AgentMemory {
@@ -50,8 +53,8 @@ record AgentMemory(Map<Octets, CachedApproval> cached, Map<Octets, CachedApprova
   }
 
   /**
-   * Keeps one more, dropping now and then what has expired and the oldest, so that there are never
-   * more than the bound.
+   * Caches an approval. When {@code recent} is full, merges it into the cache and evicts expired
+   * and then the oldest approvals, so that the total never exceeds {@code most}.
    */
   AgentMemory withCached(Octets request, CachedApproval value, int most, long nowSeconds) {
     Map<Octets, CachedApproval> latest = new LinkedHashMap<>(recent);

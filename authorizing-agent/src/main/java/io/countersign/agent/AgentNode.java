@@ -1,8 +1,5 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.internal.node.InboundBudget;
-import io.countersign.protocol.internal.node.NodeEndpoint;
-import io.countersign.protocol.internal.node.NoticeLog;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -14,14 +11,15 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NodeEndpoint;
+import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
-import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.Coalescer;
 import io.countersign.protocol.wire.EnvelopeOpener;
-import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.HeadStatement;
 import io.countersign.protocol.wire.HeadWitness;
@@ -35,18 +33,17 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An agents' node (M6): opens what coordinators sent, hands each question to its agent's actor,
- * seals and sends the answers, answers probes. What cannot be opened is recorded and changes
- * nothing else (M7, I8).
+ * The root behavior of an agents' node. Opens coordinators' envelopes, routes each approval request
+ * to its agent's actor, sends the replies and answers probes. An envelope that cannot be opened is
+ * logged and has no other effect (I8).
  *
- * <p>If the log cannot be written it never sends what was waiting, and does nothing until it can:
- * see {@link HaltedAgentNode}.
+ * <p>If the audit log cannot be written, the node sends no pending approval and halts: see {@link
+ * HaltedAgentNode}.
  */
 public final class AgentNode {
   private static final int REQUEST_ID_BYTES = 32;
@@ -65,27 +62,29 @@ public final class AgentNode {
   private final HeadSpeaker speaker;
   private HeadWitness heads;
 
-  /** What the node is told; only an envelope comes from outside. */
+  /** The node's messages. Only {@link FromWire} comes from the network. */
   sealed interface Message {}
 
   /**
-   * @param release gives its bytes back to the {@link InboundGate}; to be run once
+   * An envelope from the network.
+   *
+   * @param release returns its bytes to the {@link InboundBudget}; must run exactly once
    */
   record FromWire(SealedEnvelope sealed, Runnable release) implements Message {}
 
-  /** An agent's answer, synced where that is due. */
+  /** An agent's reply to send. If it is an approval, it is already durable. */
   record Answer(String to, AgentProtocol message) implements Message {}
 
-  /** A refusal to be recorded. */
+  /** A refusal to write to the audit log. */
   record Noted(Effect.Note note) implements Message {}
 
-  /** The log failed. */
+  /** A write to the audit log failed. */
   record LogLost(Throwable cause) implements Message {}
 
-  /** A record that nothing waits for is durable. */
+  /** A log entry that no action waits for is durable. */
   record Recorded() implements Message {}
 
-  private record RecordKept(Ring.@Nullable Next next, @Nullable Throwable failure)
+  private record RecordStored(Ring.@Nullable Next next, @Nullable Throwable failure)
       implements Message {}
 
   private record RecordLogged(Ring.Next next) implements Message {}
@@ -106,7 +105,7 @@ public final class AgentNode {
     this.hosted = hosted;
     this.endpoint = endpoint;
     int most = Math.max(1, hosted.size()) * setup.limits().pendingPerAgent();
-    // Approvals under way and notes are bounded, so that a slow disk never finds this queue full.
+    // Pending approvals and notices are both bounded, so even a slow disk cannot fill this queue.
     this.log = GroupCommitter.start(setup.log(), most + NoticeLog.MAX_PENDING);
     this.signers =
         setup
@@ -123,7 +122,9 @@ public final class AgentNode {
     this.heads = setup.history().heads();
   }
 
-  /** Its life begins with this call and not with its actor: what is sealed from now on is read. */
+  /**
+   * Creates a node. It accepts envelopes sealed after this call, even if its actor starts later.
+   */
   public static Behavior<SealedEnvelope> create(AgentSetup setup) {
     return create(setup, List.of());
   }
@@ -138,13 +139,22 @@ public final class AgentNode {
   public static Behavior<SealedEnvelope> create(AgentSetup setup, List<HostedAgent> additional) {
     List<HostedAgent> hosted = setup.hostedWith(additional);
     NodeEndpoint endpoint =
-        new NodeEndpoint(setup.name(), setup.ring(), Set.of(Role.COORDINATOR), setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
+        new NodeEndpoint(
+            setup.name(),
+            setup.ring(),
+            Set.of(Role.COORDINATOR),
+            setup.identity()::sign,
+            setup.agreement(),
+            setup.clock(),
+            setup.random(),
+            setup.outbox());
     InboundBudget inbound = new InboundBudget(InboundGate.MAX_BYTES);
     Behavior<Message> node =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new AgentNode(context, setup, hosted, endpoint, inbound).start(timers)));
+                    timers ->
+                        new AgentNode(context, setup, hosted, endpoint, inbound).start(timers)));
     return InboundGate.create(inbound, node);
   }
 
@@ -164,7 +174,7 @@ public final class AgentNode {
       AgentMemory memory = setup.history().memoryOf(setup.ring(), agent);
       ActorRef<AgentActor.Message> child =
           context.spawn(AgentActor.create(deps, memory), agent.name());
-      context.watch(child); // An agent's actor that fails takes the node with it.
+      context.watch(child); // The node fails if an agent's actor fails.
       agents.put(agent.name(), child);
     }
     return Behaviors.receive(Message.class)
@@ -173,7 +183,7 @@ public final class AgentNode {
         .onMessage(Noted.class, this::onNoted)
         .onMessage(Flush.class, m -> onFlush())
         .onMessage(Recorded.class, m -> onRecorded())
-        .onMessage(RecordKept.class, this::onRecordKept)
+        .onMessage(RecordStored.class, this::onRecordStored)
         .onMessage(RecordLogged.class, this::onRecordLogged)
         .onMessage(LogLost.class, this::onLogLost)
         .onSignal(PostStop.class, signal -> onStop())
@@ -181,13 +191,13 @@ public final class AgentNode {
   }
 
   private Behavior<Message> onWire(FromWire wire) {
-    noteDropped();
+    logDropped();
     boolean forwarded = false;
     try {
       EnvelopeOpener.Opened opened = endpoint.open(wire.sealed());
       if (opened.message() instanceof AgentProtocol.AskApproval ask) {
         forwarded = forward(opened.from(), ask, wire.release());
-        return forwarded ? Behaviors.same() : onAskForAbsent(opened.from(), ask);
+        return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), ask);
       }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
@@ -196,10 +206,10 @@ public final class AgentNode {
         return onHeads(opened.from(), told);
       }
       if (opened.message() instanceof AgentProtocol.AgentNextRecord told) {
-        return onRecordTold(opened.from(), told);
+        return onNextRecord(opened.from(), told);
       }
       throw new WireException(
-          "wire:type", opened.from() + " sent what an agents' node does not answer");
+          "wire:type", opened.from() + " sent a message type that an agents' node does not accept");
     } catch (WireException refused) {
       notices.badMessage(refused.check(), String.valueOf(refused.getMessage()));
       return Behaviors.same();
@@ -210,7 +220,7 @@ public final class AgentNode {
     }
   }
 
-  private void noteDropped() {
+  private void logDropped() {
     long dropped = inbound.takeDropped();
     if (dropped > 0) {
       String detail =
@@ -220,7 +230,9 @@ public final class AgentNode {
     }
   }
 
-  /** Where other nodes' logs stand is recorded, so that theirs cannot be cut off unseen (I7). */
+  /**
+   * Checks the own log for a rollback, logs peers' log heads (I7) and replies with its own head.
+   */
   private Behavior<Message> onHeads(String from, AgentProtocol.AgentHeads told) {
     Ring.Party self = setup.ring().party(setup.name()).orElseThrow();
     OwnHead.require(from, told.heads(), self, setup.log());
@@ -237,18 +249,18 @@ public final class AgentNode {
     return send(from, new AgentProtocol.AgentHeadTold(own));
   }
 
-  /** Has no answer: how the node is shows which record it obeys. */
-  private Behavior<Message> onRecordTold(String from, AgentProtocol.AgentNextRecord told) {
+  /** Starts applying a configuration record. There is no reply: the next status report shows it. */
+  private Behavior<Message> onNextRecord(String from, AgentProtocol.AgentNextRecord told) {
     try {
-      records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordKept::new));
+      records.begin(told.record()).ifPresent(kept -> context.pipeToSelf(kept, RecordStored::new));
     } catch (EvidenceException e) {
-      String detail = from + " told a record of the ring: " + e.getMessage();
+      String detail = from + " sent an invalid configuration record: " + e.getMessage();
       notices.badMessage(e.check(), detail);
     }
     return Behaviors.same();
   }
 
-  private Behavior<Message> onRecordKept(RecordKept kept) {
+  private Behavior<Message> onRecordStored(RecordStored kept) {
     records.kept(kept.next(), kept.failure()).ifPresent(this::log);
     return Behaviors.same();
   }
@@ -264,12 +276,14 @@ public final class AgentNode {
     return Behaviors.same();
   }
 
-  /** Hands a question to its agent, if that is hosted here; its bytes count until it is read. */
+  /**
+   * Forwards a request and returns true if its agent is hosted here. The agent releases its bytes.
+   */
   private boolean forward(String from, AgentProtocol.AskApproval ask, Runnable release) {
     if (ask.request().length() != REQUEST_ID_BYTES
         || !Name.isValid(ask.agent())
         || !Name.isValid(ask.device())) {
-      throw new WireException("wire:payload", "not the form of a request's id or of a name");
+      throw new WireException("wire:payload", "malformed request id, agent name or device name");
     }
     ActorRef<AgentActor.Message> agent = agents.get(ask.agent());
     if (agent != null) {
@@ -278,9 +292,9 @@ public final class AgentNode {
     return agent != null;
   }
 
-  private Behavior<Message> onAskForAbsent(String from, AgentProtocol.AskApproval ask) {
+  private Behavior<Message> onAskWithoutCard(String from, AgentProtocol.AskApproval ask) {
     if (setup.people().contains(ask.agent())) {
-      return Behaviors.same(); // He decides himself; who asks learns that from our state.
+      return Behaviors.same(); // A manual approver; the status report tells the coordinator.
     }
     Refusal refusal = Refusals.cardMissing(setup, ask);
     logRefusal(new Effect.Note(ask.request(), refusal.check(), refusal.detail()));

@@ -3,31 +3,35 @@ package io.countersign.agent;
 import java.util.Locale;
 
 /**
- * What a card answers that lies in a node, without its agent being asked. Who decides himself has
- * his card with him, and no policy.
+ * The built-in approval policies for a card hosted on an agents' node. A person who approves
+ * manually holds their own card and has no policy.
  */
 public enum AgentPolicy implements ApprovalPolicy {
-  /** Approves whatever verifies: for machines. */
+  /** Approves every request that verifies. Meant for machine approvers. */
   AUTO,
-  /** Refuses everything for the time being: on holiday. He may be asked again when he is back. */
+  /** Declines every request temporarily, for example while the approver is away. */
   REFUSE;
 
   @Override
   public Decision decide(VerifiedRequest request) {
     return switch (this) {
       case AUTO -> new Approve();
-      case REFUSE -> new Refuse(request.agent().name() + " refuses everything at present", /* permanent= */ false);
+      case REFUSE ->
+          new Refuse(
+              request.agent().name() + " refuses everything at present", /* permanent= */ false);
     };
   }
 
-  /** The word in {@code node.conf} and in status: {@code auto}, {@code refuse}. */
+  /** Returns the name used in {@code node.conf} and in status: {@code auto} or {@code refuse}. */
   @Override
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * @throws IllegalArgumentException for any other word
+   * Returns the policy with the given {@link #label}.
+   *
+   * @throws IllegalArgumentException if there is none
    */
   public static AgentPolicy ofLabel(String label) {
     for (AgentPolicy policy : values()) {

@@ -1,6 +1,5 @@
 package io.countersign.agent;
 
-import java.util.stream.Stream;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
@@ -17,22 +16,23 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * Everything an agents' node is made of. The node closes the cards and the log when it stops;
- * identity and agreement key stay their owner's.
+ * The configuration and collaborators of an agents' node. The node closes the cards and the log
+ * when it stops; the caller closes the identity and agreement keys.
  *
- * @param name name of the node in the ring's record
+ * @param name the node's name in the ring's configuration record
  * @param identity the node's identity key
- * @param agreement the node's agreement key
- * @param seats the cards it hosts, unlocked
- * @param people agents registered at it who decide themselves: it answers nothing for them
- * @param log the node's log, open
- * @param history what that log replayed
- * @param random names this life's channel of messages
- * @param residentBytes resident memory of the process
- * @param records where it keeps the ring's records after number 0
- * @param reader on what cards sign; empty for threads of the node's own
+ * @param agreement the node's key-agreement key
+ * @param seats the unlocked file cards that it hosts
+ * @param people the agents registered at this node who approve manually; it never answers for them
+ * @param log the node's open audit log
+ * @param history the approvals replayed from that log
+ * @param random generates the channel name of this incarnation
+ * @param residentBytes reports the resident memory of the process
+ * @param records stores the configuration records that follow number 0
+ * @param reader the executor on which cards sign; if empty, the node starts its own threads
  */
 public record AgentSetup(
     String name,
@@ -51,7 +51,7 @@ public record AgentSetup(
     RecordTaker.Keeper records,
     Optional<Executor> reader) {
 
-  /** A node whose cards sign on threads of its own. */
+  /** Creates the setup of a node that starts its own signing threads. */
   public AgentSetup(
       String name,
       Ring ring,
@@ -85,10 +85,10 @@ public record AgentSetup(
         Optional.empty());
   }
 
-  /** One agent's card, and what he answers. */
+  /** A hosted agent with a file card and a built-in policy. See {@link HostedAgent} for others. */
   public record Seat(Card card, AgentPolicy policy) {}
 
-  /** Checks that all of it belongs together, as {@link #requireFitting} says. */
+  /** Checks the keys and cards against the ring, as {@link #requireFitting} does. */
   public AgentSetup {
     seats = List.copyOf(seats);
     people = List.copyOf(people);
@@ -99,11 +99,10 @@ public record AgentSetup(
   }
 
   /**
-   * Checks that a node's keys and cards are those that the ring lists.
+   * Checks that a node's identity key and cards are those that the ring lists.
    *
-   * @throws IllegalArgumentException if the ring lists no such agents' node with that identity key,
-   *     or a card is not the one that the ring lists for an agent at this node, or it lists one of
-   *     the people at another
+   * @throws IllegalArgumentException if the ring lists no agents' node with this name and key, or
+   *     does not list one of the cards or people at this node
    */
   public static void requireFitting(
       String name, Ring ring, IdentitySigner identity, List<Seat> seats, List<String> people) {
@@ -125,15 +124,21 @@ public record AgentSetup(
     requireHostable(name, ring, seats.stream().map(Seat::card).toList(), people);
   }
 
-  /** Returns the agents of {@link #seats} followed by the additional ones, which it checks alike. */
+  /**
+   * Returns the agents of {@link #seats} followed by the additional ones, which it checks alike.
+   */
   List<HostedAgent> hostedWith(List<HostedAgent> additional) {
     List<HostedAgent> all =
-        Stream.concat(seats.stream().map(seat -> new HostedAgent(seat.card(), seat.policy())), additional.stream()).toList();
+        Stream.concat(
+                seats.stream().map(seat -> new HostedAgent(seat.card(), seat.policy())),
+                additional.stream())
+            .toList();
     requireHostable(name, ring, all.stream().map(HostedAgent::card).toList(), people);
     return all;
   }
 
-  private static void requireHostable(String name, Ring ring, List<? extends ApproverCard> cards, List<String> people) {
+  private static void requireHostable(
+      String name, Ring ring, List<? extends ApproverCard> cards, List<String> people) {
     Set<String> seen = new HashSet<>();
     for (ApproverCard card : cards) {
       requireRegistered(ring, name, card);

@@ -7,7 +7,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
 import java.util.Optional;
 
-/** An approval as it stands in the node's log: kind {@code approval}. */
+/** The audit log entry of kind {@code approval}. */
 record ApprovalEntry(Octets request, String agent, CachedApproval cached) {
   private static final String KIND = "approval";
 
@@ -24,7 +24,7 @@ record ApprovalEntry(Octets request, String agent, CachedApproval cached) {
             "approval", jws));
   }
 
-  /** Empty for records of another kind. */
+  /** Parses a log entry; returns empty if it is of another kind. */
   static Optional<ApprovalEntry> read(LogRecord entry) {
     if (!entry.kind().equals(KIND)) {
       return Optional.empty();

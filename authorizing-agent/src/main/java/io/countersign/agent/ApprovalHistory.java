@@ -21,12 +21,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The approvals of a node's log that are still good, so that a repeated question gets the same
- * octets after a restart (I6). Hand it to {@code NodeLog.open}, then to {@link AgentNode} and to
- * {@code NodeLog.remember}.
+ * The unexpired approvals in a node's audit log, replayed so that a repeated request gets the same
+ * bytes after a restart (I6). Pass it to {@code NodeLog.open}, then to {@link AgentNode} and {@code
+ * NodeLog.remember}.
  *
- * <p>Bounded: the newest {@link AgentLimits#keptPerAgent()} of each agent. Thread: safe for
- * concurrent use.
+ * <p>Holds the newest {@link AgentLimits#keptPerAgent()} approvals of each agent. Thread-safe.
  */
 public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   private final int most;
@@ -35,21 +34,19 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   private final LatestRecords notices = new LatestRecords(NodeNotices::topic);
   private HeadWitness heads = HeadWitness.NONE;
 
-  /** An approval with its record, which share their texts. */
+  /** An approval and its log entry. They share their strings, so holding both costs little. */
   private record LoggedApproval(CachedApproval approval, LogRecord record) {}
 
-  /**
-   * @param clock tells what has expired
-   */
+  /** Creates an empty history that judges expiry by the given clock. */
   public ApprovalHistory(AgentLimits limits, Clock clock) {
     this.most = limits.keptPerAgent();
     this.clock = clock;
   }
 
   /**
-   * Takes one record; those of other kinds are passed over.
+   * Replays one log entry.
    *
-   * @throws IllegalArgumentException if an approval's record lacks a field
+   * @throws IllegalArgumentException if an approval's entry lacks a field
    */
   @Override
   public synchronized void accept(LogRecord entry) {
@@ -68,14 +65,17 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
     return Optional.of(Stream.concat(notices.stream(), approvals).toList().stream());
   }
 
-  /** What the node recorded of other nodes' logs. */
+  /** Returns the peers' log heads that this node has logged. */
   synchronized HeadWitness heads() {
     return heads;
   }
 
-  /** What has expired goes only for want of room, for the clock may be ahead. */
+  /**
+   * Adds an approval. Expired ones are evicted only when space runs out: the clock may be ahead.
+   */
   private void keep(ApprovalEntry entry, LogRecord record) {
-    Map<Octets, LoggedApproval> cached = agents.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
+    Map<Octets, LoggedApproval> cached =
+        agents.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
     cached.put(entry.request(), new LoggedApproval(entry.cached(), record));
     if (cached.size() > most) {
       cached.values().removeIf(this::isExpired);
@@ -92,7 +92,8 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   }
 
   /**
-   * What an agent remembers, but for approvals of a card or for a device that are no longer his.
+   * Returns an agent's initial state, without approvals that have expired or that name a card or
+   * device other than the agent's current ones.
    */
   synchronized AgentMemory memoryOf(Ring ring, Ring.Agent agent) {
     Map<Octets, CachedApproval> good = new LinkedHashMap<>();

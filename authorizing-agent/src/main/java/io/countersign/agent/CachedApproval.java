@@ -1,9 +1,9 @@
 package io.countersign.agent;
 
 /**
- * An approval that was given, for who asks again.
+ * An approval that is stored so that a repeated request gets the same bytes.
  *
- * @param approval the card's JWS, octet for octet
- * @param expires seconds since 1970; dropped later
+ * @param approval the JWS exactly as the card signed it
+ * @param expires the end of its validity, in seconds since 1970
  */
 record CachedApproval(String approval, long expires) {}

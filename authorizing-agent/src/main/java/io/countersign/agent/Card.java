@@ -12,16 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An agent's software card: his RSA user key in a PKCS#12 file under a PIN (M6). It signs RS256 and
- * nothing else, and gives out only what verifies under its own public key, so that a fault of the
- * machine cannot show its primes.
+ * A software card: an approver's RSA key in a PIN-protected PKCS#12 file. It signs only RS256, and
+ * verifies each signature before returning it, because a faulty one could reveal the key's primes.
  *
- * <p>Secrets: the private key, in memory until {@link #close()}. The PIN protects the file against
- * who copies it as well as it resists guessing; the launcher draws it at random. Thread: safe for
- * concurrent use.
+ * <p>Holds the private key in memory until {@link #close()}. A copy of the file is only as safe as
+ * its PIN is hard to guess; the launcher generates PINs at random. Thread-safe.
  */
 public final class Card implements ApproverCard {
-  /** Least size of a user key (node policy, DESIGN.md "Decided now" 10). */
+  /** The minimum size of a card's key. */
   public static final int MIN_BITS = 2048;
 
   private final String name;
@@ -35,20 +33,19 @@ public final class Card implements ApproverCard {
   }
 
   /**
-   * Writes a new card, once: a file that is there is never touched. The file gets mode 0600 and is
-   * synced before this returns.
+   * Creates a card file with mode 0600 and syncs it. Never overwrites an existing file.
    *
-   * @param name name of the agent
-   * @param pin the caller wipes it
-   * @param pair his RSA user key
-   * @throws CardException if the file exists or cannot be written, or the key is not RSA of at
+   * @param name the agent's name
+   * @param pin the PIN, which the caller erases
+   * @param pair the agent's RSA key
+   * @throws CardException if the file exists or cannot be written, or the key is not RSA with at
    *     least {@link #MIN_BITS} bits
    */
   public static void create(Path file, String name, char[] pin, KeyPair pair) {
     Name.require("agent", name);
     if (!(pair.getPrivate() instanceof RSAPrivateCrtKey)
         || !(pair.getPublic() instanceof RSAPublicKey key)) {
-      throw new CardException("a card holds an RSA key with its primes");
+      throw new CardException("a card needs an RSA private key that includes its primes");
     }
     requireSize(file, key);
     CardFile.write(file, name, pin, pair);
@@ -57,8 +54,8 @@ public final class Card implements ApproverCard {
   /**
    * Unlocks a card.
    *
-   * @param name name of the agent whose card it must be
-   * @param pin the caller wipes it
+   * @param name the agent to whom the card must belong
+   * @param pin the PIN, which the caller erases
    * @throws CardException if the file is missing, readable by others or damaged, the PIN is wrong,
    *     or the card is another agent's
    */
@@ -74,31 +71,31 @@ public final class Card implements ApproverCard {
       throw new CardException(
           "card "
               + file
-              + " holds a key that does not belong to its certificate: restore it from the copy"
-              + " that was made with it",
+              + " holds a key that does not belong to its certificate: restore it from a backup",
           e);
     }
   }
 
   /**
-   * A card that lies in no file.
+   * Creates an in-memory card.
    *
-   * @throws CardException if the two keys do not belong together
+   * @throws CardException if the key pair cannot be used for signing
    */
   public static Card of(String name, KeyPair pair) {
     try {
       return new Card(name, (RSAPublicKey) pair.getPublic(), new Rs256(pair));
     } catch (GeneralSecurityException e) {
-      throw new CardException("the card of " + name + " has no key that signs", e);
+      throw new CardException("the card of " + name + " has no key that can sign", e);
     }
   }
 
   /**
-   * What its manufacturer certified (M6): the certificate of the user key, then of what signed it,
-   * DER; empty for a card that only certifies itself.
+   * Returns the manufacturer's certificate chain in DER, starting with the certificate of the
+   * card's key. Self-signed certificates are left out, so the list is empty for a card without a
+   * manufacturer.
    *
-   * @param pin the caller wipes it
-   * @throws CardException as {@link #open}
+   * @param pin the PIN, which the caller erases
+   * @throws CardException as {@link #open} does
    */
   public static List<byte[]> made(Path file, String name, char[] pin) {
     return CardFile.issuedCertificates(file, name, pin);
@@ -120,10 +117,10 @@ public final class Card implements ApproverCard {
   }
 
   /**
-   * RSASSA-PKCS1-v1_5-SHA256 over the bytes: about a millisecond of computing, so never on an
+   * Signs with RSASSA-PKCS1-v1_5 and SHA-256. Takes about a millisecond, so do not call it on an
    * actor's dispatcher.
    *
-   * @throws IllegalStateException if the card was closed, or its signature does not verify
+   * @throws IllegalStateException if the card is closed or its signature does not verify
    */
   @Override
   public byte[] sign(byte[] bytes) {
@@ -134,7 +131,7 @@ public final class Card implements ApproverCard {
     return key.sign(bytes);
   }
 
-  /** Forgets the private key. Idempotent. */
+  /** Drops the reference to the private key. Idempotent. */
   @Override
   public void close() {
     rs256 = null;
@@ -149,7 +146,13 @@ public final class Card implements ApproverCard {
     int bits = key.getModulus().bitLength();
     if (bits < MIN_BITS) {
       throw new CardException(
-          "card " + file + " has a key of " + bits + " bits, at least " + MIN_BITS + " are wanted");
+          "card "
+              + file
+              + " has a key of "
+              + bits
+              + " bits, at least "
+              + MIN_BITS
+              + " are required");
     }
   }
 }

@@ -19,13 +19,13 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The self-signed certificate that PKCS#12 wants beside a key. Nobody trusts it: who may use the
- * card, and until when, stands in the ring's record.
+ * Creates the self-signed certificate that PKCS#12 requires beside a private key. Nothing trusts
+ * it: the ring's configuration record says whose card it is and when it expires.
  */
 final class CardCertificate {
   private static final int SERIAL_BYTES = 16;
 
-  /** RFC 5280, 4.1.2.5: a certificate without a well-defined end. */
+  /** The date that means "no expiry" (RFC 5280, 4.1.2.5). */
   private static final Instant NO_EXPIRY = Instant.parse("9999-12-31T23:59:59Z");
 
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
@@ -53,7 +53,7 @@ final class CardCertificate {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(certificate));
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-      throw new IllegalStateException("the certificate of card " + name + " cannot be made", e);
+      throw new IllegalStateException("the certificate of card " + name + " cannot be created", e);
     }
   }
 }

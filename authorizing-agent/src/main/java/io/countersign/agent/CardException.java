@@ -3,8 +3,8 @@ package io.countersign.agent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A card or its PIN cannot be used. The message names the file and what to do; it never holds the
- * PIN.
+ * Thrown if a card or its PIN cannot be used. The message names the file and the next step, and
+ * never contains the PIN.
  */
 public final class CardException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -4,7 +4,6 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -26,8 +25,8 @@ import java.util.Set;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /**
- * A card's PKCS#12 file (RFC 7292; AES-256 and HMAC-SHA-256 under the PIN): one key under the
- * agent's name. Secrets: the private key and the PIN pass through.
+ * Reads and writes a card's PKCS#12 file (RFC 7292; AES-256 and HMAC-SHA-256 under the PIN), which
+ * holds one key under the agent's name. Handles the private key and the PIN but retains neither.
  */
 final class CardFile {
   /** A card with a 4096-bit key has about 5 KiB. */
@@ -44,7 +43,7 @@ final class CardFile {
       store.setKeyEntry(name, pair.getPrivate(), pin, new Certificate[] {certificate});
       store.store(bytes, pin);
     } catch (GeneralSecurityException | IOException e) {
-      throw new CardException("card " + file + " cannot be made: " + e.getMessage(), e);
+      throw new CardException("card " + file + " cannot be created: " + e.getMessage(), e);
     }
     writeOnce(file, bytes.toByteArray());
   }
@@ -62,8 +61,7 @@ final class CardFile {
     } catch (UnrecoverableKeyException e) {
       throw wrongPin(file, e);
     } catch (GeneralSecurityException | IOException e) {
-      throw new CardException(
-          "card " + file + " is damaged: restore it from the copy that was made with it", e);
+      throw new CardException("card " + file + " is damaged: restore it from a backup", e);
     }
   }
 
@@ -104,7 +102,7 @@ final class CardFile {
     return store;
   }
 
-  /** Java 17's own PKCS#12 takes only printable ASCII as a password. */
+  /** Uses Bouncy Castle for a PIN that is not printable ASCII, which Java 17's PKCS#12 rejects. */
   private static KeyStore emptyStore(char[] pin) throws GeneralSecurityException {
     return CharBuffer.wrap(pin).chars().allMatch(c -> c >= ' ' && c <= '~')
         ? KeyStore.getInstance("PKCS12")
@@ -115,11 +113,11 @@ final class CardFile {
     return new CardException(
         "the PIN is not that of card "
             + file
-            + " (or the file is damaged): give the PIN file that was made with it",
+            + " (or the file is damaged): use the PIN file that was created with the card",
         e);
   }
 
-  /** What is there is never replaced; what could not be finished is removed again. */
+  /** Creates the file, never replacing one, and deletes it again if the write fails. */
   private static void writeOnce(Path file, byte[] bytes) {
     boolean created = false;
     boolean done = false;
@@ -135,7 +133,7 @@ final class CardFile {
       DurableFiles.syncParent(file);
       done = true;
     } catch (FileAlreadyExistsException e) {
-      throw new CardException("card " + file + " exists already: a card is made once", e);
+      throw new CardException("card " + file + " exists already: choose another file name", e);
     } catch (IOException e) {
       throw new CardException("card " + file + " cannot be written: " + e, e);
     } finally {

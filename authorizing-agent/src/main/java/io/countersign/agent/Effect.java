@@ -7,20 +7,22 @@ import io.countersign.protocol.wire.AgentProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an agent wants done, in order. What rests on an {@link Append} is wanted only once {@link
- * Input.Synced} says that it is durable.
+ * An action that {@link AgentCore} asks its actor to execute, in order. An action that depends on
+ * an {@link Append} is issued only after {@link Input.Synced}.
  */
 sealed interface Effect {
 
-  /** Have the card sign, away from the actor's thread. */
+  /** Has the card sign, off the actor's thread. */
   record SignWithCard(Octets request, Approval approval) implements Effect {}
 
-  /** Record an approval of a request, durably (I7), and tell when it is. */
+  /**
+   * Appends an approval to the audit log (I7), and reports {@link Input.Synced} when it is durable.
+   */
   record Append(Octets request, LogEntry entry) implements Effect {}
 
-  /** Answer a coordinator. */
+  /** Sends a reply to a coordinator. */
   record Send(String to, AgentProtocol message) implements Effect {}
 
-  /** Record a refusal, if not too many like it are being recorded (I8). */
+  /** Logs a refusal, subject to the rate limit (I8). */
   record Note(@Nullable Octets request, String check, String detail) implements Effect {}
 }

@@ -1,8 +1,5 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.wire.WireMessage;
-import io.countersign.protocol.internal.node.HaltedState;
-import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -13,16 +10,15 @@ import io.countersign.agent.AgentNode.FromWire;
 import io.countersign.agent.AgentNode.LogLost;
 import io.countersign.agent.AgentNode.Message;
 import io.countersign.agent.AgentNode.Recorded;
+import io.countersign.protocol.internal.node.HaltedState;
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.log.GroupCommitter;
-import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.AgentProtocol;
-import io.countersign.protocol.wire.EnvelopeOpener;
-import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.OwnHead;
 import io.countersign.protocol.wire.Refusal;
-import io.countersign.protocol.wire.WireException;
+import io.countersign.protocol.wire.WireMessage;
 import java.time.Duration;
 import java.util.List;
 

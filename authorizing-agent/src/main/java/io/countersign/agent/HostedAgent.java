@@ -17,7 +17,8 @@ public record HostedAgent(ApproverCard card, ApprovalPolicy policy) {
     Name.require("policy", policy.label());
     if (policy.label().equals(AgentProtocol.AgentState.ASK)) {
       throw new IllegalArgumentException(
-          "the policy label 'ask' is reserved for approvers who hold their own card: choose another");
+          "the policy label 'ask' is reserved for approvers who hold their own card: choose"
+              + " another");
     }
   }
 }

@@ -1,14 +1,15 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.wire.SealedEnvelope;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** The parent actor of an {@link AgentNode}, which drops envelopes that exceed the inbound budget. */
+/**
+ * The parent actor of an {@link AgentNode}, which drops envelopes that exceed the inbound budget.
+ */
 final class InboundGate {
   /** The most bytes of envelopes that may wait for the node and its agents. */
   static final int MAX_BYTES = 16 * 1024 * 1024;

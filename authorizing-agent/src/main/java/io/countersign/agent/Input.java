@@ -5,22 +5,22 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import java.time.Instant;
 
-/** What happens to an agent. */
+/** An event that {@link AgentCore} reacts to. */
 sealed interface Input {
 
-  /** A coordinator asks. */
+  /** A coordinator requests an approval. */
   record Asked(String from, AgentProtocol.AskApproval ask, Instant now) implements Input {}
 
   /**
-   * His card has signed.
+   * The card has signed.
    *
    * @param jws the card's JWS over exactly this approval
    */
   record CardSigned(Octets request, Approval approval, String jws, Instant now) implements Input {}
 
-  /** His approval is durable. */
+  /** The approval's log entry is durable. */
   record Synced(Octets request, Instant now) implements Input {}
 
-  /** His card could not sign. */
+  /** The card could not sign. */
   record CardFailed(Octets request, String detail) implements Input {}
 }

@@ -1,8 +1,8 @@
 package io.countersign.agent;
 
 /**
- * The node ends because its log could not be written (I7); its next life begins with what the log
- * says. Fails {@link AgentNode}; who watches it ends the process.
+ * The failure with which an {@link AgentNode} stops after its audit log could not be written (I7).
+ * The node's watcher ends the process, and the next start recovers from the log.
  */
 public final class LogStopped extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -13,8 +13,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A person who decides himself, with his card in his own hand (M6): he checks a request as an
- * agents' node does, and what he signs is the same evidence. Secrets: the card is its owner's.
+ * A manual approver: a person who holds their own card. Makes the same checks as an agents' node
+ * and produces the same evidence. The caller closes the card.
  */
 public final class OwnHand {
   private final Ring ring;
@@ -23,7 +23,9 @@ public final class OwnHand {
   private final InstantSource clock;
 
   /**
-   * @throws IllegalArgumentException if the ring has no agent of the card's name
+   * Creates an approver who signs with a file card.
+   *
+   * @throws IllegalArgumentException if the ring lists no agent with the card's name
    */
   public OwnHand(Ring ring, Card card, InstantSource clock) {
     this(ring, (ApproverCard) card, clock);
@@ -47,12 +49,12 @@ public final class OwnHand {
   }
 
   /**
-   * His yes, once everything that he can check himself holds.
+   * Verifies a request and signs an approval of it.
    *
-   * @param id of the request that he means
-   * @param signedRequest what the requester signed, as somebody showed it
-   * @param content the document, where the request's form is {@code content}
-   * @throws EvidenceException with the name of the failed check, as an agents' node has them
+   * @param id the id of the request that the person means to approve
+   * @param signedRequest the requester's JWS, from an untrusted source
+   * @param content the document, if the request's form is {@code content}
+   * @throws EvidenceException with the same check codes as an agents' node
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
     RequestCheck check = new RequestCheck(ring, agent.name());
@@ -63,10 +65,10 @@ public final class OwnHand {
   }
 
   /**
-   * His no, or that he takes his yes back.
+   * Signs a refusal, or the withdrawal of an earlier approval.
    *
    * @param act {@link Dissent#REFUSE} or {@link Dissent#WITHDRAW}
-   * @throws EvidenceException if it is another request, or the reason has another form
+   * @throws EvidenceException if the request has another id or the reason is malformed
    */
   public SignedDissent dissent(Octets id, String signedRequest, String act, String reason) {
     SignedRequest signed = read(id, signedRequest);
@@ -84,7 +86,7 @@ public final class OwnHand {
   }
 
   /**
-   * What the requester signed under that id.
+   * Verifies the requester's signature and that the request has the given id.
    *
    * @throws EvidenceException {@code jws}, {@code request}, {@code request:requester}, {@code
    *     request:signature}, {@code request:id}

@@ -3,14 +3,13 @@ package io.countersign.agent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Files that only their owner may read. */
+/** Checks that only its owner can access a secret file. */
 final class OwnerOnly {
   private static final Set<PosixFilePermission> OWNERS =
       EnumSet.of(
@@ -21,11 +20,13 @@ final class OwnerOnly {
   private OwnerOnly() {}
 
   /**
-   * @throws CardException if the file is missing or a folder, or others may read or write it
+   * Checks a file that error messages call {@code what}.
+   *
+   * @throws CardException if it is missing or a directory, or others have any access to it
    */
   static void require(String what, Path file) {
     if (!Files.exists(file) || Files.isDirectory(file)) {
-      throw new CardException(what + " " + file + " is missing: point the node at the right file");
+      throw new CardException(what + " " + file + " is missing: check the path");
     }
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     if (view == null) {

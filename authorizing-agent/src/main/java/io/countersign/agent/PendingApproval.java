@@ -5,10 +5,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An approval under way: the card is signing it, or has signed it and the log has not confirmed it.
+ * An approval that the card is still signing, or that is signed but not yet durable.
  *
- * @param askers coordinators that wait for it, in the order in which they asked
- * @param signed what the card made of it, which nobody may see yet
+ * @param askers the coordinators that wait for it, in the order in which they asked
+ * @param signed the signed approval, which must not be sent yet; null while the card is signing
  */
 record PendingApproval(Set<String> askers, @Nullable CachedApproval signed) {
   PendingApproval {

@@ -8,12 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/**
- * Reads a PIN from a file: its first line, the line feed left out. Secrets: the PIN; the buffers
- * used on the way are wiped.
- */
+/** Reads a PIN from the first line of a file, and erases its intermediate buffers. */
 public final class PinFile {
-  /** Shortest and longest PIN, in characters. */
+  /** The minimum length of a PIN, in characters. */
   public static final int MIN_CHARS = 4;
 
   public static final int MAX_CHARS = 128;
@@ -21,7 +18,8 @@ public final class PinFile {
   private PinFile() {}
 
   /**
-   * @return the PIN; the caller wipes it
+   * Returns the PIN, which the caller erases.
+   *
    * @throws CardException if the file is missing, readable by others, or holds no PIN of {@link
    *     #MIN_CHARS} to {@link #MAX_CHARS} characters
    */

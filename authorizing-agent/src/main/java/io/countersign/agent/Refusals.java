@@ -8,7 +8,7 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.util.Map;
 import java.util.Set;
 
-/** What a failed check means to who asked. */
+/** Builds the refusals that an agents' node sends to a coordinator. */
 final class Refusals {
   private static final Map<String, Code> CODES =
       Map.of(
@@ -20,15 +20,15 @@ final class Refusals {
           "agent:expired", Code.NOT_AUTHORIZED);
 
   /**
-   * Asking again later may help: a request begins, an agent comes back from his holiday, a node
-   * that was away learns of a new key (M26) or takes the record before the one to be approved.
+   * Checks that can pass later: the validity period begins, or this node catches up with the
+   * configuration record that adds the key or that precedes the one to be approved.
    */
   private static final Set<String> TRANSIENT =
       Set.of("request:not-yet", "request:key", "ring-record:sequence");
 
   private Refusals() {}
 
-  /** Why a node has nobody who could answer. */
+  /** Returns the refusal for an agent whose card this node does not have. */
   static Refusal cardMissing(AgentSetup setup, AskApproval ask) {
     boolean registered =
         setup.ring().agentsAt(setup.name()).stream().anyMatch(a -> a.name().equals(ask.agent()));
@@ -40,7 +40,7 @@ final class Refusals {
         : Refusal.of(
             Refusal.Code.BAD_REQUEST,
             "ask:agent",
-            setup.name() + " hosts no agent of the name asked for");
+            setup.name() + " hosts no agent with the requested name");
   }
 
   static Declined of(AskApproval ask, EvidenceException failed) {
@@ -51,15 +51,15 @@ final class Refusals {
   }
 
   /**
-   * What an error of this program while it checked a question is to who asked. Of the error only
-   * its type and place are said; asking again may help once the program is mended.
+   * Returns the temporary refusal for a bug in a check or policy. It reveals only the type and
+   * location of the exception, not its message.
    */
   static Declined unexpected(AskApproval ask, String agent, RuntimeException error) {
     StackTraceElement[] frames = error.getStackTrace();
     String detail =
         "the node of "
             + agent
-            + " could not finish checking the question: "
+            + " could not finish checking the request: "
             + error.getClass().getSimpleName()
             + (frames.length == 0 ? "" : " in " + frames[0])
             + "; its operator should report this line";

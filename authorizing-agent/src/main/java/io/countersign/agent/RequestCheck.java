@@ -16,17 +16,16 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What an agent checks by himself before he approves (M6, I2): nothing that a coordinator says is
- * believed. Immutable.
- */
+/** Verifies an approval request independently of the coordinator that sent it (I2). Immutable. */
 final class RequestCheck {
   private final Ring ring;
   private final Ring.Agent agent;
   private final Ring.Party device;
 
   /**
-   * @throws IllegalArgumentException if the agent is not in the ring's record
+   * Creates the checks for one agent.
+   *
+   * @throws IllegalArgumentException if the ring does not list the agent
    */
   RequestCheck(Ring ring, String agent) {
     this.ring = ring;
@@ -43,13 +42,16 @@ final class RequestCheck {
   }
 
   /**
-   * Checks that the question is put to this agent, who may answer it.
+   * Checks that the request is addressed to this agent, and that the agent may still approve.
    *
    * @throws EvidenceException {@code ask:agent}, {@code ask:device}, {@code agent:revoked}, {@code
    *     agent:expired}
    */
   void requireAddressed(AskApproval ask, Instant now) {
-    check(ask.agent().equals(agent.name()), "ask:agent", "this is " + agent.name());
+    check(
+        ask.agent().equals(agent.name()),
+        "ask:agent",
+        "the request is not addressed to " + agent.name());
     check(
         ask.device().equals(device.name()),
         "ask:device",
@@ -69,7 +71,7 @@ final class RequestCheck {
   }
 
   /**
-   * Verifies the request and its document, and says what the card is to sign.
+   * Verifies the request and its document.
    *
    * @throws EvidenceException {@code jws}, {@code request}, {@code request:requester}, {@code
    *     request:signature}, {@code request:id}, {@code request:revoked}, {@code request:not-yet},
@@ -80,7 +82,7 @@ final class RequestCheck {
    */
   ApprovalPolicy.VerifiedRequest verify(AskApproval ask, Instant now) {
     SignedRequest signed = SignedRequest.verified(ask.signedRequest(), ring);
-    // A1: the id is the hash of what the requester signed, so one id never has two digests.
+    // The id is the hash of what the requester signed, so one id never has two digests.
     check(
         signed.id().equals(ask.request()),
         "request:id",
@@ -92,7 +94,8 @@ final class RequestCheck {
     requireKeyAllows(request, key.record());
     requireDocument(signed, key, ask.content());
     ProposedRecord.check(request, ask.content(), ring, now, /* asIssued= */ true);
-    return new ApprovalPolicy.VerifiedRequest(ring, agent, signed, Optional.ofNullable(ask.content()), now);
+    return new ApprovalPolicy.VerifiedRequest(
+        ring, agent, signed, Optional.ofNullable(ask.content()), now);
   }
 
   /**
@@ -119,7 +122,7 @@ final class RequestCheck {
         expires);
   }
 
-  /** The agent as the record in force has him. */
+  /** Returns the agent's entry in the configuration record. */
   private Ring.Agent listed() {
     return ring.agent(agent.name()).orElseThrow();
   }
@@ -131,7 +134,7 @@ final class RequestCheck {
                 () ->
                     new EvidenceException(
                         "request:key", "ring " + ring.name() + " has no key " + request.key()));
-    check(!key.deleted(), "request:key", "key " + key.name() + " was deleted"); // M26
+    check(!key.deleted(), "request:key", "key " + key.name() + " was deleted");
     return key;
   }
 
@@ -141,7 +144,7 @@ final class RequestCheck {
         "request:device",
         device.name() + " holds no share of key " + key.name());
     check(
-        listed().keys().contains(key.name()), // M19
+        listed().keys().contains(key.name()),
         "agent:key",
         agent.name() + " may not approve for key " + key.name());
     boolean allowed =
@@ -152,7 +155,7 @@ final class RequestCheck {
                         || request.mode().equals(mode.getKey()))
             .anyMatch(mode -> mode.getValue().contains(request.alg()));
     check(
-        allowed, // A8
+        allowed,
         "header:alg",
         "key " + key.name() + " does not allow " + request.alg() + " in mode " + request.mode());
   }
@@ -163,7 +166,7 @@ final class RequestCheck {
       throw new EvidenceException(checkName(violation.get().reason()), violation.get().detail());
     }
     if (SigningRule.isRingRecord(signed.request()) && content != null) {
-      // I3: of the ring's records only the next one.
+      // Only the next configuration record in sequence may be approved (I3).
       AdminDocument.read(signed.request(), content.toByteArray(), ring);
     }
   }

@@ -11,8 +11,8 @@ import java.security.Signature;
 import java.util.Optional;
 
 /**
- * RSASSA-PKCS1-v1_5-SHA256 with Conscrypt where it is there (half the time), else with the JDK.
- * Secrets: the private key. Thread: immutable.
+ * Signs with RSASSA-PKCS1-v1_5 and SHA-256, using Conscrypt if it is available (twice as fast) and
+ * the JDK otherwise. Holds the private key. Immutable.
  */
 final class Rs256 {
   private static final String ALGORITHM = "SHA256withRSA";
@@ -34,7 +34,9 @@ final class Rs256 {
   }
 
   /**
-   * @throws IllegalStateException if what was computed does not verify
+   * Signs and then verifies the result.
+   *
+   * @throws IllegalStateException if the signature does not verify
    */
   byte[] sign(byte[] bytes) {
     try {

@@ -1,7 +1,7 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -13,21 +13,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads on which cards sign: few, with a bounded queue, apart from every dispatcher. Thread:
- * safe for concurrent use.
+ * A small thread pool with a bounded queue, on which cards sign so that they block no actor.
+ * Thread-safe.
  */
 final class SigningPool implements AutoCloseable {
   private final Executor executor;
   private final Runnable end;
 
-  /** On threads of somebody else, who ends them. */
+  /** Uses an executor that the caller shuts down. */
   SigningPool(Executor others) {
     executor = others;
     end = () -> {};
   }
 
   /**
-   * @param most signatures that may wait
+   * Starts its own threads.
+   *
+   * @param most the most signatures that may wait
    */
   SigningPool(int threads, int most) {
     AtomicInteger count = new AtomicInteger();
@@ -50,12 +52,17 @@ final class SigningPool implements AutoCloseable {
   /**
    * Has a card sign an approval.
    *
-   * @return the JWS; fails if the card does, or too many wait
+   * @return the JWS; fails if the card fails or the queue is full
    */
   CompletionStage<String> sign(ApproverCard card, Ring.Agent agent, Approval approval) {
     try {
       return CompletableFuture.supplyAsync(
-          () -> SignedApproval.sign(approval, agent.serial(), bytes -> signAndVerify(card, agent, bytes)).jws().text(), executor);
+          () ->
+              SignedApproval.sign(
+                      approval, agent.serial(), bytes -> signAndVerify(card, agent, bytes))
+                  .jws()
+                  .text(),
+          executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }

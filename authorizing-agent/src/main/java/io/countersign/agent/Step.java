@@ -2,7 +2,7 @@ package io.countersign.agent;
 
 import java.util.List;
 
-/** One step of an agent: what he remembers now, and what he wants done. */
+/** The result of one {@link AgentCore} transition: the new state and the effects to execute. */
 record Step(AgentMemory memory, List<Effect> effects) {
   Step {
     effects = List.copyOf(effects);

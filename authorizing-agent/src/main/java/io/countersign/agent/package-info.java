@@ -1,16 +1,21 @@
 /**
- * An agents' node: people's cards and their approvals (M6, M15, M16).
+ * The agents' node, which hosts approvers' cards and signs their approvals, and the same checks for
+ * people who hold their own card.
  *
- * <p>Entry point: {@link io.countersign.agent.AgentNode}, one actor with one child for each agent.
- * What an agent believes and decides is in {@link io.countersign.agent.AgentCore}, plain Java
- * without actors: he verifies the request by himself, and his card signs only what he verified.
- * Every approval is in the node's synced log before it is sent (I7), and asking again gets the same
- * octets, also after a restart (I6). Only coordinators are listened to, and they are believed
- * nothing.
+ * <ul>
+ *   <li>Node: {@link io.countersign.agent.AgentNode} is the entry point, with one {@code
+ *       AgentActor} for each hosted approver. {@code InboundGate} bounds its mailbox, and {@code
+ *       HaltedAgentNode} takes over while the audit log cannot be written.
+ *   <li>Decisions: {@code AgentCore} is the state machine, {@code RequestCheck} verifies a request,
+ *       and an {@link io.countersign.agent.ApprovalPolicy} has the last word.
+ *   <li>Cards: {@link io.countersign.agent.ApproverCard} is the interface and {@link
+ *       io.countersign.agent.Card} the file-based implementation.
+ *   <li>Manual approval: {@link io.countersign.agent.OwnHand}.
+ * </ul>
  *
- * <p>The node asks nobody: the policies of its cards are {@code auto}, for machines, and {@code
- * refuse}. People who decide themselves have their cards with them; their command checks a request
- * and signs with {@link io.countersign.agent.OwnHand}, and the node only says that they do.
+ * <p>The node accepts messages only from coordinators and trusts nothing that they claim: a card
+ * signs only what the node has verified. Every approval is synced to the audit log before it is
+ * sent (I7), and a repeated request gets the same bytes, even after a restart (I6).
  */
 @NullMarked
 package io.countersign.agent;

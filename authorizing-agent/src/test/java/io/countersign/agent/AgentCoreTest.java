@@ -233,7 +233,7 @@ class AgentCoreTest {
     assertThat(refused(pssOnly, parallel.sign()).check()).isEqualTo("header:alg");
   }
 
-  /** M26: a node that was away is asked for a new key before it knows the ring's new record. */
+  /** A node that was offline is asked about a new key before it has the record that adds it. */
   @Test
   void aKeyThatItDoesNotKnowYetIsNoLastingNo() {
     Draft draft = new Draft();
@@ -324,7 +324,7 @@ class AgentCoreTest {
     assertThat(refused(expired, request).check()).isEqualTo("agent:expired");
   }
 
-  /** M19: his card signs nothing for a key that is not his, whoever asks. */
+  /** The card signs nothing for a key that the agent is not registered for, whoever asks. */
   @Test
   void approvesNothingForAKeyThatTheAgentMayNotUse() {
     RingForge forge = new RingForge(Asking.RING);

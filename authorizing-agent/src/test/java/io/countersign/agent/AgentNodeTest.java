@@ -169,7 +169,7 @@ class AgentNodeTest {
     assertThat(kinds()).as("the second answer needed no second approval").hasSize(1);
   }
 
-  /** A start may read no more of the log than what was remembered at a segment's beginning. */
+  /** A restart may replay only the snapshot at the start of the log's last segment. */
   @Test
   void whatItRemembersHasEveryApproval() throws IOException, InterruptedException {
     SignedRequest request = Asking.request(1);
@@ -299,7 +299,7 @@ class AgentNodeTest {
     HeadStatement first = head("device-1", 5);
     HeadStatement forged = new HeadStatement("device-2", 5, first.hash(), first.signature());
     HeadStatement own = tellHeads(List.of(first, forged, head(NODE, 1)));
-    // Where the log stood before these statements, or after what they made it record.
+    // The head is from before or after the log entries that these statements caused.
     assertThat(own.n()).isBetween(2L, 6L);
     assertThat(own.saidBy(RING.ring().party(NODE).orElseThrow())).isTrue();
     tellHeads(List.of(first));
@@ -314,7 +314,7 @@ class AgentNodeTest {
     assertThat(kinds()).containsExactly("witness", "bad-message", "witness", "fork-seen");
   }
 
-  /** I6: an old copy has forgotten what its agents approved since. */
+  /** A rolled-back log lacks approvals that were already sent (I6). */
   @Test
   void anOldCopyOfItsLogEndsWhenItHearsWhatItSignedSince() {
     var watcher = KIT.createTestProbe();

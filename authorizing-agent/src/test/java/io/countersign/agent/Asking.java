@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** Requests and questions of the tests: all of one ring, all asking agent-1-1 at device-1. */
+/** Builds test requests, all for agent-1-1 at device-1 of one ring. */
 final class Asking {
   static final TestRing RING = TestRing.of(2, 3, 3, 2);
   static final String AGENT = "agent-1-1";
@@ -23,7 +23,7 @@ final class Asking {
 
   private Asking() {}
 
-  /** The fields of a good request, to be changed one at a time. */
+  /** The fields of a valid request, for tests to change one at a time. */
   static final class Draft {
     String key = TestRing.MAIN;
     String purpose = "document";

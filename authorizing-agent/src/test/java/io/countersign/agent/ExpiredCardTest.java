@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** A person whose card has expired decides on a renewal and on nothing else. */
+/** Tests that an expired card can approve a renewal and nothing else. */
 class ExpiredCardTest {
   private static final Instant LATER = Asking.NOW.plus(Duration.ofDays(3 * 365));
 

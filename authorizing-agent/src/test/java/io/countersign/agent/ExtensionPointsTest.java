@@ -183,7 +183,11 @@ class ExtensionPointsTest {
   private static void assertAccepted(String approval, SignedRequest request) {
     SignedApproval verified =
         SignedApproval.verified(
-            approval, request, RING.ring(), RING.ring().party(DEVICE).orElseThrow(), NOW.plusSeconds(1));
+            approval,
+            request,
+            RING.ring(),
+            RING.ring().party(DEVICE).orElseThrow(),
+            NOW.plusSeconds(1));
     assertThat(verified.approval().agent()).isEqualTo(AGENT);
   }
 }

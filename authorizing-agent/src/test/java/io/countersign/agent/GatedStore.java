@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/** A log's folder whose syncs a test holds up, or lets fail. */
+/** A log store whose syncs a test can block or fail. */
 final class GatedStore implements LogStore {
   private final FileLogStore store;
   private final Semaphore gate = new Semaphore(1000);
@@ -20,7 +20,7 @@ final class GatedStore implements LogStore {
     this.store = FileLogStore.open(folder);
   }
 
-  /** Syncs wait from now on. */
+  /** Blocks further syncs. */
   void hold() {
     gate.drainPermits();
   }
@@ -29,12 +29,12 @@ final class GatedStore implements LogStore {
     gate.release(1000);
   }
 
-  /** Syncs fail from now on. */
+  /** Fails further syncs. */
   void failSyncs() {
     broken = true;
   }
 
-  /** Syncs succeed again. */
+  /** Lets syncs succeed again. */
   void repair() {
     broken = false;
   }

@@ -1,11 +1,11 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.internal.node.InboundBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.List;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Records with one thing changed. */
+/** Builds variants of the test ring that differ in one detail. */
 final class Keys {
   private Keys() {}
 

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** One agents' node with both its cards, a real log, and a coordinator that the test plays. */
+/** An agents' node with two cards and a real audit log. The test plays the coordinator. */
 final class NodeFixture {
   private static final char[] PIN = "012345".toCharArray();
   private static final RandomGenerator RANDOM = new SecureRandom();
@@ -69,7 +69,7 @@ final class NodeFixture {
     return this;
   }
 
-  /** From the next start on this agent has his card with him. */
+  /** Makes the agent a manual approver from the next start on. */
   void decidesManually(String agent) {
     people = List.of(agent);
   }
@@ -103,7 +103,7 @@ final class NodeFixture {
     return start(log, history);
   }
 
-  /** What a node that reads these records knows. */
+  /** Returns the history that replaying these log entries gives. */
   ApprovalHistory history(List<LogRecord> records) {
     ApprovalHistory history = new ApprovalHistory(limits, clock);
     records.forEach(history);
@@ -114,7 +114,7 @@ final class NodeFixture {
     return history.memoryOf(RING.ring(), RING.ring().agent(agent).orElseThrow());
   }
 
-  /** What the log held at the last restart. */
+  /** Returns the log entries replayed at the last restart. */
   List<LogRecord> replayed() {
     return replayed;
   }
@@ -168,7 +168,8 @@ final class NodeFixture {
                 RANDOM,
                 () -> 4096,
                 limits,
-                next -> {}), additional));
+                next -> {}),
+            additional));
   }
 
   private AgentSetup.Seat seat(String agent, AgentPolicy policy) {

@@ -61,7 +61,6 @@ class OwnHandTest {
     assertThat(refused.check()).isEqualTo("request:digest");
   }
 
-  /** M26 */
   @Test
   void signsNothingForADeletedKey(@TempDir Path folder) {
     Ring ring = RING.freshRing();
