@@ -17,21 +17,25 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Knows which person calls (M6, I8): his card signed this very call, for this coordinator, under a
- * challenge that it gave in the last minutes, and each call counts once. Challenges are drawn anew
- * in every life, so nothing is replayed after a restart either. Thread: safe for concurrent use.
+ * Authenticates approvers' API calls. The approver's card must have signed this exact call, for this coordinator, with a recent challenge, and each call is accepted once. Challenges are random and kept only in memory, so a restart allows no replay. Thread-safe.
  */
 final class AgentCalls {
   /** The header that holds the signed call. */
   static final String HEADER = "Countersign-Call";
 
-  /** A challenge is given for so long, and taken for twice that. */
+  /**
+ * A challenge is handed out for this long, and accepted for twice as long.
+ */
   static final Duration CHALLENGE_LIFE = Duration.ofMinutes(1);
 
-  /** Calls under one challenge; each agent has his part, and is told to wait for the next. */
+  /**
+ * Call limit per challenge, divided equally among the agents.
+ */
   private static final int CALLS_MAX = 20_000;
 
-  /** So often a person and his programs may call, however many agents there are. */
+  /**
+ * Minimum number of calls per agent and challenge, however many agents there are.
+ */
   private static final int HIS_LEAST = 60;
 
   private static final int CHALLENGE_OCTETS = 16;
@@ -43,12 +47,14 @@ final class AgentCalls {
   private Round current;
   private Round before;
 
-  /** A challenge and the calls that were taken under it. */
+  /**
+ * A challenge and, by agent, the nonces already used with it.
+ */
   private record Round(String challenge, long begun, Map<String, Set<String>> nonces) {}
 
   /**
-   * @param nanos a clock that nobody sets, such as {@link System#nanoTime}
-   */
+ * @param nanos a monotonic clock, such as {@link System#nanoTime}
+ */
   AgentCalls(HttpSetup setup, LongSupplier nanos) {
     this(
         setup,
@@ -57,8 +63,8 @@ final class AgentCalls {
   }
 
   /**
-   * @param most calls of one agent under one challenge
-   */
+ * @param most the call limit per agent and challenge
+ */
   AgentCalls(HttpSetup setup, LongSupplier nanos, int most) {
     this.setup = setup;
     this.nanos = nanos;
@@ -67,15 +73,17 @@ final class AgentCalls {
     this.current = round();
   }
 
-  /** What a call has to name: 32 hex digits. */
+  /**
+ * Returns the current challenge: 32 hex digits.
+ */
   synchronized String challenge() {
     turn();
     return current.challenge();
   }
 
   /**
-   * The name of the agent who calls. The card may have expired: {@link InboxRoutes} checks that.
-   *
+ * Verifies the signed call and returns the agent's name. {@link InboxRoutes} checks the card's expiry.
+ *
    * @param evidence what came with the call, if anything did
    * @throws Problem {@code refused}, with the check that failed: those of {@link AgentCall}, {@code
    *     call:missing}, {@code call:coordinator}, {@code call:target}, {@code call:evidence}, {@code

@@ -12,22 +12,29 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Bounds what lies in memory of long answers: who asks on many connections and reads nothing would
- * fill it. Thread: safe for concurrent use.
+ * Memory budget for large responses, so that a client that opens many connections and reads nothing cannot exhaust the heap. Thread-safe.
  */
 final class Answers {
-  /** Shorter ones fit into the system's buffers. */
+  /**
+ * Responses up to this size fit into socket buffers and are not counted.
+ */
   private static final long SHORT_OCTETS = 16 * 1024;
 
-  /** The system asks for a few of them ahead of the reader. */
+  /**
+ * Streaming chunk size. The transport buffers a few chunks ahead of the reader.
+ */
   private static final int PIECE_OCTETS = 4 * 1024;
 
   private static final long MOST_OCTETS = 32L * 1024 * 1024;
 
-  /** One caller leaves a quarter to the others. */
+  /**
+ * Limit per caller, which leaves a quarter of the budget for others.
+ */
   private static final long MOST_OF_ONE = MOST_OCTETS / 4 * 3;
 
-  /** For a mebibyte that is 17 KiB a second. */
+  /**
+ * Time allowed to read a response: 17 KiB per second for 1 MiB.
+ */
   private static final Duration LONGEST = Duration.ofMinutes(1);
 
   private final ActorSystem<?> system;
@@ -39,11 +46,10 @@ final class Answers {
   }
 
   /**
-   * The same answer, which counts until it is written or its connection has ended.
-   *
-   * @param caller the requester as whom it was asked for
-   * @throws Problem {@code busy}
-   */
+ * Charges a response to the budget until it is written or its connection closes.
+ * @param caller the authenticated requester
+ * @throws Problem {@code busy}
+ */
   HttpResponse bounded(HttpResponse response, String caller) {
     if (!(response.entity() instanceof HttpEntity.Strict strict)
         || strict.getData().length() <= SHORT_OCTETS) {
@@ -52,13 +58,14 @@ final class Answers {
     ByteString data = strict.getData();
     begin(caller, data.length());
     Runnable end = new Leaving(caller, data.length());
-    // A connection that ended before never reads it.
+    // Frees the budget even if the connection closed before the stream started.
     system.scheduler().scheduleOnce(LONGEST, end, system.executionContext());
     return response.withEntity(
         HttpEntities.create(
             strict.getContentType(),
             data.length(),
-            // In pieces, and copied: what is under way to a slow reader must not keep all of it.
+            // Chunks are copied, so that one buffered for a slow reader does not retain the whole
+            // body.
             Source.range(0, (data.length() - 1) / PIECE_OCTETS)
                 .map(piece -> piece(data, piece))
                 .completionTimeout(LONGEST)
@@ -66,7 +73,9 @@ final class Answers {
                     (unused, done) -> done.whenComplete((ended, failure) -> end.run()))));
   }
 
-  /** The end of one answer; it keeps nothing of it, for it may be waited for long after. */
+  /**
+ * Returns a response's bytes to the budget, once. Holds no reference to the body.
+ */
   private final class Leaving implements Runnable {
     private final String caller;
     private final long octets;

@@ -11,9 +11,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Asks the coordinator.
- *
- * @param patience how long it may take to answer, waiting not counted
+ * Request-reply access to the coordinator actor.
+ * @param patience the reply timeout, not counting a long poll's wait
  */
 record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorSystem<?> system) {
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message) {
@@ -21,12 +20,10 @@ record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorS
   }
 
   /**
-   * The coordinator's reply, which says neither that it is busy nor that it cannot write.
-   *
-   * @param waitFor how long the question asks it to wait
-   * @return fails with {@link Problem} {@code busy} or {@code journal-unwritable}, and {@code
-   *     timeout} without a reply in time or from a coordinator that has ended
-   */
+ * Sends a command and returns the reply.
+ * @param waitFor the long poll's wait, added to the timeout
+ * @return fails with {@link Problem} {@code busy} or {@code journal-unwritable} if that is the reply, and with {@code timeout} if none arrives in time or the coordinator has stopped
+ */
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message, Duration waitFor) {
     return AskPattern.ask(coordinator, message::apply, patience.plus(waitFor), system.scheduler())
         .handleAsync(

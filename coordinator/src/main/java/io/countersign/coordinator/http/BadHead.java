@@ -9,8 +9,7 @@ import akka.http.scaladsl.settings.ServerSettings;
 import io.countersign.protocol.evidence.Name;
 
 /**
- * Answers what is so malformed that it never becomes a request: its sender gets a problem document
- * as everybody else (I8). Akka HTTP makes it by its name.
+ * Answers unparseable HTTP with a problem document, like any other error. Akka HTTP instantiates this class by name.
  */
 public final class BadHead extends ParsingErrorHandler {
   @Override

@@ -18,13 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads the bodies of requests: JSON only, bounded in octets, in time and in how many are arriving
- * at once. Thread: safe for concurrent use.
+ * Reads JSON request bodies, with limits on size, time and concurrent uploads. Thread-safe.
  */
 final class Bodies {
   private static final int PARTS = 4;
 
-  /** Longer ones are read and judged on another thread than that of the transport. */
+  /**
+ * Larger bodies are parsed and checked off the transport's thread.
+ */
   private static final int SHORT_OCTETS = 16 * 1024;
 
   private final ActorSystem<?> system;
@@ -33,7 +34,9 @@ final class Bodies {
   private final Map<String, Integer> byRequester = new ConcurrentHashMap<>();
   private final Ring ring;
 
-  /** Where there are several requesters, one leaves a quarter to the others. */
+  /**
+ * Upload limit per requester. If there are several, each leaves a quarter for the others.
+ */
   private final int mostOfOne;
 
   Bodies(ActorSystem<?> system, HttpSetup setup) {
@@ -45,18 +48,18 @@ final class Bodies {
   }
 
   /**
-   * The body as a record.
-   *
-   * @return fails with {@link Problem} {@code bad-request} if it is not of that form, and as {@code
-   *     toStrict} does if it is too long or too slow
-   * @throws Problem {@code unsupported-media-type}, {@code too-large} or {@code busy}
-   */
+ * Parses the body as the given type.
+ * @return fails with {@link Problem} {@code bad-request} if it is malformed, and as {@code toStrict} does if it is too large or too slow
+ * @throws Problem {@code unsupported-media-type}, {@code too-large} or {@code busy}
+ */
   <T> CompletionStage<T> read(HttpRequest request, Class<T> form) {
     requireJson(request);
     return whole(request).thenApply(body -> parsed(body, form));
   }
 
-  /** Of an operation that needs none. */
+  /**
+ * Discards the body of an operation that takes none.
+ */
   void ignore(HttpRequest request) {
     request.discardEntityBytes(system);
   }
@@ -69,7 +72,9 @@ final class Bodies {
     return Problem.slowBody("the body did not arrive within " + limits.bodyTime());
   }
 
-  /** What is compressed is not unpacked: nobody knows how much would come out. */
+  /**
+ * Rejects other media types, and compressed bodies because their real size is unknown.
+ */
   private static void requireJson(HttpRequest request) {
     request
         .getHeader("Content-Encoding")

@@ -10,34 +10,37 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The open connections of the door, of which there are never too many: for each new one that would
- * be, another ends, which is the one that has been of least use for longest. So whoever opens
- * thousands and says nothing keeps nobody out. First go those that never asked anything, if they
- * are more than a quarter of all, and of them the oldest of the largest group (by address, and by
- * whether the TLS handshake has begun); then those that ask nothing now; then those that wait for
- * an answer, which they can ask for again. Thread: safe for concurrent use.
+ * Bounded table of open API connections. When it is full, a new connection evicts an old one, so idle connections cannot lock clients out. Thread-safe.
+ *
+ * <p>Connections that never sent a request go first, if they are over a quarter of all: the oldest of the largest group, by address and by whether the TLS handshake has begun. Idle connections go next, and last those that await a response, which their clients can request again.
  */
 final class Callers {
-  /** Those that never asked anything are one part of so many, at most. */
+  /**
+ * Connections that never sent a request are evicted first when they exceed 1/PARTS of all.
+ */
   private static final int PARTS = 4;
 
   private final int most;
 
-  /** Each in the order in which they came to be so. */
+  /**
+ * Each set is ordered by when its connections entered that state.
+ */
   private final Set<Caller> silent = new LinkedHashSet<>();
 
   private final Set<Caller> idle = new LinkedHashSet<>();
   private final Set<Caller> asking = new LinkedHashSet<>();
 
-  /** One connection, from an address. Each is another, even if all they hold is the same. */
+  /**
+ * One connection and its remote address. Compared by identity.
+ */
   static final class Caller {
     private final InetAddress from;
     private final Runnable end;
     private boolean handshaking;
 
     /**
-     * @param end ends the connection at once
-     */
+ * @param end closes the connection immediately
+ */
     Caller(InetAddress from, Runnable end) {
       this.from = from;
       this.end = end;
@@ -50,7 +53,9 @@ final class Callers {
     this.most = most;
   }
 
-  /** A connection was accepted. */
+  /**
+ * Adds an accepted connection, evicting another if the table is full.
+ */
   void came(Caller caller) {
     List<Caller> over = new ArrayList<>();
     synchronized (this) {
@@ -66,33 +71,43 @@ final class Callers {
     over.forEach(old -> old.end.run());
   }
 
-  /** Its first byte arrived. */
+  /**
+ * Notes that the connection's first byte arrived.
+ */
   synchronized void handshakes(Caller caller) {
     caller.handshaking = true;
   }
 
-  /** It asked something. */
+  /**
+ * Notes that a request arrived.
+ */
   synchronized void asks(Caller caller) {
     if (silent.remove(caller) || idle.remove(caller)) {
       asking.add(caller);
     }
   }
 
-  /** It has its answer. */
+  /**
+ * Notes that the response is ready.
+ */
   synchronized void answered(Caller caller) {
     if (asking.remove(caller)) {
       idle.add(caller);
     }
   }
 
-  /** Its connection ended. */
+  /**
+ * Removes a closed connection.
+ */
   synchronized void left(Caller caller) {
     if (!silent.remove(caller) && !idle.remove(caller)) {
       asking.remove(caller);
     }
   }
 
-  /** The largest group. */
+  /**
+ * Returns the largest group of connections.
+ */
   private static Set<Caller> ofTheBusiest(Set<Caller> callers) {
     Map<Group, Set<Caller>> groups = new LinkedHashMap<>();
     Set<Caller> most = Set.of();

@@ -5,10 +5,9 @@ import java.security.cert.CertificateEncodingException;
 import java.util.List;
 
 /**
- * The TLS certificate that the ring's record in force pins for a party.
- *
- * @param serial of its identity key
- * @param revoked whether nobody speaks with it any more
+ * A party's TLS certificate, as pinned in the current configuration record.
+ * @param serial the serial of the party's identity key
+ * @param revoked true if the party is revoked
  * @param notAfter seconds since 1970
  */
 record CertificateView(

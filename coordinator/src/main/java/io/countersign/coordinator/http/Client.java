@@ -10,24 +10,25 @@ import java.security.cert.CertificateEncodingException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** Who is at the other end, by the pinned certificate of the TLS session. */
+/**
+ * Identifies the API client by the pinned certificate of its TLS session.
+ */
 final class Client {
   private static final String UNKNOWN = "unknown";
 
   private Client() {}
 
   /**
-   * The name of the requester.
-   *
-   * @throws Problem {@code not-a-requester} if the certificate is nobody's or another party's
-   */
+ * Returns the requester's name.
+ * @throws Problem {@code not-a-requester} if the certificate is not that of an active requester
+ */
   static String requester(HttpRequest request, Ring ring) {
     return requireRequester(party(request, ring));
   }
 
   /**
-   * Wants a requester of that name who is not revoked.
-   *
+ * Checks that the name is that of a requester who is not revoked.
+ *
    * @throws Problem {@code not-a-requester}
    */
   static void requireRequester(String name, Ring ring) {
@@ -48,7 +49,9 @@ final class Client {
     return party.name();
   }
 
-  /** The name of the party, whatever its role, or {@code unknown}: to be recorded. */
+  /**
+ * Returns the client's name for the audit log, whatever its role, or {@code unknown}.
+ */
   static String name(HttpRequest request, Ring ring) {
     try {
       return party(request, ring).name();
@@ -67,7 +70,9 @@ final class Client {
     }
   }
 
-  /** Whether the ring believes a party's TLS certificate, which is given by its SHA-256. */
+  /**
+ * Returns true if the ring still accepts the party's TLS certificate with this SHA-256.
+ */
   static boolean isBelieved(String name, Octets sha256, Ring ring) {
     return ring.party(name).stream()
         .flatMap(party -> Stream.concat(Stream.of(party.tls()), party.formerTls().stream()))
@@ -88,8 +93,8 @@ final class Client {
   }
 
   /**
-   * The certificate that the other end showed, DER.
-   *
+ * Returns the client's certificate in DER.
+ *
    * @throws Problem {@code not-a-requester} if it showed none
    */
   static Octets certificate(HttpRequest request) {

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** What a coordinator counted since its process began, as metrics. */
+/**
+ * Converts a coordinator's counters since process start to Prometheus metrics.
+ */
 final class CountMetrics {
   private CountMetrics() {}
 
@@ -104,7 +106,9 @@ final class CountMetrics {
     return gauge.build();
   }
 
-  /** Of those nodes of which it is known. */
+  /**
+ * Returns a gauge with one value for each node that has one.
+ */
   private static MetricSnapshot ages(
       String name, String help, CountsView view, ToLongFunction<CountsView.NodeAges> millis) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);

@@ -13,15 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** How a request came to be signed (M18): {@code /v1/requests/ID/evidence}. */
+/**
+ * Serves {@code /v1/requests/ID/evidence}: who requested, approved and signed a document.
+ */
 final class EvidenceRoutes {
   private final RecordTaker.Keeper records;
   private final Executor disk;
 
   /**
-   * @param records where the ring's records are, number 0 included
-   * @param disk runs what waits for the disk
-   */
+ * @param records the store of configuration records, including number 0
+ * @param disk the executor for blocking reads
+ */
   EvidenceRoutes(RecordTaker.Keeper records, Executor disk) {
     this.records = records;
     this.disk = disk;

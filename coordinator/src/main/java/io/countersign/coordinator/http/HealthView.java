@@ -7,13 +7,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Whether a coordinator that serves can have things signed: the answer of {@code GET /v1/health}.
- * One that stands by answers with the problem {@code standby}.
- *
- * @param status {@code ready}; {@code halted}: it accepts nothing; {@code disarmed}: a key has too
- *     few devices because their shares are closed; {@code waiting-for-quorum}: a key has too few
- *     devices
- * @param detail why, for people; empty when ready
+ * The response of {@code GET /v1/health}: the serving coordinator's readiness to sign. A standby returns the problem {@code standby} instead.
+ * @param status {@code ready}; {@code halted}: it accepts nothing; {@code disarmed}: a key has too few devices because some are disarmed; {@code waiting-for-quorum}: a key has too few devices
+ * @param detail a readable explanation; empty when ready
  */
 record HealthView(String status, String detail) {
   private static final String READY = "ready";
@@ -39,7 +35,9 @@ record HealthView(String status, String detail) {
     return new HealthView(disarmed ? "disarmed" : "waiting-for-quorum", detail);
   }
 
-  /** 200 only when ready, so that a balancer need not read it. */
+  /**
+ * Returns status 200 only when ready, so a load balancer need not parse the body.
+ */
   HttpResponse response() {
     int code = (status.equals(READY) ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE).intValue();
     return Routes.json(code, this);

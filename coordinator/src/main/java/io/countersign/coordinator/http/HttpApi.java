@@ -18,17 +18,23 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The HTTP API {@code /v1} of a coordinator (deploy/docs/api.md). */
+/**
+ * The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}.
+ */
 public final class HttpApi {
   private HttpApi() {}
 
-  /** Answers requests: {@link #serving} or {@link #standingBy}. */
+  /**
+ * An HTTP request handler: {@link #serving} or {@link #standingBy}.
+ */
   @FunctionalInterface
   public interface Answers {
     CompletionStage<HttpResponse> to(HttpRequest request);
   }
 
-  /** The whole API of a coordinator. */
+  /**
+ * Returns the handler of a serving coordinator.
+ */
   public static Answers serving(
       ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
     var routes = new Routes(system, coordinator, setup).all().asScala();
@@ -40,11 +46,9 @@ public final class HttpApi {
   }
 
   /**
-   * A coordinator that does not answer for its ring. It answers with the problem {@code standby},
-   * except where it is asked about itself: its metrics and the formats that it reads.
-   *
-   * @param who says who does
-   */
+ * Returns the handler of a standby. It serves only its own metrics and format version, and answers all else with the problem {@code standby}.
+ * @param who describes the serving coordinator
+ */
   public static Answers standingBy(ActorSystem<?> system, Supplier<String> who) {
     return request ->
         CompletableFuture.completedFuture(
@@ -64,8 +68,8 @@ public final class HttpApi {
   }
 
   /**
-   * Listens, with TLS 1.3 and client certificates only.
-   *
+ * Starts listening with TLS 1.3.
+ *
    * @return fails if the address cannot be bound
    */
   public static CompletionStage<ServerBinding> bind(
@@ -75,10 +79,9 @@ public final class HttpApi {
   }
 
   /**
-   * The same for a coordinator that serves at some times and stands by at others.
-   *
-   * @param now what answers at this time
-   */
+ * Starts listening for a coordinator that switches between serving and standby.
+ * @param now supplies the current handler
+ */
   public static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system, Supplier<Answers> now, HttpSetup setup) {
     Answers all = request -> now.get().to(request);

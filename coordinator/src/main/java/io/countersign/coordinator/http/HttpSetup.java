@@ -8,18 +8,16 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * All that the HTTP edge is given.
- *
- * @param coordinator name of the coordinator
- * @param ring who may connect: its requesters, by their pinned TLS certificates
- * @param host address to listen at
- * @param port port to listen at; 0 takes a free one
- * @param tls engines for the called side, with the coordinator's key and the pinned trust
+ * Settings and dependencies of the HTTP API.
+ * @param coordinator the coordinator's name
+ * @param ring identifies requesters by their pinned TLS certificates
+ * @param host address to listen on
+ * @param port port to listen on; 0 picks a free one
+ * @param tls creates server engines with the coordinator's key and the pinned certificates
  * @param clock wall clock
- * @param limits every bound
- * @param records where the ring's records are, number 0 included
- * @param tokens whether who has no certificate may call with an access token; then {@code tls} must
- *     let him come in
+ * @param limits size, time and concurrency limits
+ * @param records the store of configuration records, including number 0
+ * @param tokens true to accept access tokens; {@code tls} must then admit clients without a certificate
  */
 public record HttpSetup(
     String coordinator,
@@ -31,7 +29,9 @@ public record HttpSetup(
     Limits limits,
     RecordTaker.Keeper records,
     boolean tokens) {
-  /** One at which every caller shows a certificate. */
+  /**
+ * Creates a setup that accepts no access tokens.
+ */
   public HttpSetup(
       String coordinator,
       Ring ring,
@@ -45,15 +45,15 @@ public record HttpSetup(
   }
 
   /**
-   * @param bodyOctets longest request body
-   * @param bodies bodies that may be arriving at the same time; one that came whole with its head
-   *     does not count
-   * @param bodyTime longest time for a body to arrive
-   * @param idle connections are closed after so long without traffic; longer than {@code waitMax}
-   * @param connections open at the same time; for each more another one ends ({@link Callers})
-   * @param waitMax longest long poll
-   * @param answer how long the coordinator may take to answer, waiting not counted
-   */
+ * Size, time and concurrency limits of the API.
+ * @param bodyOctets maximum size of a request body in bytes
+ * @param bodies maximum concurrent uploads; a body that arrives whole with its headers does not count
+ * @param bodyTime time allowed for a body to arrive
+ * @param idle idle timeout of a connection; longer than {@code waitMax}
+ * @param connections maximum open connections; a further one evicts another
+ * @param waitMax maximum wait of a long poll
+ * @param answer the coordinator's reply timeout, not counting a long poll's wait
+ */
   public record Limits(
       long bodyOctets,
       int bodies,
@@ -62,7 +62,9 @@ public record HttpSetup(
       int connections,
       Duration waitMax,
       Duration answer) {
-    /** 2 MiB in 10 s, 16 of them at the same time, 1,024 connections, long polls of up to 60 s. */
+    /**
+ * Returns the defaults: 16 concurrent bodies of 2 MiB in 10 s, 1,024 connections, long polls of up to 60 s.
+ */
     public static Limits defaults() {
       return new Limits(
           2L * 1024 * 1024,

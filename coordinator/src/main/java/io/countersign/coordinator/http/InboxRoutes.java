@@ -30,8 +30,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * What people see and decide (M6): {@code /v1/inbox}. Each call is signed by the caller's card; of
- * requests that no device of his could sign he learns nothing.
+ * Serves {@code /v1/inbox}, where approvers read and decide requests. Each call is signed by the approver's card. Requests that their device could not sign stay hidden.
  */
 final class InboxRoutes {
   private final HttpSetup setup;
@@ -134,7 +133,9 @@ final class InboxRoutes {
         .thenCompose(full -> ask(full, waitFor, replyTo -> message.apply(full, replyTo)));
   }
 
-  /** An expired card is shown renewals only. */
+  /**
+ * Returns false if the card has expired and the request is not a renewal.
+ */
   private boolean maySee(String agent, RequestView view) {
     return Renewal.isDeclared(view.key(), view.name()) || !isExpired(agent);
   }
@@ -144,7 +145,9 @@ final class InboxRoutes {
         > setup.ring().agent(agent).orElseThrow().notAfter();
   }
 
-  /** Checked before the call is carried out, so that a refused decision changes nothing. */
+  /**
+ * Rejects an expired card before the call runs, so that a refused decision changes nothing.
+ */
   private CompletionStage<Octets> requireCardCounts(String agent, Octets id) {
     if (!isExpired(agent)) {
       return CompletableFuture.completedFuture(id);

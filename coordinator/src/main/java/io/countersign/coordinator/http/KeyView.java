@@ -10,13 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A key as {@code GET /v1/keys/{name}} shows it.
- *
- * @param families family to keyId in hex
- * @param algorithms mode to allowed algorithms
- * @param quorums device to agents needed there
- * @param imported whether the key existed whole before it was dealt
- * @param robust whether a wrong value of a device always shows (CRYPTO.md A22)
+ * The response of {@code GET /v1/keys/{name}}.
+ * @param families key id in hex, by sharing family
+ * @param algorithms allowed algorithms, by mode
+ * @param quorums approvals needed, by device
+ * @param imported true if an existing private key was split into shares
+ * @param robust true if a wrong partial signature is always detected
  * @param pem SubjectPublicKeyInfo
  */
 record KeyView(
@@ -56,7 +55,9 @@ record KeyView(
     return pem("PUBLIC KEY", key.publicKey().getEncoded());
   }
 
-  /** A block of that label (RFC 7468). */
+  /**
+ * Encodes a PEM block (RFC 7468).
+ */
   static String pem(String label, byte[] der) {
     String body =
         Base64.getMimeEncoder(LINE, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);

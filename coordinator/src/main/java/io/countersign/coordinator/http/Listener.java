@@ -24,13 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Accepts connections and answers what comes on them. Akka HTTP's own listener would stop accepting
- * when there are too many, and whoever opens them and says nothing would keep everybody out; this
- * one accepts and ends others ({@link Callers}), from below TLS, so that it needs no word of
- * theirs.
+ * TCP listener of the API. Akka HTTP's own listener stops accepting at its connection limit, so idle connections could lock everyone out. This one keeps accepting and evicts old connections ({@link Callers}) below the TLS layer, without the peer's cooperation.
  *
- * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its
- * TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
+ * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
  */
 final class Listener {
   /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
@@ -74,7 +70,7 @@ final class Listener {
 
   private void serve(Tcp.IncomingConnection connection) {
     SharedKillSwitch end = KillSwitches.shared("connection");
-    // Not a shutdown, which would wait for whoever reads nothing to read what he was sent.
+    // Abort, because a graceful shutdown would wait for a client that does not read.
     Callers.Caller caller =
         new Callers.Caller(
             connection.remoteAddress().getAddress(), () -> end.abort(new MakesRoomException()));
@@ -96,7 +92,9 @@ final class Listener {
         .run(materializer);
   }
 
-  /** A connection ended for another. */
+  /**
+ * Closes a connection that was evicted to make room for a new one.
+ */
   private static final class MakesRoomException extends IOException {
     private static final long serialVersionUID = 1L;
 

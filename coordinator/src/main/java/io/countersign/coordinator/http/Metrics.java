@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** A status as metrics in the text format of Prometheus (M29; deploy/docs/api.md). */
+/**
+ * Renders the ring's status in the Prometheus text format; see {@code docs/reference/api.md}.
+ */
 final class Metrics {
   private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
 
@@ -35,7 +37,9 @@ final class Metrics {
     return text(snapshots(status, counts));
   }
 
-  /** The metrics of a coordinator that stands by: only that fact. */
+  /**
+ * Returns the single metric that a standby reports.
+ */
   static byte[] standby() {
     return text(MetricSnapshots.of(serving(0)));
   }
@@ -160,7 +164,8 @@ final class Metrics {
             .name("countersign_device_alarms")
             .help("Alarms that a device raised since its process began.");
     for (StatusView.DeviceView device : devices) {
-      // A device may say anything; the same labels twice would be no metrics at all.
+      // Merges duplicates: a device may report any labels, and a repeated set would fail the
+      // scrape.
       Map<Labels, Long> counts = new LinkedHashMap<>();
       for (StatusView.AlarmView alarm : device.alarms()) {
         Labels labels =

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What went wrong, as {@code application/problem+json} (RFC 9457). */
+/**
+ * An API error, sent as {@code application/problem+json} (RFC 9457).
+ */
 final class Problem extends RuntimeException {
   private static final String BUSY = "busy";
   private static final int UNAUTHORIZED = 401;
@@ -26,7 +28,9 @@ final class Problem extends RuntimeException {
   /** The challenge for a caller without credentials (RFC 6750). */
   static final String BEARER = "Bearer realm=\"countersign\"";
 
-  /** The challenge for a caller whose token does not count. */
+  /**
+ * The challenge for a caller with an invalid token.
+ */
   static final String INVALID_TOKEN = BEARER + ", error=\"invalid_token\"";
 
   private static final String NOT_YET = "not-yet";
@@ -39,7 +43,9 @@ final class Problem extends RuntimeException {
   private final @Nullable String request;
   private final transient List<HttpHeader> headers;
 
-  /** The document. */
+  /**
+ * The JSON body of an error response.
+ */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Document(
       String type,
@@ -72,8 +78,8 @@ final class Problem extends RuntimeException {
   }
 
   /**
-   * @param status that says best what is wrong with its head
-   */
+ * @param status the HTTP status that the parser chose
+ */
   static Problem unreadable(int status, String detail) {
     return of(status, "The request cannot be read", "bad-request", detail);
   }
@@ -84,7 +90,9 @@ final class Problem extends RuntimeException {
         .unauthenticated(INVALID_TOKEN);
   }
 
-  /** The same problem with status 401 and a challenge. */
+  /**
+ * Returns this problem with status 401 and a challenge.
+ */
   Problem unauthenticated(String challenge) {
     return new Problem(
         UNAUTHORIZED, title, code, check, detail, request, header("WWW-Authenticate", challenge));
@@ -151,8 +159,8 @@ final class Problem extends RuntimeException {
   }
 
   /**
-   * @param request id of what was sent, if it has one
-   */
+ * @param request the id of the refused request, if known
+ */
   static Problem refused(EvidenceException why, Optional<Octets> request) {
     return new Problem(
         422,
@@ -208,11 +216,9 @@ final class Problem extends RuntimeException {
   }
 
   /**
-   * What is recorded of it (I8): whatever was the client's doing; not that a request is unsigned
-   * yet, nor what failed here.
-   *
-   * @param client name of the party by its certificate, or {@code unknown}
-   */
+ * Returns the audit entry for a client's error. Empty for server errors and for ordinary answers such as {@code not-signed}.
+ * @param client the party's name by its certificate, or {@code unknown}
+ */
   Optional<CoordinatorCommand.Refused> refusal(String client) {
     boolean refused = status < 500 && status != 409 && !check.equals(NOT_YET) || code.equals(BUSY);
     return refused

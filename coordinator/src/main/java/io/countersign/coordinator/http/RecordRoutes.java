@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** The ring's records after number 0 (I3): {@code /v1/records}. */
+/**
+ * Serves {@code /v1/records}: the ring's configuration records after number 0.
+ */
 final class RecordRoutes {
   private final HttpSetup setup;
   private final Asker asker;
@@ -36,16 +38,15 @@ final class RecordRoutes {
   record RecordView(long sequence, String hash) {}
 
   /**
-   * The answer of {@code GET /v1/formats}: the latest version of records that each reads.
-   *
-   * @param coordinator the one that answers
-   * @param nodes those that have reported to it
-   */
+ * The response of {@code GET /v1/formats}: the highest configuration record version that each node reads.
+ * @param coordinator the version of the answering coordinator
+ * @param nodes the versions that other nodes have reported
+ */
   record FormatsView(int coordinator, Map<String, Integer> nodes) {}
 
   /**
-   * @param disk runs what waits for the disk
-   */
+ * @param disk the executor for blocking reads
+ */
   RecordRoutes(HttpSetup setup, Asker asker, Bodies bodies, Executor disk) {
     this.setup = setup;
     this.asker = asker;
@@ -59,7 +60,9 @@ final class RecordRoutes {
         path(segment(), sequence -> onGet(() -> show(sequence))));
   }
 
-  /** A record that a requester brings; the swa key's signature alone counts. */
+  /**
+ * Submits a configuration record. Only the admin key's signature authorizes it.
+ */
   private CompletionStage<HttpResponse> take(HttpRequest request) {
     return bodies
         .read(request, RecordBody.class)
@@ -82,13 +85,15 @@ final class RecordRoutes {
   }
 
   /**
-   * @param nodes empty from a coordinator that stands by, which speaks only for itself
-   */
+ * @param nodes empty on a standby, which reports only its own version
+ */
   static HttpResponse formats(Map<String, Integer> nodes) {
     return Routes.ok(new FormatsView(Versions.RECORDS, nodes));
   }
 
-  /** A record after number 0, which whoever asks has already: its hash is pinned. */
+  /**
+ * Returns a configuration record. Number 0 is not served: clients have it and pin its hash.
+ */
   private CompletionStage<HttpResponse> show(String sequence) {
     if (!sequence.matches("[1-9][0-9]{0,8}")) {
       throw Problem.notFound("records after number 0 are numbered from 1");

@@ -37,7 +37,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What is under {@code /v1/requests}: a requester's own requests. */
+/**
+ * Serves {@code /v1/requests}: a requester's own signing requests.
+ */
 final class RequestRoutes {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
@@ -45,7 +47,9 @@ final class RequestRoutes {
   /** The id of the event with a request's final state; the others have none. */
   private static final String LAST_EVENT = "end";
 
-  /** Says which request a client means that sends one again; each signed request says it itself. */
+  /**
+ * Optional header for retries. If present, it must equal the signed request's nonce.
+ */
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
   private final HttpSetup setup;
@@ -136,8 +140,8 @@ final class RequestRoutes {
   }
 
   /**
-   * A request that was accepted stays so, though an approval that came with it counts no more (I6).
-   */
+ * Handles an invalid enclosed approval: refuses a new request, but returns one that was accepted before (I6).
+ */
   private CompletionStage<HttpResponse> knownOrRefused(
       SignedRequest signed, EvidenceException why) {
     return asker
@@ -202,8 +206,8 @@ final class RequestRoutes {
   }
 
   /**
-   * @param known whether there is nothing to wait for: it was there before, or has ended by now
-   */
+ * @param known true if the request was accepted earlier or has already ended
+ */
   private static HttpResponse submitted(RequestView view, boolean known) {
     return known
         ? Routes.ok(view)
@@ -225,7 +229,9 @@ final class RequestRoutes {
         .thenApply(list -> Routes.ok(page(list.requests(), after, Integer.parseInt(limit))));
   }
 
-  /** Newest first; those after a request that is not listed any more are none. */
+  /**
+ * Returns one page, newest first. The page is empty if {@code after} is no longer listed.
+ */
   private static RequestsBody page(List<RequestView> all, Optional<String> after, int limit) {
     List<RequestView> left =
         after
@@ -243,7 +249,9 @@ final class RequestRoutes {
         .thenApply(reply -> Routes.ok(whole(found(reply))));
   }
 
-  /** With its signature, if there is one, which saves its requester a second question. */
+  /**
+ * Returns the view with the signature, if any, which saves the client a second call.
+ */
   private static RequestView whole(CoordinatorCommand.Found found) {
     return found.signature().map(found.view()::with).orElse(found.view());
   }
@@ -261,7 +269,9 @@ final class RequestRoutes {
         && request.getHeader("Last-Event-ID").filter(h -> h.value().equals(LAST_EVENT)).isPresent();
   }
 
-  /** Each state of the request as a server-sent event {@code request}, until it has ended. */
+  /**
+ * Streams each change of the request as a server-sent event, until the request ends.
+ */
   private HttpResponse events(HttpRequest request, CoordinatorCommand.Found now, String requester) {
     if (isAfterLastEvent(request, now.view())) {
       return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
@@ -279,7 +289,9 @@ final class RequestRoutes {
             HttpEntities.createChunked(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), events));
   }
 
-  /** Lets through what differs from the one before. Thread: one. */
+  /**
+ * Stream stage that drops consecutive duplicates. Not thread-safe.
+ */
   private static final class Changes
       implements akka.japi.function.Function<RequestView, Iterable<RequestView>> {
     private static final long serialVersionUID = 1L;

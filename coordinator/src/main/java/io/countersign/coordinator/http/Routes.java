@@ -69,7 +69,9 @@ final class Routes {
   private static final ContentType PEM =
       ContentTypes.create(MediaTypes.applicationBinary("x-pem-file", true));
 
-  /** A refused body is read up to here, so that the client gets to read the answer. */
+  /**
+ * Bytes of a rejected body that are drained, so that the client can read the response.
+ */
   private static final long DRAINED_MAX = 16L * 1024 * 1024;
 
   /** Akka HTTP has no exception type for a chunk over the limit, only this text. */
@@ -184,12 +186,9 @@ final class Routes {
   }
 
   /**
-   * A response that is sent without reading the body. The body is discarded, so that a client that
-   * is still sending gets to read the response. Akka HTTP buffers each chunk whole, so the chunks
-   * of a stranger are left unread and the connection is closed.
-   *
-   * @param known whether the caller has shown credentials of the ring
-   */
+ * Prepares a response that is sent without reading the body. The body is drained, so that a client that is still sending can read the response. Akka HTTP buffers each chunk whole, so an unauthenticated client's chunks are left unread and its connection is closed.
+ * @param known true if the caller showed credentials of the ring
+ */
   static HttpResponse early(
       HttpRequest request, HttpResponse response, boolean known, ActorSystem<?> system) {
     if (!known && request.entity().isChunked()) {

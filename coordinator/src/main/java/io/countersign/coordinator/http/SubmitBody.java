@@ -12,11 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code POST /v1/requests}: the compact JWS of the request and, where the request's
- * form is {@code content}, the document in base64; and approvals, if its people gave them before.
+ * The body of {@code POST /v1/requests}: the signed request, the document in base64 if the request's form is {@code content}, and any approvals collected in advance.
  *
- * <p>No record: Jackson wants every component of a record to be there, and {@code content} is left
- * out where only the digest travels.
+ * <p>This is not a record because the strict mapper requires every record component, and {@code content} is optional.
  */
 final class SubmitBody {
   private final String request;
@@ -39,7 +37,9 @@ final class SubmitBody {
     this.approvals = List.copyOf(approvals);
   }
 
-  /** Refuses as it is read: a body full of short texts would take ten times its length. */
+  /**
+ * List that enforces its limit during parsing. Many short strings would otherwise take ten times the body's size in memory.
+ */
   static final class Bounded extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
     private static final int MOST = Threshold.DEVICES_MAX * KeyRecord.MAX_QUORUM;

@@ -27,15 +27,17 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Access tokens: {@code /v1/tokens}, and who calls with one in place of a client certificate. A
- * token says for whom a program speaks when it reads, and when it hands in what its requester
- * signed before. It signs nothing, decides nothing, and gets no further token.
+ * Serves {@code /v1/tokens} and authenticates calls made with an access token. A token lets a program read, and submit requests that its requester has signed. It cannot sign, approve or create another token.
  */
 final class TokenRoutes {
-  /** What every token begins with, so that it is known where it should not be. */
+  /**
+ * Token syntax. The fixed prefix makes a leaked token easy to recognize.
+ */
   private static final String FORM = "countersign_[A-Za-z0-9_-]{43}";
 
-  /** What may be read with one, by the segment after {@code v1}. */
+  /**
+ * Paths that a token may read, by the segment after {@code v1}.
+ */
   private static final Set<String> READ =
       Set.of(
           "requests",
@@ -66,7 +68,9 @@ final class TokenRoutes {
     this.bodies = bodies;
   }
 
-  /** The token that came with a call; it counts, whatever certificate the connection shows. */
+  /**
+ * Returns the call's bearer token, which takes precedence over a client certificate.
+ */
   static Optional<String> shown(HttpRequest request) {
     return request
         .getHeader(Authorization.class)
@@ -76,8 +80,8 @@ final class TokenRoutes {
   }
 
   /**
-   * For whom a token speaks.
-   *
+ * Returns the requester who owns the token, if the token permits this call.
+ *
    * @return fails with {@link Problem} {@code bad-token}, {@code not-for-tokens} or {@code
    *     not-a-requester}
    */

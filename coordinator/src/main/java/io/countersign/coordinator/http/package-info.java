@@ -1,4 +1,8 @@
-/** The HTTP edge {@code /v1}: mutual TLS, strict JSON, problem documents (deploy/docs/api.md). */
+/**
+ * The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}.
+ *
+ * <p>{@code HttpApi} is the entry point. {@code Listener} accepts TLS connections, and {@code Routes} authenticates each call and passes it to one of the other {@code *Routes} classes. Errors are {@code Problem}s. The {@code *View} records are JSON responses.
+ */
 @NullMarked
 package io.countersign.coordinator.http;
 

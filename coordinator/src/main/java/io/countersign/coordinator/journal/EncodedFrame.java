@@ -3,7 +3,9 @@ package io.countersign.coordinator.journal;
 import java.io.IOException;
 import java.util.Collection;
 
-/** A payload with its octets, within bounds. Immutable; the octets must not be changed. */
+/**
+ * A frame payload with its encoded bytes, checked against the size limit. Callers must not modify the bytes.
+ */
 final class EncodedFrame {
   private final FramePayload payload;
   private final byte[] octets;
@@ -23,8 +25,8 @@ final class EncodedFrame {
   }
 
   /**
-   * A payload whose checksum was right.
-   *
+ * Decodes a payload whose checksum has been verified.
+ *
    * @throws IOException if it is not of format 1
    */
   static EncodedFrame read(byte[] octets) throws IOException {
@@ -39,7 +41,9 @@ final class EncodedFrame {
     return octets;
   }
 
-  /** Octets that the frames take in the file. */
+  /**
+ * Returns the frames' total size in the file.
+ */
   static long length(Collection<EncodedFrame> frames) {
     return frames.stream().mapToLong(f -> (long) f.octets.length + Frame.HEADER_OCTETS).sum();
   }

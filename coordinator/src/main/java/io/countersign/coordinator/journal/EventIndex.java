@@ -11,20 +11,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which frame holds which event: some ten octets of memory for each event, none of its content.
- * Thread: safe; the writer adds while recovering actors look up. Whoever holds its monitor sees the
- * file that it is about.
+ * In-memory index from events to file offsets: about ten bytes per event, and no content. Thread-safe. The journal file is not replaced while a thread holds this object's monitor.
  */
 final class EventIndex {
   private NavigableMap<String, Entry> entries = new TreeMap<>();
 
-  /** Sequence numbers of an id are deleted + 1 .. highest, the n-th one in the frame offsets[n]. */
+  /**
+ * The events of one persistence id, numbered deleted + 1 to highest, with their frame offsets.
+ */
   private static final class Entry {
     private long deleted;
     private long highest;
     private long[] offsets = new long[4];
 
-    /** The serializer's manifest of the last event; there are few, and each is kept once. */
+    /**
+ * Serializer manifest of the last event, interned.
+ */
     private String last = "";
 
     private int count() {
@@ -64,13 +66,17 @@ final class EventIndex {
     }
   }
 
-  /** The highest sequence number ever written for an id, deleted or not; 0 if there is none. */
+  /**
+ * Returns the highest sequence number ever written for an id, deleted or not; 0 if none.
+ */
   synchronized long highestSequenceNr(String persistenceId) {
     Entry entry = entries.get(persistenceId);
     return entry == null ? 0 : entry.highest;
   }
 
-  /** Where the frames of these events begin, ascending, each once. */
+  /**
+ * Returns the distinct offsets of the frames that hold these events, ascending.
+ */
   synchronized List<Long> frames(String persistenceId, long from, long to) {
     @Nullable Entry entry = entries.get(persistenceId);
     List<Long> frames = new ArrayList<>();
@@ -87,13 +93,17 @@ final class EventIndex {
     return frames;
   }
 
-  /** The first sequence number that is not deleted. */
+  /**
+ * Returns the first sequence number that is not deleted.
+ */
   synchronized long firstSequenceNr(String persistenceId) {
     Entry entry = entries.get(persistenceId);
     return entry == null ? 1 : entry.deleted + 1;
   }
 
-  /** Ids that begin with a prefix and whose last event has such a manifest, by where it is. */
+  /**
+ * Returns the ids with this prefix whose last event's manifest matches, in file order.
+ */
   synchronized List<String> persistenceIds(String prefix, Predicate<String> last) {
     return entries.subMap(prefix, prefix + Character.MAX_VALUE).entrySet().stream()
         .filter(e -> e.getValue().count() > 0)
@@ -103,7 +113,9 @@ final class EventIndex {
         .toList();
   }
 
-  /** Takes what another index has, which is of no use afterwards. */
+  /**
+ * Takes over the contents of another index, which must not be used afterwards.
+ */
   synchronized void become(EventIndex other) {
     entries = other.entries;
   }

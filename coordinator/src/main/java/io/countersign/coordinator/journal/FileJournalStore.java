@@ -21,15 +21,21 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The journal as the file {@code events.journal} of a locked folder, for its owner only. */
+/**
+ * Journal storage in the file {@code events.journal}, in a locked directory that only its owner can access.
+ */
 public final class FileJournalStore implements JournalStore {
-  /** The file in the folder. */
+  /**
+ * Name of the journal file.
+ */
   public static final String NAME = "events.journal";
 
   private static final String SUCCESSOR = NAME + ".next";
   private static final String ARCHIVE = "archive-";
 
-  /** Left free for logs and the journal itself while it is copied. */
+  /**
+ * Disk space kept free for logs and the live journal during compaction.
+ */
   private static final long RESERVE_OCTETS = 256L << 20;
 
   private static final FileAttribute<?> OWNER_FILE =
@@ -45,7 +51,9 @@ public final class FileJournalStore implements JournalStore {
   private FileChannel tail;
   private long length;
 
-  /** The folder names another file, and may have forgotten it after a power cut. */
+  /**
+ * True if the journal file was replaced and the directory has not been synced since.
+ */
   private boolean renamed;
 
   private FileJournalStore(Path folder, FolderLock lock, FileChannel tail) {
@@ -56,10 +64,10 @@ public final class FileJournalStore implements JournalStore {
   }
 
   /**
-   * Opens a folder and takes its lock. Folder and file are created if they are missing.
-   *
+ * Opens and locks a directory, creating it and the file if needed.
+ *
    * @throws io.countersign.protocol.log.LogInUse if another process has it
-   * @throws JournalDamaged if the folder or the file is a link
+   * @throws JournalDamaged if the directory or the file is a link
    * @throws IOException if they cannot be opened
    */
   public static FileJournalStore open(Path folder) throws IOException {
@@ -96,7 +104,9 @@ public final class FileJournalStore implements JournalStore {
     }
   }
 
-  /** What is left of a copy that was interrupted. */
+  /**
+ * Deletes the leftovers of an interrupted compaction.
+ */
   private static void clear(Path folder, Path file) throws IOException {
     Files.deleteIfExists(folder.resolve(SUCCESSOR));
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(folder, ARCHIVE + "*")) {
@@ -196,7 +206,9 @@ public final class FileJournalStore implements JournalStore {
     private final FileChannel to;
     private long end;
 
-    /** Closed in the end: the new file, or the old one once it has been replaced. */
+    /**
+ * The channel to close: the new file's, or the old file's once it has been replaced.
+ */
     private FileChannel idle;
 
     private @Nullable Path archive;
@@ -246,8 +258,8 @@ public final class FileJournalStore implements JournalStore {
   }
 
   /**
-   * Another name of the journal itself is no archive: who changed that would change the journal.
-   */
+ * Deletes an archive that is still a hard link to the live journal, since changing it would change the journal.
+ */
   private static void deleteIfLive(Path archive, Path file) throws IOException {
     if (Files.exists(archive) && Files.exists(file) && Files.isSameFile(archive, file)) {
       Files.delete(archive);

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Headers of the file and of its frames. Source: package documentation, format 1. */
+/**
+ * Encodes and parses the headers of the journal file and its frames. The package documentation gives the format.
+ */
 final class Frame {
   static final int FILE_HEADER_OCTETS = 16;
   static final int HEADER_OCTETS = 28;
@@ -16,12 +18,11 @@ final class Frame {
   private Frame() {}
 
   /**
-   * A frame's header whose own checksum is right.
-   *
-   * @param length of the payload, in octets
-   * @param batch number of its batch
-   * @param left how many frames of the batch follow this one
-   */
+ * A frame header with a valid checksum.
+ * @param length payload size in bytes
+ * @param batch number of the frame's batch
+ * @param left number of frames that follow in the batch
+ */
   record Header(int length, long batch, int left, int payloadCrc) {
     boolean matches(byte[] payload) {
       return payload.length == length && crc(payload, 0, payload.length) == payloadCrc;
@@ -34,7 +35,9 @@ final class Frame {
     return out.putInt(crc(out.array(), 0, 12)).array();
   }
 
-  /** The version in a file's header; empty if it is not the header of a journal. */
+  /**
+ * Returns the version in a file header; empty if this is not a journal.
+ */
   static Optional<Integer> version(byte[] octets) {
     ByteBuffer in = ByteBuffer.wrap(octets);
     boolean whole =
@@ -52,7 +55,9 @@ final class Frame {
     return out.put(payload).array();
   }
 
-  /** The header at an index; empty if there is none with a right checksum and sensible length. */
+  /**
+ * Parses the frame header at an index; empty if its checksum or length is invalid.
+ */
   static Optional<Header> header(byte[] octets, int at) {
     if (at + HEADER_OCTETS > octets.length) {
       return Optional.empty();

@@ -9,20 +9,24 @@ import java.io.UTFDataFormatException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a frame carries: events of one persistence id that count together, or a deletion. */
+/**
+ * The content of a frame: an atomic write of events for one persistence id, or a deletion.
+ */
 sealed interface FramePayload {
   int WRITE = 1;
   int DELETE = 2;
 
-  /** Last octet of every payload, so that a frame never ends in zeros by itself. */
+  /** Last byte of every payload, so that a frame never ends in zeros by itself. */
   int END = 0x2e;
 
-  /** The behavior concerned, at most 65,535 octets in modified UTF-8. */
+  /**
+ * Returns the persistence id, at most 65,535 bytes in modified UTF-8.
+ */
   String persistenceId();
 
   /**
-   * Events that are whole or absent.
-   *
+ * Events that are stored atomically.
+ *
    * @param firstSequenceNr of the first event, from 1; the others follow without a gap
    */
   record Write(String persistenceId, long firstSequenceNr, List<StoredEvent> events)
@@ -43,14 +47,16 @@ sealed interface FramePayload {
     }
   }
 
-  /** Events up to and including a sequence number are not replayed any more. */
+  /**
+ * A deletion: events up to and including this sequence number are no longer replayed.
+ */
   record Delete(String persistenceId, long toSequenceNr) implements FramePayload {}
 
   /**
-   * The octets of the payload.
-   *
+ * Encodes a payload.
+ *
    * @throws JournalMisused if it is longer than {@link JournalLimits#FRAME_OCTETS}, or a name is
-   *     longer than 65,535 octets
+   *     longer than 65,535 bytes
    */
   static byte[] encode(FramePayload payload) throws JournalMisused {
     ByteArrayOutputStream octets = new ByteArrayOutputStream(512);
@@ -95,8 +101,8 @@ sealed interface FramePayload {
   }
 
   /**
-   * Reads a payload whose checksum was right.
-   *
+ * Decodes a payload whose checksum has been verified.
+ *
    * @throws IOException if it is not of format 1
    */
   static FramePayload decode(byte[] octets) throws IOException {

@@ -10,19 +10,23 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The file of a journal that nobody has open, or a copy; it is read through each time. */
+/**
+ * Read-only access to an archived or copied journal file. Each call scans the whole file.
+ */
 public final class JournalArchive {
   private JournalArchive() {}
 
-  /** Is given events in the order in which they were written. */
+  /**
+ * Callback that receives events in the order in which they were written.
+ */
   @FunctionalInterface
   public interface Reader {
     void event(String manifest, byte[] octets);
   }
 
   /**
-   * Reads the events of one persistence id; what was only being written at the end does not count.
-   *
+ * Reads the events of one persistence id, ignoring an interrupted write at the end.
+ *
    * @throws JournalDamaged if a frame before the end is not as it was written
    * @throws IOException if the file is no journal or cannot be read
    */
@@ -37,8 +41,8 @@ public final class JournalArchive {
   }
 
   /**
-   * The persistence ids in a file that begin with a prefix.
-   *
+ * Returns the persistence ids in a file that begin with a prefix.
+ *
    * @throws IOException as {@link #read}
    */
   public static SortedSet<String> persistenceIds(Path file, String prefix) throws IOException {

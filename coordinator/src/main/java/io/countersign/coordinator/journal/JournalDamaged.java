@@ -1,8 +1,7 @@
 package io.countersign.coordinator.journal;
 
 /**
- * Octets that may have been acknowledged are not as they were written. The coordinator must not
- * start, for it could forget or contradict an accepted request (I6); an operator decides.
+ * Corruption of journal data that may have been acknowledged. The coordinator must not start, because it could forget or contradict an accepted request (I6).
  */
 public final class JournalDamaged extends JournalException {
   private static final long serialVersionUID = 1L;
@@ -30,7 +29,9 @@ public final class JournalDamaged extends JournalException {
     return file;
   }
 
-  /** Where the first bad frame begins, in octets. */
+  /**
+ * Returns the byte offset of the first bad frame.
+ */
   public long offset() {
     return offset;
   }

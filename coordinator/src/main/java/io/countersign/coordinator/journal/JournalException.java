@@ -3,7 +3,9 @@ package io.countersign.coordinator.journal;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The journal cannot be used. The kinds differ in what their receiver can do. */
+/**
+ * Base class of journal failures. Each subclass calls for a different response.
+ */
 public abstract sealed class JournalException extends IOException
     permits JournalDamaged, JournalUnwritable, JournalMisused {
   private static final long serialVersionUID = 1L;

@@ -14,9 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The embedded journal without Akka: appends, replays, lists. An append completes only after its
- * octets were synced. Thread: safe; one thread of its own writes, readers use channels of their
- * own.
+ * The embedded journal, independent of Akka: appends, replays and lists events. An append completes only after fsync. Thread-safe: one thread writes, and each reader has its own channel.
  */
 public final class JournalFile implements Closeable {
   private final JournalStore store;
@@ -39,8 +37,8 @@ public final class JournalFile implements Closeable {
   }
 
   /**
-   * Opens the journal in a folder, or begins one.
-   *
+ * Opens or creates the journal in a directory.
+ *
    * @throws JournalDamaged if it is not as it was written; the coordinator must not start
    * @throws io.countersign.protocol.log.LogInUse if another process has it
    */
@@ -65,45 +63,47 @@ public final class JournalFile implements Closeable {
     }
   }
 
-  /** Where an unfinished write was copied to when the journal was opened; never acknowledged. */
+  /**
+ * Returns the file to which an interrupted, unacknowledged write was moved at opening, if any.
+ */
   public Optional<String> torn() {
     return torn;
   }
 
   /**
-   * The persistence ids whose last event is of some kind, in the order in which that was written.
-   *
-   * @param prefix what the ids begin with; empty for all
-   * @param last is given the serializer's manifest of the last event
-   */
+ * Returns the persistence ids whose last event matches, ordered by when that event was written.
+ * @param prefix required prefix of the ids; empty for all
+ * @param last tests the serializer manifest of the last event
+ */
   public List<String> persistenceIds(String prefix, Predicate<String> last) {
     return index.persistenceIds(prefix, last);
   }
 
-  /** How many persistence ids it knows. */
+  /**
+ * Returns the number of persistence ids.
+ */
   public int size() {
     return index.size();
   }
 
-  /** Whether a persistence id has events. */
+  /**
+ * Returns true if the persistence id has events.
+ */
   public boolean holds(String persistenceId) {
     return index.holds(persistenceId);
   }
 
   /**
-   * Appends frames in one batch, all or none.
-   *
-   * @return completes when they are durable; fails with {@link JournalUnwritable} when they do not
-   *     count, with {@link JournalMisused} when one does not continue its persistence id
-   */
+ * Appends frames atomically.
+ * @return completes when they are durable; fails with {@link JournalUnwritable} if they were not stored, or with {@link JournalMisused} if one is out of sequence
+ */
   CompletionStage<Void> append(List<EncodedFrame> frames) {
     return writer.submit(frames);
   }
 
   /**
-   * The highest sequence number of an id once everything submitted before has been written or has
-   * failed; 0 if there is none.
-   */
+ * Returns an id's highest sequence number, or 0, once all earlier appends have finished.
+ */
   CompletionStage<Long> highestSequenceNr(String persistenceId) {
     return writer
         .submit(List.of())
@@ -147,7 +147,9 @@ public final class JournalFile implements Closeable {
     }
   }
 
-  /** Gives a reader the first event of a persistence id, if there is one. Blocking. */
+  /**
+ * Passes the first event of a persistence id, if any, to the reader. Blocks.
+ */
   public void first(String persistenceId, JournalArchive.Reader reader) throws IOException {
     replay(
         persistenceId,
@@ -167,13 +169,11 @@ public final class JournalFile implements Closeable {
   }
 
   /**
-   * Leaves persistence ids out from now on: all others are copied to a new file, while writing goes
-   * on, and it takes the journal's place. The file as it was stays beside it. Blocking.
-   *
-   * @param ids nothing may be written for them any more
-   * @return how a person finds the file as it was; empty if the store has no other
-   * @throws IOException if that cannot be done; the journal is as it was
-   */
+ * Compacts the journal: copies all other ids to a new file while writing continues, then switches to it. The old file is kept as an archive. Blocks.
+ * @param ids the ids to drop; nothing more may be written for them
+ * @return the archive's location; empty if the store cannot compact
+ * @throws IOException if compaction fails; the journal is then unchanged
+ */
   public Optional<String> leaveOut(Set<String> ids) throws IOException {
     Optional<JournalStore.Successor> successor = store.successor();
     if (successor.isEmpty()) {
@@ -192,7 +192,9 @@ public final class JournalFile implements Closeable {
     }
   }
 
-  /** Waits for what was submitted, then closes the file and gives the folder free. */
+  /**
+ * Waits for pending appends, then closes the file and unlocks the directory.
+ */
   @Override
   public void close() throws IOException {
     writer.stop();

@@ -1,6 +1,8 @@
 package io.countersign.coordinator.journal;
 
-/** A write that must not be: it does not continue its persistence id, or is too long. */
+/**
+ * An invalid write: its sequence number is wrong, or it is too large.
+ */
 public final class JournalMisused extends JournalException {
   private static final long serialVersionUID = 1L;
 

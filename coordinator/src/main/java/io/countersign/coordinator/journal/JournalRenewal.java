@@ -7,8 +7,7 @@ import java.time.Instant;
 import java.util.Set;
 
 /**
- * A journal's frames but those of some persistence ids, copied to the file that is to take its
- * place. Every frame becomes a batch of its own: all of them are durable already.
+ * One compaction of the journal: copies all frames except those of some persistence ids to a replacement file. Each frame becomes its own batch, since all are already durable.
  */
 final class JournalRenewal {
   private static final int CHUNK_OCTETS = 1 << 20;
@@ -32,7 +31,9 @@ final class JournalRenewal {
     unwritten.writeBytes(Frame.fileHeader());
   }
 
-  /** Goes on up to an offset at which a batch of the journal ends, and makes that durable. */
+  /**
+ * Copies and syncs up to an offset, which must be the end of a batch.
+ */
   void copy(long until) throws IOException {
     try (SeekableByteChannel in = store.read()) {
       while (copied < until) {
@@ -63,7 +64,9 @@ final class JournalRenewal {
     unwritten.reset();
   }
 
-  /** Puts the copy in the journal's place, and what it holds into the journal's index. */
+  /**
+ * Replaces the journal file and its index with the copy's.
+ */
   void takeOver(EventIndex old) throws IOException {
     archive = to.keepOld(now);
     synchronized (old) {
@@ -72,17 +75,23 @@ final class JournalRenewal {
     }
   }
 
-  /** Octets of the copy. */
+  /**
+ * Returns the copy's size in bytes.
+ */
   long length() {
     return length;
   }
 
-  /** Number of its last batch. */
+  /**
+ * Returns the number of the copy's last batch.
+ */
   long batch() {
     return batch;
   }
 
-  /** How a person finds the file as it was. */
+  /**
+ * Returns the location of the archived old file.
+ */
   String archive() {
     return archive;
   }

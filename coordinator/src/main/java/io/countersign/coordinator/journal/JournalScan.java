@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a journal from its beginning into an index, a batch at a time: a batch counts whole or not
- * at all.
+ * Start-up scan that reads the journal into an index. Only complete batches count.
  */
 final class JournalScan {
   private final JournalStore store;
@@ -31,13 +30,15 @@ final class JournalScan {
     this.index = index;
   }
 
-  /** Where writing goes on, the last batch's number, and the copy of an unfinished end. */
+  /**
+ * The result of a scan: the offset to append at, the last batch number, and the file holding an interrupted write.
+ */
   record Recovered(long length, long batch, Optional<String> torn) {}
 
   /**
-   * Makes the journal ready for writing: a new one is begun, an unfinished end is set aside.
-   *
-   * @throws JournalDamaged if octets before an unfinished end are not as they were written
+ * Prepares the journal for writing: initializes a new one, or moves an interrupted write aside.
+ *
+   * @throws JournalDamaged if bytes before an unfinished end are not as they were written
    */
   Recovered run(Instant now) throws IOException {
     Optional<String> torn = Optional.empty();
@@ -55,7 +56,9 @@ final class JournalScan {
     return new Recovered(end, batch, torn);
   }
 
-  /** True if a whole header of this version is there; false if the file was only being created. */
+  /**
+ * Returns true if the file header is complete, false if the file's creation was interrupted.
+ */
   private boolean hasFileHeader(SeekableByteChannel in) throws IOException {
     byte[] head = read(in, 0, Frame.FILE_HEADER_OCTETS);
     Optional<Integer> version = Frame.version(head);
@@ -80,7 +83,9 @@ final class JournalScan {
     return new Recovered(Frame.FILE_HEADER_OCTETS, 0, torn);
   }
 
-  /** Takes the next frame; false if it is not whole. */
+  /**
+ * Reads the next frame; returns false if it is incomplete.
+ */
   private boolean frame(SeekableByteChannel in) throws IOException {
     Optional<Frame.Header> header = Frame.header(read(in, at, Frame.HEADER_OCTETS), 0);
     if (header.isEmpty()) {
@@ -158,10 +163,9 @@ final class JournalScan {
   }
 
   /**
-   * Reads again what was written or scanned.
-   *
-   * @throws JournalDamaged if it is no longer good
-   */
+ * Reads a frame that was written or scanned earlier.
+ * @throws JournalDamaged if it is now corrupt
+ */
   static EncodedFrame again(SeekableByteChannel in, long at, String name) throws IOException {
     Optional<Frame.Header> header = Frame.header(read(in, at, Frame.HEADER_OCTETS), 0);
     if (header.isPresent()) {
@@ -173,7 +177,9 @@ final class JournalScan {
     throw new JournalDamaged(name, at, "a frame that was good is so no more");
   }
 
-  /** As many octets as there are, at most {@code length}. */
+  /**
+ * Reads up to {@code length} bytes, fewer at the end of the file.
+ */
   static byte[] read(SeekableByteChannel in, long from, int length) throws IOException {
     ByteBuffer octets = ByteBuffer.allocate(length);
     in.position(from);

@@ -5,8 +5,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Puts something between the journal and its disk, for test builds that end the process at a chosen
- * event. Given to an ActorSystem among its setups; a system without one uses the disk as it is.
+ * Actor system setup that wraps or replaces the journal's storage, for fault injection and simulation. Without it the journal uses its file directly.
  */
 public final class JournalSetup extends Setup {
   private final UnaryOperator<JournalStore> between;
@@ -17,7 +16,9 @@ public final class JournalSetup extends Setup {
     this.own = Optional.empty();
   }
 
-  /** A journal that lies in no folder. */
+  /**
+ * Creates a setup that uses this store instead of a directory.
+ */
   public JournalSetup(JournalStore own) {
     this.between = UnaryOperator.identity();
     this.own = Optional.of(own);

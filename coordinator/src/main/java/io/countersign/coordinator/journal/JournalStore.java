@@ -8,30 +8,29 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The storage below a {@link JournalFile}: one sequence of octets that grows at its end. A port of
- * few operations, so that a test build can end the process between any two of them. One thread
- * writes; channels for reading are independent of it.
+ * Append-only byte storage under a {@link JournalFile}. The operations are few and small, so that a test can crash the process between any two. One thread writes; read channels are independent of it.
  */
 public interface JournalStore extends Closeable {
 
-  /** How a person finds it: the path of the file. */
+  /**
+ * Returns a name for messages, such as the file's path.
+ */
   String name();
 
-  /** A new channel for reading, to be closed by its user. */
+  /**
+ * Opens a read channel, which the caller must close.
+ */
   SeekableByteChannel read() throws IOException;
 
   /**
-   * Begins writing at {@code length}, the end, after everything up to there was made durable, also
-   * what the system believes to be so after a failed sync: the octets from {@code settled} on are
-   * written again.
-   */
+ * Makes the first {@code length} bytes durable and continues writing after them. Bytes from {@code settled} on are rewritten, because after a failed fsync the kernel may wrongly consider them stored.
+ */
   void resume(long settled, long length) throws IOException;
 
   /**
-   * Copies what follows {@code length} octets to a file of its own, durably, and cuts it off.
-   *
-   * @return how a person finds the copy
-   */
+ * Durably moves everything after {@code length} bytes to a separate file.
+ * @return that file's location
+ */
   String setAside(long length, Instant now) throws IOException;
 
   /** Writes at the end; not durable yet. */
@@ -41,24 +40,24 @@ public interface JournalStore extends Closeable {
   void sync() throws IOException;
 
   /**
-   * Who carries out what is to be written: nobody, and then the journal has a thread of its own. A
-   * simulator does it itself, so that it decides when.
-   */
+ * Returns the executor for writes, or empty to give the journal its own thread. The simulator uses this to control timing.
+ */
   default Optional<Executor> writer() {
     return Optional.empty();
   }
 
   /**
-   * A new file that may take the place of this one.
-   *
-   * @return empty where there is none: such a journal grows for ever
-   * @throws IOException also if there is no space for as much as the journal has
-   */
+ * Creates a replacement file for compaction.
+ * @return empty if this store cannot compact
+ * @throws IOException also if there is no space for a full copy of the journal
+ */
   default Optional<Successor> successor() throws IOException {
     return Optional.empty();
   }
 
-  /** Another file beside the journal's. Closing gives it up, unless it took the journal's place. */
+  /**
+ * A replacement for the journal file. Closing deletes it unless it has taken over.
+ */
   interface Successor extends Closeable {
     /** Writes at its end; not durable yet. */
     void write(byte[] octets) throws IOException;
@@ -67,19 +66,19 @@ public interface JournalStore extends Closeable {
     void sync() throws IOException;
 
     /**
-     * Sees to it that the journal as it is stays beside this file, whole.
-     *
-     * @return how a person finds it
-     */
+ * Keeps the complete current journal as an archive.
+ * @return the archive's location
+ */
     String keepOld(Instant now) throws IOException;
 
     /**
-     * Takes the journal's place, where writing goes on at this file's end; quick. If this fails
-     * nothing has changed.
-     */
+ * Replaces the journal with this file, quickly. If this fails, nothing has changed.
+ */
     void takeOver() throws IOException;
   }
 
-  /** Cuts the end to a length and makes that durable: what a failed write or sync left goes. */
+  /**
+ * Durably truncates the journal, to remove what a failed write or sync left.
+ */
   void rewind(long length) throws IOException;
 }

@@ -3,9 +3,7 @@ package io.countersign.coordinator.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch could not be made durable. Nothing of it counts; a later write first removes what may
- * have been left behind. If the process ends before that, the batch may be found whole when the
- * journal is opened, as after any crash.
+ * A failure to make a batch durable. The batch is not acknowledged, and the next write first removes its remains. If the process ends before that, the whole batch may be found at the next start, as after any crash.
  */
 public final class JournalUnwritable extends JournalException {
   private static final long serialVersionUID = 1L;

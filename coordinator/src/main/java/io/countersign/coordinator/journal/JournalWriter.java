@@ -15,8 +15,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The one thread that writes a journal: what is submitted while it syncs goes into the next batch,
- * of all actors together. Order for each batch: write, sync, index, acknowledge.
+ * The journal's writer thread, with group commit: all that is submitted during one fsync forms the next batch. Each batch is written, synced, indexed and then acknowledged.
  */
 final class JournalWriter {
   private final JournalStore store;
@@ -31,8 +30,8 @@ final class JournalWriter {
   private boolean closed;
 
   /**
-   * @param renewal takes the journal's place when the frames were written
-   */
+ * @param renewal a compaction to finish after the frames are written
+ */
   private record Submission(
       List<EncodedFrame> frames, Optional<JournalRenewal> renewal, CompletableFuture<Void> done) {}
 
@@ -53,17 +52,23 @@ final class JournalWriter {
     }
   }
 
-  /** An empty list is written by nobody; it completes when everything before it has. */
+  /**
+ * Queues frames. An empty list writes nothing and completes after all earlier submissions.
+ */
   CompletionStage<Void> submit(List<EncodedFrame> frames) {
     return submit(new Submission(List.copyOf(frames), Optional.empty(), new CompletableFuture<>()));
   }
 
-  /** Copies what was written since, and puts the copy in the journal's place. */
+  /**
+ * Finishes a compaction: copies the latest writes and switches to the new file.
+ */
   CompletionStage<Void> submit(JournalRenewal renewal) {
     return submit(new Submission(List.of(), Optional.of(renewal), new CompletableFuture<>()));
   }
 
-  /** Octets that are durable. Thread: any. */
+  /**
+ * Returns the number of durable bytes. Thread-safe.
+ */
   long length() {
     return length;
   }
@@ -97,7 +102,9 @@ final class JournalWriter {
     return submission.done;
   }
 
-  /** Ends after what was submitted; the thread that closes waits. */
+  /**
+ * Stops the writer after pending submissions, and waits for it.
+ */
   void stop() {
     refuseMore();
     store.writer().ifPresent(other -> run());
@@ -114,7 +121,9 @@ final class JournalWriter {
     }
   }
 
-  /** What the store's own writer does after each submission. */
+  /**
+ * Commits pending submissions, when the store supplies the executor.
+ */
   private void commitWaiting() {
     if (isAnyWaiting()) {
       commit(next());
@@ -221,7 +230,9 @@ final class JournalWriter {
     length = end;
   }
 
-  /** A part of a batch on a full disk would keep the next start from being able to write. */
+  /**
+ * Removes a partial batch, which on a full disk would prevent the next start from writing.
+ */
   private void clearAway(IOException failure) {
     try {
       store.rewind(length);
@@ -232,9 +243,8 @@ final class JournalWriter {
   }
 
   /**
-   * Two incarnations of one actor, or a write behind a failed one, must not leave a gap or a double
-   * in the journal.
-   */
+ * Checks the sequence numbers. Two incarnations of an actor, or a write after a failed one, must not leave a gap or a duplicate.
+ */
   private boolean continues(Submission submission, Map<String, Long> highest) {
     Map<String, Long> after = new HashMap<>();
     for (EncodedFrame frame : submission.frames) {

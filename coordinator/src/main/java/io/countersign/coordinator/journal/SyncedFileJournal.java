@@ -25,13 +25,9 @@ import scala.jdk.javaapi.FutureConverters;
 import scala.util.Try;
 
 /**
- * The Akka Persistence plugin over {@link JournalFile}. A write is answered after its octets were
- * synced (I6). An event that cannot be serialized, is too long or carries metadata is rejected by
- * itself; a failure of the disk fails the write and stops the persistent actor, as Akka prescribes.
- * Tags are dropped: nothing queries by them.
+ * Akka Persistence plugin for {@link JournalFile}. A write is acknowledged after fsync (I6). An event that cannot be serialized, is too large or has metadata is rejected individually. A disk failure fails the write, which stops the persistent actor. Tags are dropped.
  *
- * <p>Thread: the actor's own for serialization; the disk is written by {@link JournalWriter} and
- * read on the replay dispatcher.
+ * <p>Events are serialized in this actor, written by {@link JournalWriter}, and read on the replay dispatcher.
  */
 public final class SyncedFileJournal extends AsyncWriteJournal {
   private final SyncedJournal journal;

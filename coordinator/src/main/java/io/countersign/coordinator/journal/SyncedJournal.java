@@ -13,9 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The embedded journal of an ActorSystem, opened once and closed when the system ends. A
- * coordinator gets it before it starts anything else: a journal that cannot be used then stops the
- * start, and {@link JournalFile#persistenceIds} says which requests are to be resumed.
+ * Akka extension that opens the embedded journal once and closes it with the actor system. A coordinator loads it first, so that an unusable journal stops the start, and finds the requests to resume with {@link JournalFile#persistenceIds}.
  */
 public final class SyncedJournal implements Extension {
   /** Path of the configuration, and the plugin's id. */
@@ -34,7 +32,7 @@ public final class SyncedJournal implements Extension {
    * The journal of a system, opened by the first call.
    *
    * @throws UncheckedIOException whose cause is {@link JournalDamaged}, {@link
-   *     io.countersign.protocol.log.LogInUse} or another failure to open the folder
+   *     io.countersign.protocol.log.LogInUse} or another failure to open the directory
    * @throws IllegalArgumentException if {@code countersign.journal.dir} is not set
    */
   public static SyncedJournal get(ClassicActorSystemProvider system) {
@@ -46,9 +44,8 @@ public final class SyncedJournal implements Extension {
   }
 
   /**
-   * Opens it anew, as a coordinator's next process does: for a simulator, in which the end of a
-   * coordinator is not that of its system. The one before must be of no use to anybody.
-   */
+ * Reopens the journal as a restarted coordinator would. For the simulator, where the actor system outlives a coordinator. The previous journal must no longer be in use.
+ */
   public void openAgain(JournalStore store, Clock clock) throws IOException {
     file = JournalFile.open(store, clock);
   }

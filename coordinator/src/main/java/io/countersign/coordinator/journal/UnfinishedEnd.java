@@ -3,12 +3,9 @@ package io.countersign.coordinator.journal;
 import java.util.Optional;
 
 /**
- * Tells an interrupted write from damage, for what follows the last whole batch.
+ * Classifies the bytes after the last complete batch as an interrupted write or as corruption.
  *
- * <p>A process that dies leaves a beginning of its batch: whole frames, then one that is shorter
- * than its header says. A machine that loses power may besides leave whole sectors of zeros. A
- * frame that is all there but wrong was not made by an interrupted write; nor is anything that a
- * later batch follows, for a batch begins only when the one before it was synced.
+ * <p>A crash leaves a prefix of a batch: whole frames, then a truncated one. A power cut may also leave whole sectors of zeros. A complete but wrong frame is corruption. So is anything followed by a later batch, because a batch starts only after the previous one was synced.
  */
 final class UnfinishedEnd {
   private static final int SECTOR = 512;
@@ -18,10 +15,10 @@ final class UnfinishedEnd {
   private final long underWay;
 
   /**
-   * @param octets from the end of the last whole batch to the end of the file
-   * @param offset where that begins in the file
-   * @param underWay number that the next batch has
-   */
+ * @param octets the bytes from the end of the last complete batch to the end of the file
+ * @param offset their position in the file
+ * @param underWay the number of the next batch
+ */
   UnfinishedEnd(byte[] octets, long offset, long underWay) {
     this.octets = octets;
     this.offset = offset;
@@ -29,8 +26,8 @@ final class UnfinishedEnd {
   }
 
   /**
-   * @param bad index of the first frame that is not whole or wrong; the length if there is none
-   */
+ * @param bad index of the first incomplete or invalid frame; the length if there is none
+ */
   boolean isUnfinishedWrite(int bad) {
     if (octets.length - bad < Frame.HEADER_OCTETS) {
       return true;
@@ -44,7 +41,9 @@ final class UnfinishedEnd {
     return cut || (hasHole(bad, Math.toIntExact(end)) && !isFollowedByALaterBatch());
   }
 
-  /** Whether a sector, or what of it belongs to this end, is nothing but zeros. */
+  /**
+ * Returns true if a sector, or its part within these bytes, is all zeros.
+ */
   private boolean hasHole(int from, int to) {
     int start = Math.max(0, from - (int) ((offset + from) % SECTOR));
     while (start < to) {

@@ -19,18 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The PostgreSQL database that the coordinators of a ring share, as one life of one of them sees
- * it. It belongs to one ring: its tables name the ring's first record. Thread: safe for concurrent
- * use.
- *
- * <p>Secrets: the password of its user.
- *
+ * Connection settings and schema of the PostgreSQL database that a ring's coordinators share. The database belongs to one ring and stores the hash of its configuration record 0. Thread-safe. Holds the database password.
  * @param url such as {@code jdbc:postgresql://db.example:5432/countersign?sslmode=verify-full}
- * @param user who owns the tables, or may use them
- * @param life names this life of the process; every connection says it, and the journal asks for it
+ * @param user owns the tables or may use them
+ * @param life id of this incarnation of the process; set on every connection and checked on each journal write
  */
 public record Database(String url, String user, String password, String life) {
-  /** What every URL begins with. */
+  /**
+ * Required prefix of the URL.
+ */
   public static final String SCHEME = "jdbc:postgresql:";
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
@@ -57,12 +54,14 @@ public record Database(String url, String user, String password, String life) {
   private static final int VERSION = 1;
   private static final Duration CONNECT = Duration.ofSeconds(3);
 
-  /** Any number that others hardly use: coordinators that start together make the tables once. */
+  /**
+ * Key of the advisory lock that lets only one starting coordinator create the tables.
+ */
   private static final long MAKING = 0x636f756e74657273L;
 
   /**
-   * @throws IllegalArgumentException if the URL is of something else
-   */
+ * @throws IllegalArgumentException if the URL is not a PostgreSQL URL
+ */
   public Database {
     if (!url.startsWith(SCHEME)) {
       throw new IllegalArgumentException(
@@ -71,10 +70,9 @@ public record Database(String url, String user, String password, String life) {
   }
 
   /**
-   * A connection of this life.
-   *
-   * @param answer after which a statement that is not answered fails
-   */
+ * Opens a connection tagged with this incarnation's id.
+ * @param answer the statement timeout
+ */
   Connection connect(Duration answer) throws SQLException {
     Properties properties = new Properties();
     properties.put("user", user);
@@ -100,7 +98,9 @@ public record Database(String url, String user, String password, String life) {
     return SESSION_SETUP.formatted(life.replace("'", "''"));
   }
 
-  /** What the driver is told for every connection. */
+  /**
+ * Returns the JDBC driver properties for every connection.
+ */
   Map<String, String> properties(Duration answer) {
     return Map.of(
         "ApplicationName",
@@ -109,19 +109,19 @@ public record Database(String url, String user, String password, String life) {
         "" + CONNECT.toSeconds(),
         "socketTimeout",
         "" + Math.max(1, answer.toSeconds()),
-        // Of several hosts the one that can be written: another one looks free, and lags.
+        // Picks the writable host. A replica lags, and the lease would look free there.
         "targetServerType",
         "primary",
         "tcpKeepAlive",
         "true",
-        // Else a failed statement is in the log with all its values: whole documents.
+        // Otherwise a failed statement is logged with its values, including documents.
         "logServerErrorDetail",
         "false");
   }
 
   /**
-   * Makes the tables, if they are not there.
-   *
+ * Creates the tables if they are missing.
+ *
    * @param genesis hash of the ring's record number 0
    * @throws SQLException if the database cannot be used; a {@link
    *     java.sql.SQLNonTransientException} names what an operator has to change
@@ -161,8 +161,8 @@ public record Database(String url, String user, String password, String life) {
   }
 
   /**
-   * Looks whether a ring could use it, and changes nothing.
-   *
+ * Checks that the ring could use the database, without changing it.
+ *
    * @throws SQLException as {@link #prepare}
    * @throws NotOurDatabase as {@link #prepare}
    */

@@ -12,8 +12,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks of how the database is set up. A fault that waiting does not cure is thrown as a {@link
- * SQLNonTransientException} whose message names the cause and the next step.
+ * Checks of the database's configuration. A fault that retrying cannot fix is thrown as a {@link SQLNonTransientException} whose message names the cause and the next step.
  */
 final class DatabaseChecks {
   private static final int POOLER_PROBES = 8;
@@ -34,7 +33,9 @@ final class DatabaseChecks {
 
   private DatabaseChecks() {}
 
-  /** A failure to connect, with the next step if its cause is a known mistake. */
+  /**
+ * Adds the next step to a connection failure whose cause is a known mistake.
+ */
   static SQLException explained(SQLException failure) {
     String step = nextStep(failure);
     if (step == null) {
@@ -121,7 +122,9 @@ final class DatabaseChecks {
     }
   }
 
-  /** False if the server never waits for its disk, which no session can override. */
+  /**
+ * Returns false if the server runs with {@code fsync = off}, which no session can override.
+ */
   static boolean syncs(Statement statement) throws SQLException {
     try (ResultSet row = statement.executeQuery("SELECT current_setting('fsync')::boolean")) {
       return row.next() && row.getBoolean(1);

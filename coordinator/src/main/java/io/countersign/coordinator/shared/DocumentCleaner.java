@@ -51,7 +51,9 @@ final class DocumentCleaner implements Runnable {
   /** Requests that ended up to this position of the journal are done. */
   private long done;
 
-  /** Where the last run ended. Writes commit out of order, so the next one reads that again. */
+  /**
+ * Journal position where the last run ended. Writes commit out of order, so the next run rescans that range.
+ */
   private long reached;
 
   DocumentCleaner(Database database, String coordinator, Ring ring) {
@@ -77,7 +79,9 @@ final class DocumentCleaner implements Runnable {
     }
   }
 
-  /** False while the ring's tables are not there yet. */
+  /**
+ * Lists this coordinator as a reader of the new format. Returns false if the ring's tables do not exist yet.
+ */
   private boolean register(Connection session) throws SQLException {
     try (Statement statement = session.createStatement()) {
       if (!Database.isThere(statement)) {
@@ -142,7 +146,9 @@ final class DocumentCleaner implements Runnable {
     reached = Math.max(reached, position);
   }
 
-  /** Persistence ids by the position of their last event. */
+  /**
+ * Returns a page of ended requests, keyed by the position of their last event.
+ */
   private static NavigableMap<Long, String> endedAfter(Connection session, long position)
       throws SQLException {
     try (PreparedStatement select =
@@ -186,7 +192,9 @@ final class DocumentCleaner implements Runnable {
     }
   }
 
-  /** Empty if the event stays as it is. */
+  /**
+ * Returns the event without its document, or empty to leave it unchanged.
+ */
   private static Optional<byte[]> withoutDocument(String id, byte[] accepted) {
     try {
       if (!(CBOR.readTree(accepted) instanceof ObjectNode event) || !event.hasNonNull("content")) {

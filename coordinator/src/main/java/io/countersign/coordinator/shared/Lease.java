@@ -11,23 +11,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which coordinator answers for the ring: one life of one of them, as long as it renews this lease.
- * Another life gets it when the holder has not renewed it for {@link #LIFE}, by the database's
- * clock, or at once when the holder's process has ended: each tenure holds a lock of the session in
- * which it was taken, and the database frees that with the connection.
+ * The database lease that decides which coordinator process serves the ring. Another process can take it when the holder has not renewed it for {@link #LIFE}, by the database's clock, or as soon as the holder dies: the holder also has an advisory lock, which the database releases with its connection.
  *
- * <p>The lease only says who may try. That nobody else writes is the journal's affair, which asks
- * for the holder's life with every event (tables.sql).
- *
- * <p>Thread: one.
+ * <p>The lease alone does not stop a former holder from writing. A trigger in {@code tables.sql} does, by checking the writer's incarnation. Not thread-safe.
  */
 public final class Lease implements AutoCloseable {
-  /** A holder that is silent for so long loses it. */
+  /**
+ * Time after which a lease that is not renewed expires.
+ */
   public static final Duration LIFE = Duration.ofSeconds(10);
 
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
-  /** First half of the keys of the tenures' locks; the second is the tenure's number. */
+  /**
+ * First half of the advisory lock key; the second half is the lease's epoch.
+ */
   private static final int LOCKS = 0x6373; // "cs"
 
   private final Database database;
@@ -35,25 +33,31 @@ public final class Lease implements AutoCloseable {
   private final String api;
   private @Nullable Connection connection;
 
-  /** Whether the session holds the lock of this life's tenure. */
+  /**
+ * True if the session holds the advisory lock of this process's epoch.
+ */
   private boolean locked;
 
-  /** Who answers for the ring. */
+  /**
+ * The serving coordinator and its API address.
+ */
   public record Holder(String coordinator, String api) {}
 
   private record Row(int epoch, String life, boolean fresh, Holder holder) {}
 
   /**
-   * @param coordinator its name
-   * @param api where it serves {@code /v1}, for whoever asks another
-   */
+ * @param coordinator this coordinator's name
+ * @param api its API address, to which standbys refer clients
+ */
   public Lease(Database database, String coordinator, String api) {
     this.database = database;
     this.coordinator = coordinator;
     this.api = api;
   }
 
-  /** Which other life has it now; empty if this one may take it. */
+  /**
+ * Returns the other process that holds the lease; empty if this one may take it.
+ */
   public Optional<Holder> holder() throws SQLException {
     return with(
         session -> {
@@ -62,7 +66,9 @@ public final class Lease implements AutoCloseable {
         });
   }
 
-  /** How far this machine's clock is ahead of the database's; negative if it is behind. */
+  /**
+ * Returns how far the local clock is ahead of the database's; negative if it is behind.
+ */
   public Duration ahead(InstantSource clock) throws SQLException {
     return with(
         session -> {
@@ -77,10 +83,9 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Takes it if it is free.
-   *
-   * @return whether this life has it now
-   */
+ * Takes the lease if it is free.
+ * @return true if this process now holds it
+ */
   public boolean take() throws SQLException {
     return with(
         session -> {
@@ -117,10 +122,9 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Renews it.
-   *
-   * @return whether this life has it still, however late it comes
-   */
+ * Renews the lease, even after expiry if no other process has taken it.
+ * @return true if this process still holds it
+ */
   public boolean renew() throws SQLException {
     return with(
         session -> {
@@ -161,12 +165,14 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Whether its time is over, or the session of its tenure. */
+  /**
+ * Returns true if the lease has expired, is ours, or its holder's session has ended.
+ */
   private boolean isFree(Connection session, Row row) throws SQLException {
     if (!row.fresh() || row.life().equals(database.life())) {
       return true;
     }
-    // Shared: those who look do not take one another for the holder.
+    // A shared lock, so that standbys do not mistake each other for the holder.
     boolean gone = lock(session, "pg_try_advisory_lock_shared", row.epoch());
     if (gone) {
       boolean unused = lock(session, "pg_advisory_unlock_shared", row.epoch());
@@ -186,7 +192,9 @@ public final class Lease implements AutoCloseable {
     T of(Connection session) throws SQLException;
   }
 
-  /** Works in the one session; after a failure the next work begins another. */
+  /**
+ * Runs the work in the lease's session. After a failure, the next call reconnects.
+ */
   private <T> T with(Work<T> work) throws SQLException {
     Connection session = connection;
     if (session == null) {
@@ -210,7 +218,9 @@ public final class Lease implements AutoCloseable {
     leave();
   }
 
-  /** Ends the session, and with it this life's tenure, if it has one: another need not wait. */
+  /**
+ * Closes the session, which lets another process take the lease at once.
+ */
   public void leave() {
     Connection session = connection;
     connection = null;
@@ -219,7 +229,7 @@ public final class Lease implements AutoCloseable {
       try {
         session.close();
       } catch (SQLException e) {
-        // The database ends it itself: a closed socket is all that it needs to see.
+        // The database ends the session when it sees the closed socket.
       }
     }
   }

@@ -1,6 +1,8 @@
 package io.countersign.coordinator.shared;
 
-/** The database is of another ring or of another version of this program: an operator decides. */
+/**
+ * Thrown if the database belongs to another ring or an incompatible version of Countersign.
+ */
 public final class NotOurDatabase extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

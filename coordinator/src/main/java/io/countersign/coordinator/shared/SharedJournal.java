@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The journal of requests in the shared database: akka-persistence-jdbc does the work. */
+/**
+ * The request journal in the shared database: settings for akka-persistence-jdbc, and queries for request ids.
+ */
 public final class SharedJournal {
   private static final String PLUGIN_ID = "jdbc-journal";
   private static final Duration ANSWER = Duration.ofSeconds(10);
@@ -29,10 +31,14 @@ public final class SharedJournal {
    */
   private static final int WRITES_WAITING = 2 * CoordinatorLimits.defaults().openRequests();
 
-  /** Of the requests that ended, so many are remembered by a coordinator that begins. */
+  /**
+ * Number of ended requests that a starting coordinator loads.
+ */
   private static final int ENDED = 200;
 
-  /** The condition for the last event of a request. */
+  /**
+ * SQL condition that matches the final event of a request.
+ */
   static final String ENDING =
       "(event_ser_manifest LIKE 'signed/%' OR event_ser_manifest LIKE 'failed/%'"
           + " OR event_ser_manifest LIKE 'expired/%')";
@@ -43,7 +49,9 @@ public final class SharedJournal {
     this.database = database;
   }
 
-  /** Akka's settings by their paths, with the password of the database. */
+  /**
+ * Returns Akka's settings by path. They include the database password.
+ */
   public static Map<String, Object> settings(Database database) {
     Map<String, Object> pool = new HashMap<>();
     pool.put("url", database.url());
@@ -64,7 +72,7 @@ public final class SharedJournal {
         List.of(PLUGIN_ID),
         "akka.persistence.snapshot-store.plugin",
         "akka.persistence.no-snapshot-store",
-        // After a restart of the database it is tried again at once, and not half a minute later.
+        // Retries soon after a database restart, instead of after half a minute.
         PLUGIN_ID + ".circuit-breaker.reset-timeout",
         "1s",
         PLUGIN_ID + ".bufferSize",
@@ -85,7 +93,9 @@ public final class SharedJournal {
     return new DocumentCleaner(database, coordinator, ring);
   }
 
-  /** Which requests it holds now. */
+  /**
+ * Returns the open requests and the most recently ended ones.
+ */
   public RequestDirectory requests() throws SQLException {
     return new Found(
         this,
@@ -99,7 +109,9 @@ public final class SharedJournal {
         ended());
   }
 
-  /** The last requests that ended, for a coordinator that stands by: nobody changes them. */
+  /**
+ * Returns only recently ended requests. They no longer change, so a standby can load them.
+ */
   public RequestDirectory lastEnded() throws SQLException {
     return new Found(this, List.of(), ended());
   }
@@ -113,7 +125,9 @@ public final class SharedJournal {
             + ENDED);
   }
 
-  /** Of others the journal is asked when somebody asks for them. */
+  /**
+ * The ids loaded at start-up. Other requests are looked up in the database on demand.
+ */
   private record Found(SharedJournal journal, List<String> open, List<String> ended)
       implements RequestDirectory {
     @Override

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ring's records after number 0, for all coordinators (I3): whoever of them takes one puts it
- * into the database first, where the others find it, and then into its own folder. Each record is
- * signed by the swa key, so the database need not be believed. Thread: safe for concurrent use.
+ * Store of the configuration records after number 0, shared by all coordinators. A new record goes to the database first and then to the local directory. Each is signed by the admin key, so the database need not be trusted. Thread-safe.
  */
 public final class SharedRecords implements RecordTaker.Keeper {
   private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -24,8 +22,8 @@ public final class SharedRecords implements RecordTaker.Keeper {
   private final RecordTaker.Keeper own;
 
   /**
-   * @param own where this coordinator keeps them
-   */
+ * @param own this coordinator's local store
+ */
   public SharedRecords(Database database, RecordTaker.Keeper own) {
     this.database = database;
     this.own = own;
@@ -64,12 +62,10 @@ public final class SharedRecords implements RecordTaker.Keeper {
   }
 
   /**
-   * Tells the others what this coordinator has and they lack: such as when a ring gets its database
-   * late.
-   *
-   * @param sequence of the record in force here
-   * @return records after that, in order
-   */
+ * Uploads local configuration records that the database lacks, as when it is added to an existing ring.
+ * @param sequence the number of the current local record
+ * @return the later records in the database, in order
+ */
   public List<String> exchange(long sequence) throws IOException, SQLException {
     try (Connection session = database.connect(ANSWER)) {
       for (long n = last(session) + 1; n <= sequence; n++) {

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Who calls, and what a call that somebody kept is worth. */
+/**
+ * Tests authentication of approvers' signed calls, including replays.
+ */
 class AgentCallsTest {
   private static final TestRing RING = Rings.SMALL;
   private static final String ADA = "agent-1-1";
@@ -109,7 +111,9 @@ class AgentCallsTest {
     assertThat(refusal(early)).startsWith("refused: call:challenge");
   }
 
-  /** Nobody keeps the others from deciding. */
+  /**
+ * One agent's calls cannot use up the others' rate limit.
+ */
   @Test
   void whoCallsTooOftenWaitsAlone() {
     AgentCalls few = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, 3);

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Whoever asks much and reads nothing must not fill the memory. */
+/**
+ * Tests that clients that do not read their responses cannot exhaust memory.
+ */
 class AnswersTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final int MEBIBYTE = 1 << 20;

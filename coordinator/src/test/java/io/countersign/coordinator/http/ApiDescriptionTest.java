@@ -25,7 +25,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The served OpenAPI document against what the API does. */
+/**
+ * Checks the served OpenAPI document against the API's behaviour.
+ */
 class ApiDescriptionTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A manifest.".getBytes(StandardCharsets.UTF_8);
@@ -127,7 +129,9 @@ class ApiDescriptionTest {
         .formatted(hash);
   }
 
-  /** Each operation says whether an access token is enough for it, and that is so. */
+  /**
+ * Each operation accepts an access token exactly if the document says so.
+ */
   @Test
   void aTokenIsEnoughForWhatIsDescribedSo() throws Exception {
     assertThat(api.send("/v1/tokens", newToken(), "").statusCode()).isEqualTo(200);

@@ -41,7 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 
 /**
- * A coordinator with its API over real TLS, and a terminal at which requesters and agents call it.
+ * Test fixture: a coordinator with its API over real TLS, and a client for requesters and approvers.
  */
 final class ApiFixture {
   private final TestRing made;
@@ -55,9 +55,9 @@ final class ApiFixture {
   private final AtomicInteger engines = new AtomicInteger();
 
   /**
-   * @param document what is to be signed
-   * @param persons agents' nodes whose agents decide themselves
-   */
+ * @param document the document to sign
+ * @param persons agents' nodes whose approvers decide manually
+ */
   ApiFixture(TestRing made, byte[] document, Path folder, String... persons) throws Exception {
     this.made = made;
     this.document = document.clone();
@@ -112,7 +112,9 @@ final class ApiFixture {
     answers = HttpApi.standingBy(coordinator.system(), () -> "another serves");
   }
 
-  /** How many TLS engines the listener has created. */
+  /**
+ * Returns the number of TLS engines that the listener has created.
+ */
   int engines() {
     return engines.get();
   }
@@ -125,7 +127,9 @@ final class ApiFixture {
     return engine;
   }
 
-  /** A terminal that shows no certificate, or one with that token if it is not empty. */
+  /**
+ * Calls without a certificate, and with the token if it is not empty.
+ */
   HttpResponse<String> stranger(String method, String target, String body, String token)
       throws Exception {
     HttpRequest.Builder request =
@@ -173,8 +177,8 @@ final class ApiFixture {
   }
 
   /**
-   * @param evidence what the agent hands in; empty for what only reads
-   */
+ * @param evidence the agent's signed decision; empty for a read
+ */
   HttpResponse<String> call(String agent, String target, String evidence) throws Exception {
     byte[] nonce = new byte[16];
     new SecureRandom().nextBytes(nonce);
@@ -199,9 +203,9 @@ final class ApiFixture {
   }
 
   /**
-   * @param body of a POST; empty for a GET
-   * @param call what an agent's call is signed with; empty for a requester's
-   */
+ * @param body the body of a POST; empty for a GET
+ * @param call an agent's signed call; empty for a requester
+ */
   HttpResponse<String> send(String target, String body, String call) throws Exception {
     return send(body.isEmpty() ? "GET" : "POST", target, body, call);
   }

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bad input of any kind gets a clear answer, and honest clients notice nothing (I8). */
+/**
+ * Tests that bad input gets a clear error and does not affect other clients.
+ */
 class BadInputTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A will.".getBytes(StandardCharsets.UTF_8);
@@ -84,7 +86,7 @@ class BadInputTest {
   private static boolean ended(Socket socket) throws IOException {
     try {
       while (socket.getInputStream().read() >= 0) {
-        // What TLS says at the end.
+        // Ignores the TLS closing alert.
       }
       return true;
     } catch (SocketException reset) {
@@ -145,7 +147,9 @@ class BadInputTest {
     assertThat(api.send("/v1/requests", api.body(api.request()), "").statusCode()).isEqualTo(202);
   }
 
-  /** What is answered to these octets by the time that the connection ends or pauses. */
+  /**
+ * Sends raw bytes and returns the response, up to the connection's close or a pause.
+ */
   private static String said(byte[] octets) throws IOException {
     return said(api, octets);
   }

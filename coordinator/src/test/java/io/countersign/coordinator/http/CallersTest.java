@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which connections end when there are too many. */
+/**
+ * Tests which connection is evicted when there are too many.
+ */
 class CallersTest {
   private final Callers callers = new Callers(8);
   private final List<Integer> ended = new ArrayList<>();

@@ -55,7 +55,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The API over real TLS on loopback. */
+/**
+ * Tests the API over real TLS on loopback.
+ */
 class HttpApiTest {
   private static final TestRing RING = Rings.SMALL;
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);
@@ -419,7 +421,7 @@ class HttpApiTest {
     assertThat(post(operator, body(request(), DOCUMENT)).statusCode()).isEqualTo(202);
   }
 
-  /** A connection that has sent one octet of a hundred. */
+  /** A connection that has sent one byte of a hundred. */
   private static Socket trickle() throws IOException {
     Socket socket =
         RING.tls(TestRing.REQUESTER)

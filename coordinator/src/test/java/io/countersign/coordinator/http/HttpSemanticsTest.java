@@ -16,7 +16,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The behaviour that generic HTTP clients, monitors and browsers rely on (RFC 9110, RFC 9112). */
+/**
+ * Tests the behaviour that generic HTTP clients, monitors and browsers rely on (RFC 9110, RFC 9112).
+ */
 class HttpSemanticsTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A lease.".getBytes(StandardCharsets.UTF_8);

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Request ids given by their first digits. */
+/**
+ * Tests the lookup of requests by id prefix.
+ */
 class IdPrefixTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A release.".getBytes(StandardCharsets.UTF_8);

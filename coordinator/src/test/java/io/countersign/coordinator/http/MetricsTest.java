@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A status as metrics (M29). */
+/**
+ * Tests the rendering of a status as Prometheus metrics.
+ */
 class MetricsTest {
   private static final CountsView COUNTS =
       new CountsView(

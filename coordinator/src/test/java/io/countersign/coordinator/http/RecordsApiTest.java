@@ -27,7 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ring's records over real TLS on loopback (I3); each test has a ring of its own. */
+/**
+ * Tests {@code /v1/records} over real TLS on loopback. Each test has its own ring.
+ */
 class RecordsApiTest {
   private final TestRing made = TestRing.of(2, 3, 2, 2);
   private final Ring ring = made.ring();

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs without a certificate call with an access token, and can do little with it. */
+/**
+ * Tests what a client with an access token can and cannot do.
+ */
 class TokenApiTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A bill of lading.".getBytes(StandardCharsets.UTF_8);
@@ -125,7 +127,9 @@ class TokenApiTest {
     }
   }
 
-  /** Whoever stole a certificate may have made tokens with it. */
+  /**
+ * Tokens end with their certificate, because a thief may have created them.
+ */
   @Test
   void endsWithTheCertificateThatMadeIt(@TempDir Path folder) throws Exception {
     TestRing own = TestRing.of(2, 3, 2, 2);

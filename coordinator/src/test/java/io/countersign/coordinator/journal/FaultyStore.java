@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A store that does what a test says before each write and sync, and after each sync. */
+/**
+ * A journal store that runs a test's hook before each write and sync, and after each sync.
+ */
 public final class FaultyStore implements JournalStore {
   public enum Step {
     BEFORE_WRITE,
@@ -18,7 +20,9 @@ public final class FaultyStore implements JournalStore {
     BEFORE_RENEWAL
   }
 
-  /** What happens at a step: nothing, an error of the disk, or the end of the process. */
+  /**
+ * A hook, which may throw a disk error or end the process.
+ */
   @FunctionalInterface
   public interface Fault {
     void at(Step step) throws IOException;

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What ended long ago leaves the journal, and nothing else does (I6). */
+/**
+ * Tests that compaction drops the given requests and nothing else.
+ */
 @Timeout(60)
 class JournalRenewalTest {
   private final Path folder;

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Writes and reads of journals in tests. */
+/**
+ * Test helpers that write and read journals.
+ */
 final class Journals {
   static final Clock CLOCK = Clock.fixed(Instant.parse("2026-11-21T09:18:49.123Z"), ZoneOffset.UTC);
 

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The plugin under real event-sourced behaviors and restarts of the whole system. */
+/**
+ * Tests the plugin with real event-sourced actors and restarts of the actor system.
+ */
 @Timeout(120)
 class SyncedFileJournalTest {
   private final Path folder;
@@ -182,7 +184,7 @@ class SyncedFileJournalTest {
     }
   }
 
-  /** Runs a test in a new system on the same folder, and ends the system. */
+  /** Runs a test in a new system on the same directory, and ends the system. */
   private void inSystem(Consumer<ActorTestKit> test) {
     ActorTestKit kit = ActorTestKit.create(config());
     try {
@@ -213,7 +215,9 @@ class SyncedFileJournalTest {
     return probe.receiveMessage(Duration.ofSeconds(20));
   }
 
-  /** Keeps texts: each is an event. Several in one command count together. */
+  /**
+ * A persistent actor that stores texts as events. Those of one command are written atomically.
+ */
   static final class Notes
       extends EventSourcedBehaviorWithEnforcedReplies<Notes.Command, String, List<String>> {
     interface Command {}

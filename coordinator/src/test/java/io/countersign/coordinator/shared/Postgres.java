@@ -16,7 +16,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A PostgreSQL of its own on loopback, from the binaries of this machine; gone when closed. */
+/**
+ * A temporary PostgreSQL server on loopback, run from the locally installed binaries.
+ */
 public final class Postgres implements AutoCloseable {
   private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
   private static final String USER = "postgres";
@@ -31,7 +33,9 @@ public final class Postgres implements AutoCloseable {
     this.port = port;
   }
 
-  /** Skips the test where there is none, but not in continuous integration. */
+  /**
+ * Starts the server. If PostgreSQL is not installed, skips the test, except in CI.
+ */
   public static Postgres start() {
     Optional<Path> binaries = binaries();
     Ci.require(
@@ -97,7 +101,9 @@ public final class Postgres implements AutoCloseable {
     }
   }
 
-  /** A new database, as the first life of a coordinator sees it. */
+  /**
+ * Creates a database and returns a coordinator's settings for it.
+ */
   public Database database() {
     String name = "test_" + UUID.randomUUID().toString().replace('-', '_');
     tool("createdb", "-h", "127.0.0.1", "-p", "" + port, "-U", USER, name);
