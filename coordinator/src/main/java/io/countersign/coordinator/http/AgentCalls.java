@@ -98,7 +98,7 @@ final class AgentCalls {
               .orElseThrow(
                   () ->
                       new EvidenceException(
-                          "call:missing", "an agent's call is signed by his card: " + HEADER));
+                          "call:missing", "an agent's call must be signed by their card, in the header " + HEADER));
       AgentCall call = AgentCall.authentic(text, setup.ring());
       requireMeant(call, request, evidence);
       takeOnce(call);
@@ -119,7 +119,7 @@ final class AgentCalls {
         call.method().equals(request.method().value())
             && call.target().equals(request.getUri().path() + query),
         "call:target",
-        call.agent() + " signed a call of something else");
+        call.agent() + " signed a call for another method or path");
     String hash =
         evidence
             .map(text -> Octets.of(text.getBytes(StandardCharsets.UTF_8)).sha256().hex())
@@ -136,12 +136,12 @@ final class AgentCalls {
     check(
         call.challenge().equals(round.challenge()),
         "call:challenge",
-        "the challenge is not of the last minutes: ask for a new one");
+        "the challenge is unknown or has expired: get a new one from /v1/challenge");
     Set<String> his = round.nonces().computeIfAbsent(call.agent(), agent -> new HashSet<>());
     if (his.size() >= most) {
       throw Problem.busy(call.agent() + " calls too often", CHALLENGE_LIFE);
     }
-    check(his.add(call.nonce()), "call:replayed", "this call was taken before");
+    check(his.add(call.nonce()), "call:replayed", "this call was already used: sign a new one");
   }
 
   private void turn() {

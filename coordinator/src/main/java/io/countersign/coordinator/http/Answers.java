@@ -101,7 +101,7 @@ final class Answers {
   private synchronized void begin(String caller, long octets) {
     long his = byCaller.getOrDefault(caller, 0L);
     if (leaving + octets > MOST_OCTETS && leaving > 0 || his + octets > MOST_OF_ONE && his > 0) {
-      throw Problem.busy("long answers are being read already", Duration.ofSeconds(1));
+      throw Problem.busy("too many large responses are in progress: try again", Duration.ofSeconds(1));
     }
     leaving += octets;
     byCaller.put(caller, his + octets);

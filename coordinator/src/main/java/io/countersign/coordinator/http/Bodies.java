@@ -65,7 +65,7 @@ final class Bodies {
   }
 
   Problem tooLarge() {
-    return Problem.tooLarge("the body is over " + limits.bodyOctets() + " octets");
+    return Problem.tooLarge("the body is over " + limits.bodyOctets() + " bytes");
   }
 
   Problem tooSlow() {

@@ -89,7 +89,7 @@ final class Client {
 
   private static Ring.Party party(HttpRequest request, Ring ring) {
     return ring.partyOfTls(certificate(request).toByteArray())
-        .orElseThrow(() -> Problem.notARequester("the certificate is of no party of the ring"));
+        .orElseThrow(() -> Problem.notARequester("the certificate belongs to no party of the ring"));
   }
 
   /**

@@ -30,17 +30,17 @@ final class CountMetrics {
     all.add(
         counter(
             "countersign_attempts_failed",
-            "Attempts that came to nothing.",
+            "Attempts that failed.",
             view.failedAttempts()));
     all.add(
         counter(
             "countersign_partial_signatures",
-            "Partial signatures and hops in signatures that were given out.",
+            "Partial signatures and hops in released signatures.",
             view.partials()));
     all.add(
         counters(
             "countersign_refusals",
-            "Clients and people who were refused, by the check that failed.",
+            "Refused calls, by the check that failed.",
             "check",
             view.refusals()));
     all.add(culprits(view));
@@ -63,31 +63,31 @@ final class CountMetrics {
     all.add(
         ages(
             "countersign_node_last_answer_seconds",
-            "Since a device or agents' node answered last.",
+            "Seconds since a device or agents' node last answered.",
             view,
             CountsView.NodeAges::answer));
     all.add(
         ages(
             "countersign_node_log_head_seconds",
-            "Since a device or agents' node last said where its log stands.",
+            "Seconds since a device or agents' node last sent a log checkpoint.",
             view,
             CountsView.NodeAges::logHead));
     all.add(
         ages(
             "countersign_device_heartbeat_seconds",
-            "Since a guarded device last heard as many heartbeat sources as it needs.",
+            "Seconds since a guarded device last heard as many heartbeat sources as it needs.",
             view,
             CountsView.NodeAges::beats));
     all.add(
         ends(
             "countersign_certificate_not_after_seconds",
-            "When a party's TLS certificate ends, seconds since 1970.",
+            "Expiry of a party's TLS certificate, seconds since 1970.",
             "party",
             view.certificates()));
     all.add(
         ends(
             "countersign_card_not_after_seconds",
-            "When an agent's card ends, seconds since 1970.",
+            "Expiry of an agent's card, seconds since 1970.",
             "agent",
             view.cards()));
     return all;
@@ -150,7 +150,7 @@ final class CountMetrics {
     CounterSnapshot.Builder counter =
         CounterSnapshot.builder()
             .name("countersign_culprits")
-            .help("Wrong values by the device that gave them and the check that failed.");
+            .help("Wrong partial signatures, by device and failed check.");
     view.culprits()
         .forEach(
             one ->

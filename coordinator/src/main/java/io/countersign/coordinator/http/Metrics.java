@@ -75,14 +75,14 @@ final class Metrics {
     all.add(
         gauge(
             "countersign_ring_record",
-            "Number of the ring's record in force at the coordinator.",
+            "Number of the coordinator's current configuration record.",
             List.of(status),
             view -> Labels.of("ring", view.ring()),
             StatusView::record));
     all.add(
         gauge(
             "countersign_requests_open",
-            "Requests that are not ended.",
+            "Open requests.",
             List.of(status),
             view -> Labels.EMPTY,
             StatusView::open));
@@ -103,7 +103,7 @@ final class Metrics {
     all.add(
         gauge(
             "countersign_device_log_records",
-            "Records in a device's log.",
+            "Entries in a device's audit log.",
             devices,
             Metrics::device,
             StatusView.DeviceView::logRecords));

@@ -86,7 +86,7 @@ final class Problem extends RuntimeException {
 
   static Problem badToken(String detail) {
     return of(
-            UNAUTHORIZED, "Not a token", "bad-token", "the access token does not count: " + detail)
+            UNAUTHORIZED, "Not a token", "bad-token", "the access token is not accepted: " + detail)
         .unauthenticated(INVALID_TOKEN);
   }
 
@@ -200,7 +200,7 @@ final class Problem extends RuntimeException {
   }
 
   static Problem internal() {
-    return of(500, "Internal error", "internal", "a fault of the coordinator; see its log");
+    return of(500, "Internal error", "internal", "unexpected error in the coordinator; see its log");
   }
 
   private static Problem of(int status, String title, String code, String detail) {

@@ -128,7 +128,7 @@ final class RequestRoutes {
               SignedRequest signed = admitted(body, requester);
               if (key.filter(k -> !k.equals(signed.request().nonce())).isPresent()) {
                 throw Problem.badRequest(
-                    IDEMPOTENCY_KEY + " is not this request's nonce: it is another request");
+                    IDEMPOTENCY_KEY + " must equal the nonce of the signed request");
               }
               return submit(signed, body, waitFor);
             });
@@ -170,7 +170,7 @@ final class RequestRoutes {
       throw Problem.notYourRequest(
           "the request is signed by "
               + signed.request().requester()
-              + ", the connection is of "
+              + ", but the caller is "
               + requester,
           signed.id());
     }

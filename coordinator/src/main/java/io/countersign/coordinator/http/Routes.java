@@ -261,7 +261,7 @@ final class Routes {
             .sorted()
             .toList();
     return Problem.methodNotAllowed(
-        request.method().value() + " is not for " + Name.printable(request.getUri().path()),
+        request.method().value() + " is not allowed for " + Name.printable(request.getUri().path()),
         allowed);
   }
 

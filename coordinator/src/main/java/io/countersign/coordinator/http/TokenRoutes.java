@@ -87,7 +87,7 @@ final class TokenRoutes {
    */
   CompletionStage<String> requester(HttpRequest request, String token) {
     if (!setup.tokens()) {
-      throw Problem.badToken("this coordinator takes none: set coordinator.tokens = on");
+      throw Problem.badToken("this coordinator accepts no tokens: set coordinator.tokens = on");
     }
     if (!token.matches(FORM)) {
       throw Problem.badToken("it is not of the form that 'countersign token create' gives");
@@ -107,7 +107,7 @@ final class TokenRoutes {
       throw revoked.unauthenticated(Problem.INVALID_TOKEN);
     }
     if (!Client.isBelieved(token.requester(), Octets.ofHex(token.certificate()), setup.ring())) {
-      throw Problem.badToken("it was made with a certificate that counts no more: make another");
+      throw Problem.badToken("it was created with a certificate that is no longer valid: create a new token");
     }
     if (!mayCall(request, token)) {
       throw Problem.notForTokens(
@@ -117,7 +117,7 @@ final class TokenRoutes {
               + token.requester()
               + " may "
               + token.may()
-              + ", and no more: this takes the requester's certificate");
+              + " only: this operation needs the requester's certificate");
     }
     return token.requester();
   }
@@ -167,7 +167,7 @@ final class TokenRoutes {
 
   private TokenQuestion wish(String requester, Octets certificate, TokenBody body) {
     if (!setup.tokens()) {
-      throw Problem.notForTokens("this coordinator takes none: set coordinator.tokens = on");
+      throw Problem.notForTokens("this coordinator accepts no tokens: set coordinator.tokens = on");
     }
     require(Name.isValid(body.name()), "name must be 1 to 32 of a-z, 0-9 and '-'");
     require(body.sha256().matches("[0-9a-f]{64}"), "sha256 must be 64 lower-case hex digits");

@@ -187,7 +187,7 @@ public final class FileJournalStore implements JournalStore {
     long free = Files.getFileStore(folder).getUsableSpace();
     if (free - RESERVE_OCTETS < length) {
       throw new IOException(
-          "a copy may need " + (length + RESERVE_OCTETS) + " octets, and " + free + " are free");
+          "a copy may need " + (length + RESERVE_OCTETS) + " bytes, and " + free + " are free");
     }
     return Optional.of(
         new Next(

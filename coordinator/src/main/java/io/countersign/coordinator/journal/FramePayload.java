@@ -76,7 +76,7 @@ sealed interface FramePayload {
       }
       out.writeByte(END);
     } catch (UTFDataFormatException e) {
-      throw new JournalMisused("a name or manifest has more than 65535 octets");
+      throw new JournalMisused("a name or manifest has more than 65535 bytes");
     } catch (IOException e) {
       throw new IllegalStateException("memory cannot fail to be written", e);
     }
@@ -84,7 +84,7 @@ sealed interface FramePayload {
       throw new JournalMisused(
           "an atomic write has at most "
               + JournalLimits.FRAME_OCTETS
-              + " octets, got "
+              + " bytes, got "
               + octets.size());
     }
     return octets.toByteArray();
@@ -140,7 +140,7 @@ sealed interface FramePayload {
     String writer = in.readUTF();
     int length = in.readInt();
     if (length < 0 || length > in.available()) {
-      throw new IOException("an event of " + length + " octets where " + in.available() + " are");
+      throw new IOException("an event of " + length + " bytes where " + in.available() + " are left");
     }
     byte[] octets = in.readNBytes(length);
     return new StoredEvent(

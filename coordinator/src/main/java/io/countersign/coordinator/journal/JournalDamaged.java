@@ -13,12 +13,12 @@ public final class JournalDamaged extends JournalException {
     super(
         "journal damaged: "
             + file
-            + " at octet "
+            + " at byte "
             + offset
             + ": "
             + reason
             + ". The coordinator does not start on it. Keep the file as evidence and restore a copy;"
-            + " without one, requests accepted after that octet are lost",
+            + " without one, requests accepted after that byte are lost",
         null);
     this.file = file;
     this.offset = offset;

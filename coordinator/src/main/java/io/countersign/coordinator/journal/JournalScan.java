@@ -70,7 +70,7 @@ final class JournalScan {
         in.size() < Frame.FILE_HEADER_OCTETS
             || (in.size() == Frame.FILE_HEADER_OCTETS && isZero(head));
     if (version.isEmpty() && !begun) {
-      throw new JournalDamaged(store.name(), 0, "it does not begin as a journal does");
+      throw new JournalDamaged(store.name(), 0, "it has no valid journal header");
     }
     return version.isPresent();
   }
@@ -112,7 +112,7 @@ final class JournalScan {
     left = header.get().left();
     at += Frame.HEADER_OCTETS + octets.length;
     if (at - end > JournalLimits.BATCH_OCTETS) {
-      throw damaged("a batch of more than " + JournalLimits.BATCH_OCTETS + " octets");
+      throw damaged("a batch of more than " + JournalLimits.BATCH_OCTETS + " bytes");
     }
     if (left == 0) {
       for (Placed frame : pending) {
@@ -174,7 +174,7 @@ final class JournalScan {
         return EncodedFrame.read(octets);
       }
     }
-    throw new JournalDamaged(name, at, "a frame that was good is so no more");
+    throw new JournalDamaged(name, at, "a frame that was valid earlier is now corrupt");
   }
 
   /**

@@ -80,7 +80,7 @@ final class JournalWriter {
           new JournalMisused(
               "writes together have at most "
                   + JournalLimits.BATCH_OCTETS
-                  + " octets, got "
+                  + " bytes, got "
                   + EncodedFrame.length(frames)));
     }
     lock.lock();
@@ -175,7 +175,7 @@ final class JournalWriter {
               store.name()
                   + " cannot be written, so nothing is accepted: "
                   + e
-                  + ". Free space or repair the disk; it goes on by itself",
+                  + ". Free space or repair the disk; the coordinator resumes by itself",
               e);
       good.forEach(submission -> submission.done.completeExceptionally(failure));
     }

@@ -80,6 +80,6 @@ final class StoredEvent {
  */
   @Override
   public String toString() {
-    return "StoredEvent[" + serializerManifest + ", " + octets.length + " octets]";
+    return "StoredEvent[" + serializerManifest + ", " + octets.length + " bytes]";
   }
 }

@@ -61,7 +61,7 @@ public final class SyncedJournal implements Extension {
       String dir = system.settings().config().getString(PLUGIN_ID + ".dir");
       if (dir.isBlank()) {
         throw new IllegalArgumentException(
-            PLUGIN_ID + ".dir is not set: give the folder of the coordinator's journal");
+            PLUGIN_ID + ".dir is not set: give the directory of the coordinator's journal");
       }
       JournalFile file = open(setup, Path.of(dir));
       file.torn()
@@ -69,7 +69,7 @@ public final class SyncedJournal implements Extension {
               copy ->
                   LOG.warn(
                       "An interrupted write at the end of the journal in {} was set aside as {};"
-                          + " nobody was told that it counted",
+                          + " it was never acknowledged",
                       dir,
                       copy));
       system.registerOnTermination(() -> close(file));

@@ -75,7 +75,7 @@ public final class Lease implements AutoCloseable {
           try (Statement statement = session.createStatement();
               ResultSet row = statement.executeQuery("SELECT clock_timestamp()")) {
             if (!row.next()) {
-              throw new SQLException("the database does not tell the time");
+              throw new SQLException("the database returned no time");
             }
             return Duration.between(row.getTimestamp(1).toInstant(), clock.instant());
           }

@@ -1,4 +1,4 @@
--- One row: whose database this is.
+-- One row: the ring that owns this database.
 CREATE TABLE countersign_ring (
   id INTEGER PRIMARY KEY CHECK (id = 1),
   version INTEGER NOT NULL,
@@ -6,8 +6,8 @@ CREATE TABLE countersign_ring (
   genesis TEXT NOT NULL
 );
 
--- One row: which life of which coordinator answers for the ring. That life is unique makes a change of it wait for whoever
--- writes events under the old one, and a renewal not.
+-- One row: the serving coordinator. The column life is the id of its process. Because that column is UNIQUE, changing it
+-- waits for the old holder's writes in progress, while renewing the lease does not.
 CREATE TABLE countersign_lease (
   id INTEGER PRIMARY KEY CHECK (id = 1),
   epoch INTEGER NOT NULL,
@@ -18,13 +18,13 @@ CREATE TABLE countersign_lease (
 );
 INSERT INTO countersign_lease VALUES (1, 0, '', '', '', '-infinity');
 
--- The ring's records after number 0, each signed by the swa key.
+-- Configuration records after number 0, each signed by the admin key.
 CREATE TABLE countersign_record (
   sequence BIGINT PRIMARY KEY,
   record TEXT NOT NULL
 );
 
--- The journal, in the form of akka-persistence-jdbc 5.
+-- The journal, in the schema of akka-persistence-jdbc 5.
 CREATE TABLE event_journal (
   ordering BIGSERIAL,
   persistence_id VARCHAR(255) NOT NULL,
@@ -43,7 +43,7 @@ CREATE TABLE event_journal (
 );
 CREATE UNIQUE INDEX event_journal_ordering_idx ON event_journal (ordering);
 
--- Which requests there are and which ended, without a look at their events.
+-- Indexes that list all requests and the ended ones without reading event payloads.
 CREATE INDEX event_journal_first_idx ON event_journal (ordering) INCLUDE (persistence_id) WHERE sequence_number = 1;
 CREATE INDEX event_journal_last_idx ON event_journal (persistence_id)
   WHERE event_ser_manifest LIKE 'signed/%' OR event_ser_manifest LIKE 'failed/%' OR event_ser_manifest LIKE 'expired/%';
@@ -55,7 +55,7 @@ CREATE TABLE event_tag (
   CONSTRAINT fk_event_journal FOREIGN KEY (event_id) REFERENCES event_journal (ordering) ON DELETE CASCADE
 );
 
--- Only one writer, ever: events are taken from the life that has the lease, and the lease waits until they are in.
+-- Write fence: only the lease holder may write events, and the lease cannot change hands until they are committed.
 CREATE FUNCTION countersign_fence() RETURNS trigger LANGUAGE plpgsql AS $fence$
 BEGIN
   PERFORM 1 FROM countersign_lease WHERE life = current_setting('countersign.life', true) FOR KEY SHARE;
