@@ -1,5 +1,6 @@
 package io.countersign.coordinator.journal;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.log.FolderLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,8 +12,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -38,10 +37,6 @@ public final class FileJournalStore implements JournalStore {
  */
   private static final long RESERVE_OCTETS = 256L << 20;
 
-  private static final FileAttribute<?> OWNER_FILE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-  private static final FileAttribute<?> OWNER_FOLDER =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -72,8 +67,8 @@ public final class FileJournalStore implements JournalStore {
    */
   public static FileJournalStore open(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectory(folder, OWNER_FOLDER);
-      syncFolder(folder.toAbsolutePath().getParent());
+      Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
+      DurableFiles.syncParent(folder);
     }
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
       throw new JournalDamaged(folder.toString(), 0, "is not a folder but a link or a file");
@@ -94,7 +89,7 @@ public final class FileJournalStore implements JournalStore {
                   StandardOpenOption.READ,
                   StandardOpenOption.WRITE,
                   LinkOption.NOFOLLOW_LINKS),
-              OWNER_FILE);
+              DurableFiles.PRIVATE_FILE);
       opened = true;
       return new FileJournalStore(folder, lock, tail);
     } finally {
@@ -137,7 +132,7 @@ public final class FileJournalStore implements JournalStore {
     }
     writeAt(tail, again.flip(), settled);
     tail.force(true);
-    syncFolder(folder);
+    DurableFiles.syncDirectory(folder);
     length = end;
   }
 
@@ -146,13 +141,13 @@ public final class FileJournalStore implements JournalStore {
     Path copy = freeName("torn-" + TIME.format(now), ".bin");
     try (FileChannel to =
         FileChannel.open(
-            copy, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_FILE)) {
+            copy, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), DurableFiles.PRIVATE_FILE)) {
       for (long at = cut; at < tail.size(); ) {
         at += tail.transferTo(at, tail.size() - at, to);
       }
       to.force(true);
     }
-    syncFolder(folder);
+    DurableFiles.syncDirectory(folder);
     rewind(cut);
     return copy.toString();
   }
@@ -174,7 +169,7 @@ public final class FileJournalStore implements JournalStore {
   @Override
   public void sync() throws IOException {
     if (renamed) {
-      syncFolder(folder);
+      DurableFiles.syncDirectory(folder);
       renamed = false;
     }
     tail.force(false);
@@ -198,7 +193,7 @@ public final class FileJournalStore implements JournalStore {
                     StandardOpenOption.CREATE_NEW,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE),
-                OWNER_FILE)));
+                DurableFiles.PRIVATE_FILE)));
   }
 
   private final class Next implements Successor {
@@ -234,7 +229,7 @@ public final class FileJournalStore implements JournalStore {
     public String keepOld(Instant now) throws IOException {
       archive = freeName(ARCHIVE + TIME.format(now), ".journal");
       Files.createLink(archive, file);
-      syncFolder(folder);
+      DurableFiles.syncDirectory(folder);
       return archive.toString();
     }
 
@@ -286,14 +281,6 @@ public final class FileJournalStore implements JournalStore {
     long position = at;
     while (octets.hasRemaining()) {
       position += to.write(octets, position);
-    }
-  }
-
-  private static void syncFolder(@Nullable Path folder) throws IOException {
-    if (folder != null) {
-      try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
     }
   }
 }
