@@ -85,7 +85,7 @@ class JournalFileTest {
     assertThat(read).containsExactly(event);
     assertThat(read.get(0).eventManifest()).isEqualTo("adapter");
     assertThat(read.get(0).writer()).isEqualTo("uuid");
-    assertThat(event).hasToString("StoredEvent[m\u00fc, 2 octets]");
+    assertThat(event).hasToString("StoredEvent[m\u00fc, 2 bytes]");
   }
 
   @Test
@@ -140,9 +140,9 @@ class JournalFileTest {
     try (JournalFile journal = open()) {
       StoredEvent large = Journals.event("x".repeat(JournalLimits.FRAME_OCTETS));
       FramePayload tooLong = new FramePayload.Write("a", 1, List.of(large));
-      assertMisused(Journals.submit(journal, tooLong), "at most 8388608 octets");
+      assertMisused(Journals.submit(journal, tooLong), "at most 8388608 bytes");
       FramePayload name = Journals.write("n".repeat(70_000), 1, 1);
-      assertMisused(Journals.submit(journal, name), "more than 65535 octets");
+      assertMisused(Journals.submit(journal, name), "more than 65535 bytes");
     }
   }
 

@@ -46,7 +46,7 @@ class JournalRecoveryTest {
       Files.write(file, Arrays.copyOf(longer, length));
       try (JournalFile journal = open()) {
         assertThat(journal.torn().isPresent())
-            .as("cut at octet %d", length)
+            .as("cut at byte %d", length)
             .isEqualTo(length > whole.length);
         assertThat(Journals.contents(journal)).isEqualTo(Map.of("a", List.of("a#1")));
       }
@@ -82,7 +82,7 @@ class JournalRecoveryTest {
       bad[at] ^= (byte) (1 << new Random(at).nextInt(8));
       Files.write(file, bad);
       assertThatExceptionOfType(JournalDamaged.class)
-          .as("bit flipped, seed and octet %d", at)
+          .as("bit flipped, seed and byte %d", at)
           .isThrownBy(this::open);
       assertThat(Files.readAllBytes(file)).isEqualTo(bad);
     }
