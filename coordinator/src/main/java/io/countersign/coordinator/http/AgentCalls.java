@@ -17,28 +17,24 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Authenticates approvers' API calls. The approver's card must have signed this exact call, for this coordinator, with a recent challenge, and each call is accepted once. Challenges are random and kept only in memory, so a restart allows no replay. Thread-safe.
+ * Authenticates approvers' API calls. The approver's card must have signed this exact call, for
+ * this coordinator, with a recent challenge, and each call is accepted once. Challenges are random
+ * and kept only in memory, so a restart allows no replay. Thread-safe.
  */
 final class AgentCalls {
   /** The header that holds the signed call. */
   static final String HEADER = "Countersign-Call";
 
-  /**
- * A challenge is handed out for this long, and accepted for twice as long.
- */
+  /** A challenge is handed out for this long, and accepted for twice as long. */
   static final Duration CHALLENGE_LIFE = Duration.ofMinutes(1);
 
-  /**
- * Call limit per challenge, divided equally among the agents.
- */
+  /** Call limit per challenge, divided equally among the agents. */
   private static final int CALLS_MAX = 20_000;
 
-  /**
- * Minimum number of calls per agent and challenge, however many agents there are.
- */
-  private static final int HIS_LEAST = 60;
+  /** Minimum number of calls per agent and challenge, however many agents there are. */
+  private static final int MIN_CALLS_PER_AGENT = 60;
 
-  private static final int CHALLENGE_OCTETS = 16;
+  private static final int CHALLENGE_BYTES = 16;
 
   private final HttpSetup setup;
   private final LongSupplier nanos;
@@ -47,24 +43,23 @@ final class AgentCalls {
   private Round current;
   private Round before;
 
-  /**
- * A challenge and, by agent, the nonces already used with it.
- */
+  /** A challenge and, by agent, the nonces already used with it. */
   private record Round(String challenge, long begun, Map<String, Set<String>> nonces) {}
 
   /**
- * @param nanos a monotonic clock, such as {@link System#nanoTime}
- */
+   * @param nanos a monotonic clock, such as {@link System#nanoTime}
+   */
   AgentCalls(HttpSetup setup, LongSupplier nanos) {
     this(
         setup,
         nanos,
-        Math.max(HIS_LEAST, CALLS_MAX / Math.max(1, setup.ring().record().agents().size())));
+        Math.max(
+            MIN_CALLS_PER_AGENT, CALLS_MAX / Math.max(1, setup.ring().record().agents().size())));
   }
 
   /**
- * @param most the call limit per agent and challenge
- */
+   * @param most the call limit per agent and challenge
+   */
   AgentCalls(HttpSetup setup, LongSupplier nanos, int most) {
     this.setup = setup;
     this.nanos = nanos;
@@ -73,17 +68,16 @@ final class AgentCalls {
     this.current = round();
   }
 
-  /**
- * Returns the current challenge: 32 hex digits.
- */
+  /** Returns the current challenge: 32 hex digits. */
   synchronized String challenge() {
-    turn();
+    rotate();
     return current.challenge();
   }
 
   /**
- * Verifies the signed call and returns the agent's name. {@link InboxRoutes} checks the card's expiry.
- *
+   * Verifies the signed call and returns the agent's name. {@link InboxRoutes} checks the card's
+   * expiry.
+   *
    * @param evidence what came with the call, if anything did
    * @throws Problem {@code refused}, with the check that failed: those of {@link AgentCall}, {@code
    *     call:missing}, {@code call:coordinator}, {@code call:target}, {@code call:evidence}, {@code
@@ -98,9 +92,10 @@ final class AgentCalls {
               .orElseThrow(
                   () ->
                       new EvidenceException(
-                          "call:missing", "an agent's call must be signed by their card, in the header " + HEADER));
+                          "call:missing",
+                          "an agent's call must be signed by their card, in the header " + HEADER));
       AgentCall call = AgentCall.authentic(text, setup.ring());
-      requireMeant(call, request, evidence);
+      requireMatches(call, request, evidence);
       takeOnce(call);
       return call.agent();
     } catch (EvidenceException e) {
@@ -108,7 +103,7 @@ final class AgentCalls {
     }
   }
 
-  private void requireMeant(AgentCall call, HttpRequest request, Optional<String> evidence) {
+  private void requireMatches(AgentCall call, HttpRequest request, Optional<String> evidence) {
     check(
         call.ring().equals(setup.ring().genesis().hex())
             && call.coordinator().equals(setup.coordinator()),
@@ -131,20 +126,20 @@ final class AgentCalls {
   }
 
   private synchronized void takeOnce(AgentCall call) {
-    turn();
+    rotate();
     Round round = call.challenge().equals(current.challenge()) ? current : before;
     check(
         call.challenge().equals(round.challenge()),
         "call:challenge",
         "the challenge is unknown or has expired: get a new one from /v1/challenge");
-    Set<String> his = round.nonces().computeIfAbsent(call.agent(), agent -> new HashSet<>());
-    if (his.size() >= most) {
+    Set<String> own = round.nonces().computeIfAbsent(call.agent(), agent -> new HashSet<>());
+    if (own.size() >= most) {
       throw Problem.busy(call.agent() + " calls too often", CHALLENGE_LIFE);
     }
-    check(his.add(call.nonce()), "call:replayed", "this call was already used: sign a new one");
+    check(own.add(call.nonce()), "call:replayed", "this call was already used: sign a new one");
   }
 
-  private void turn() {
+  private void rotate() {
     long life = CHALLENGE_LIFE.toNanos();
     long age = nanos.getAsLong() - current.begun();
     if (age >= life) {
@@ -154,9 +149,9 @@ final class AgentCalls {
   }
 
   private Round round() {
-    byte[] octets = new byte[CHALLENGE_OCTETS];
-    random.nextBytes(octets);
-    return new Round(HexFormat.of().formatHex(octets), nanos.getAsLong(), new HashMap<>());
+    byte[] bytes = new byte[CHALLENGE_BYTES];
+    random.nextBytes(bytes);
+    return new Round(HexFormat.of().formatHex(bytes), nanos.getAsLong(), new HashMap<>());
   }
 
   private static void check(boolean holds, String check, String detail) {

@@ -12,6 +12,7 @@ import java.util.function.Function;
 
 /**
  * Request-reply access to the coordinator actor.
+ *
  * @param patience the reply timeout, not counting a long poll's wait
  */
 record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorSystem<?> system) {
@@ -20,10 +21,12 @@ record Asker(ActorRef<CoordinatorCommand> coordinator, Duration patience, ActorS
   }
 
   /**
- * Sends a command and returns the reply.
- * @param waitFor the long poll's wait, added to the timeout
- * @return fails with {@link Problem} {@code busy} or {@code journal-unwritable} if that is the reply, and with {@code timeout} if none arrives in time or the coordinator has stopped
- */
+   * Sends a command and returns the reply.
+   *
+   * @param waitFor the long poll's wait, added to the timeout
+   * @return fails with {@link Problem} {@code busy} or {@code journal-unwritable} if that is the
+   *     reply, and with {@code timeout} if none arrives in time or the coordinator has stopped
+   */
   <T> CompletionStage<T> ask(Function<ActorRef<T>, CoordinatorCommand> message, Duration waitFor) {
     return AskPattern.ask(coordinator, message::apply, patience.plus(waitFor), system.scheduler())
         .handleAsync(

@@ -9,7 +9,8 @@ import akka.http.scaladsl.settings.ServerSettings;
 import io.countersign.protocol.evidence.Name;
 
 /**
- * Answers unparseable HTTP with a problem document, like any other error. Akka HTTP instantiates this class by name.
+ * Answers unparseable HTTP with a problem document, like any other error. Akka HTTP instantiates
+ * this class by name.
  */
 public final class BadHead extends ParsingErrorHandler {
   @Override

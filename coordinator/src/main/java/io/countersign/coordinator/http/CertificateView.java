@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * A party's TLS certificate, as pinned in the current configuration record.
+ *
  * @param serial the serial of the party's identity key
  * @param revoked true if the party is revoked
  * @param notAfter seconds since 1970

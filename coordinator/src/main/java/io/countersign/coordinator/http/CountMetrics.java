@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/**
- * Converts a coordinator's counters since process start to Prometheus metrics.
- */
+/** Converts a coordinator's counters since process start to Prometheus metrics. */
 final class CountMetrics {
   private CountMetrics() {}
 
@@ -27,11 +25,7 @@ final class CountMetrics {
         counters(
             "countersign_requests_ended", "Requests by how they ended.", "state", view.ended()));
     all.add(counter("countersign_attempts", "Attempts that were planned.", view.attempts()));
-    all.add(
-        counter(
-            "countersign_attempts_failed",
-            "Attempts that failed.",
-            view.failedAttempts()));
+    all.add(counter("countersign_attempts_failed", "Attempts that failed.", view.failedAttempts()));
     all.add(
         counter(
             "countersign_partial_signatures",
@@ -106,9 +100,7 @@ final class CountMetrics {
     return gauge.build();
   }
 
-  /**
- * Returns a gauge with one value for each node that has one.
- */
+  /** Returns a gauge with one value for each node that has one. */
   private static MetricSnapshot ages(
       String name, String help, CountsView view, ToLongFunction<CountsView.NodeAges> millis) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);

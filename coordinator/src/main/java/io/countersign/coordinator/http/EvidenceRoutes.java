@@ -13,17 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/**
- * Serves {@code /v1/requests/ID/evidence}: who requested, approved and signed a document.
- */
+/** Serves {@code /v1/requests/ID/evidence}: who requested, approved and signed a document. */
 final class EvidenceRoutes {
   private final RecordTaker.Keeper records;
   private final Executor disk;
 
   /**
- * @param records the store of configuration records, including number 0
- * @param disk the executor for blocking reads
- */
+   * @param records the store of configuration records, including number 0
+   * @param disk the executor for blocking reads
+   */
   EvidenceRoutes(RecordTaker.Keeper records, Executor disk) {
     this.records = records;
     this.disk = disk;

@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The response of {@code GET /v1/health}: the serving coordinator's readiness to sign. A standby returns the problem {@code standby} instead.
- * @param status {@code ready}; {@code halted}: it accepts nothing; {@code disarmed}: a key has too few devices because some are disarmed; {@code waiting-for-quorum}: a key has too few devices
+ * The response of {@code GET /v1/health}: the serving coordinator's readiness to sign. A standby
+ * returns the problem {@code standby} instead.
+ *
+ * @param status {@code ready}; {@code halted}: it accepts nothing; {@code disarmed}: a key has too
+ *     few devices because some are disarmed; {@code waiting-for-quorum}: a key has too few devices
  * @param detail a readable explanation; empty when ready
  */
 record HealthView(String status, String detail) {
@@ -35,9 +38,7 @@ record HealthView(String status, String detail) {
     return new HealthView(disarmed ? "disarmed" : "waiting-for-quorum", detail);
   }
 
-  /**
- * Returns status 200 only when ready, so a load balancer need not parse the body.
- */
+  /** Returns status 200 only when ready, so a load balancer need not parse the body. */
   HttpResponse response() {
     int code = (status.equals(READY) ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE).intValue();
     return Routes.json(code, this);

@@ -18,23 +18,17 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/**
- * The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}.
- */
+/** The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}. */
 public final class HttpApi {
   private HttpApi() {}
 
-  /**
- * An HTTP request handler: {@link #serving} or {@link #standingBy}.
- */
+  /** An HTTP request handler: {@link #serving} or {@link #standingBy}. */
   @FunctionalInterface
   public interface Answers {
     CompletionStage<HttpResponse> to(HttpRequest request);
   }
 
-  /**
- * Returns the handler of a serving coordinator.
- */
+  /** Returns the handler of a serving coordinator. */
   public static Answers serving(
       ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
     var routes = new Routes(system, coordinator, setup).all().asScala();
@@ -46,13 +40,16 @@ public final class HttpApi {
   }
 
   /**
- * Returns the handler of a standby. It serves only its own metrics and format version, and answers all else with the problem {@code standby}.
- * @param who describes the serving coordinator
- */
+   * Returns the handler of a standby. It serves only its own metrics and format version, and
+   * answers all else with the problem {@code standby}.
+   *
+   * @param who describes the serving coordinator
+   */
   public static Answers standingBy(ActorSystem<?> system, Supplier<String> who) {
     return request ->
         CompletableFuture.completedFuture(
-            Routes.early(request, standby(request, who), Client.hasCertificate(request), system));
+            Routes.early(
+                request, standby(request, who), ClientIdentity.hasCertificate(request), system));
   }
 
   private static HttpResponse standby(HttpRequest request, Supplier<String> who) {
@@ -61,15 +58,15 @@ public final class HttpApi {
     if (path.equals(List.of("v1", "metrics"))) {
       return Metrics.response(Metrics.standby());
     }
-    if (path.equals(List.of("v1", "formats")) && Client.hasCertificate(request)) {
+    if (path.equals(List.of("v1", "formats")) && ClientIdentity.hasCertificate(request)) {
       return RecordRoutes.formats(Map.of());
     }
     return Problem.standby(who.get()).response();
   }
 
   /**
- * Starts listening with TLS 1.3.
- *
+   * Starts listening with TLS 1.3.
+   *
    * @return fails if the address cannot be bound
    */
   public static CompletionStage<ServerBinding> bind(
@@ -79,9 +76,10 @@ public final class HttpApi {
   }
 
   /**
- * Starts listening for a coordinator that switches between serving and standby.
- * @param now supplies the current handler
- */
+   * Starts listening for a coordinator that switches between serving and standby.
+   *
+   * @param now supplies the current handler
+   */
   public static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system, Supplier<Answers> now, HttpSetup setup) {
     Answers all = request -> now.get().to(request);

@@ -9,6 +9,7 @@ import javax.net.ssl.SSLEngine;
 
 /**
  * Settings and dependencies of the HTTP API.
+ *
  * @param coordinator the coordinator's name
  * @param ring identifies requesters by their pinned TLS certificates
  * @param host address to listen on
@@ -17,7 +18,8 @@ import javax.net.ssl.SSLEngine;
  * @param clock wall clock
  * @param limits size, time and concurrency limits
  * @param records the store of configuration records, including number 0
- * @param tokens true to accept access tokens; {@code tls} must then admit clients without a certificate
+ * @param tokens true to accept access tokens; {@code tls} must then admit clients without a
+ *     certificate
  */
 public record HttpSetup(
     String coordinator,
@@ -29,9 +31,7 @@ public record HttpSetup(
     Limits limits,
     RecordTaker.Keeper records,
     boolean tokens) {
-  /**
- * Creates a setup that accepts no access tokens.
- */
+  /** Creates a setup that accepts no access tokens. */
   public HttpSetup(
       String coordinator,
       Ring ring,
@@ -45,15 +45,17 @@ public record HttpSetup(
   }
 
   /**
- * Size, time and concurrency limits of the API.
- * @param bodyOctets maximum size of a request body in bytes
- * @param bodies maximum concurrent uploads; a body that arrives whole with its headers does not count
- * @param bodyTime time allowed for a body to arrive
- * @param idle idle timeout of a connection; longer than {@code waitMax}
- * @param connections maximum open connections; a further one evicts another
- * @param waitMax maximum wait of a long poll
- * @param answer the coordinator's reply timeout, not counting a long poll's wait
- */
+   * Size, time and concurrency limits of the API.
+   *
+   * @param bodyOctets maximum size of a request body in bytes
+   * @param bodies maximum concurrent uploads; a body that arrives whole with its headers does not
+   *     count
+   * @param bodyTime time allowed for a body to arrive
+   * @param idle idle timeout of a connection; longer than {@code waitMax}
+   * @param connections maximum open connections; a further one evicts another
+   * @param waitMax maximum wait of a long poll
+   * @param answer the coordinator's reply timeout, not counting a long poll's wait
+   */
   public record Limits(
       long bodyOctets,
       int bodies,
@@ -63,8 +65,9 @@ public record HttpSetup(
       Duration waitMax,
       Duration answer) {
     /**
- * Returns the defaults: 16 concurrent bodies of 2 MiB in 10 s, 1,024 connections, long polls of up to 60 s.
- */
+     * Returns the defaults: 16 concurrent bodies of 2 MiB in 10 s, 1,024 connections, long polls of
+     * up to 60 s.
+     */
     public static Limits defaults() {
       return new Limits(
           2L * 1024 * 1024,

@@ -30,12 +30,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Serves {@code /v1/inbox}, where approvers read and decide requests. Each call is signed by the approver's card. Requests that their device could not sign stay hidden.
+ * Serves {@code /v1/inbox}, where approvers read and decide requests. Each call is signed by the
+ * approver's card. Requests that their device could not sign stay hidden.
  */
 final class InboxRoutes {
   private final HttpSetup setup;
   private final Asker asker;
-  private final Bodies bodies;
+  private final BodyReader bodies;
   private final AgentCalls calls;
 
   /** The body of a decision: a compact JWS that the agent's card signed. */
@@ -44,7 +45,7 @@ final class InboxRoutes {
   /** The answer of {@code GET /v1/challenge}. */
   record ChallengeView(String coordinator, String challenge) {}
 
-  InboxRoutes(HttpSetup setup, Asker asker, Bodies bodies, AgentCalls calls) {
+  InboxRoutes(HttpSetup setup, Asker asker, BodyReader bodies, AgentCalls calls) {
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
@@ -129,13 +130,11 @@ final class InboxRoutes {
             id,
             view -> maySee(agent, view),
             (full, to) -> new CoordinatorCommand.ShowToAgent(full, agent, Duration.ZERO, to))
-        .thenCompose(full -> requireCardCounts(agent, full))
+        .thenCompose(full -> requireValidCard(agent, full))
         .thenCompose(full -> ask(full, waitFor, replyTo -> message.apply(full, replyTo)));
   }
 
-  /**
- * Returns false if the card has expired and the request is not a renewal.
- */
+  /** Returns false if the card has expired and the request is not a renewal. */
   private boolean maySee(String agent, RequestView view) {
     return Renewal.isDeclared(view.key(), view.name()) || !isExpired(agent);
   }
@@ -145,10 +144,8 @@ final class InboxRoutes {
         > setup.ring().agent(agent).orElseThrow().notAfter();
   }
 
-  /**
- * Rejects an expired card before the call runs, so that a refused decision changes nothing.
- */
-  private CompletionStage<Octets> requireCardCounts(String agent, Octets id) {
+  /** Rejects an expired card before the call runs, so that a refused decision changes nothing. */
+  private CompletionStage<Octets> requireValidCard(String agent, Octets id) {
     if (!isExpired(agent)) {
       return CompletableFuture.completedFuture(id);
     }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 
 /**
  * The response of {@code GET /v1/keys/{name}}.
+ *
  * @param families key id in hex, by sharing family
  * @param algorithms allowed algorithms, by mode
  * @param quorums approvals needed, by device
@@ -55,9 +56,7 @@ record KeyView(
     return pem("PUBLIC KEY", key.publicKey().getEncoded());
   }
 
-  /**
- * Encodes a PEM block (RFC 7468).
- */
+  /** Encodes a PEM block (RFC 7468). */
   static String pem(String label, byte[] der) {
     String body =
         Base64.getMimeEncoder(LINE, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);

@@ -24,9 +24,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * TCP listener of the API. Akka HTTP's own listener stops accepting at its connection limit, so idle connections could lock everyone out. This one keeps accepting and evicts old connections ({@link Callers}) below the TLS layer, without the peer's cooperation.
+ * TCP listener of the API. Akka HTTP's own listener stops accepting at its connection limit, so
+ * idle connections could lock everyone out. This one keeps accepting and evicts old connections
+ * ({@link ConnectionTable}) below the TLS layer, without the peer's cooperation.
  *
- * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
+ * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its
+ * TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
  */
 final class Listener {
   /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
@@ -39,7 +42,7 @@ final class Listener {
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers;
 
   private final Materializer materializer;
-  private final Callers callers;
+  private final ConnectionTable callers;
 
   Listener(
       ActorSystem<?> system, HttpSetup setup, ServerSettings settings, HttpApi.Answers answers) {
@@ -49,7 +52,7 @@ final class Listener {
         TLS.create(setup.tls(), session -> {}, TLSClosing.eagerClose());
     this.layers = Http.get(system).serverLayer(settings).atop(tls);
     this.materializer = Materializer.createMaterializer(system);
-    this.callers = new Callers(setup.limits().connections());
+    this.callers = new ConnectionTable(setup.limits().connections());
   }
 
   /**
@@ -71,17 +74,17 @@ final class Listener {
   private void serve(Tcp.IncomingConnection connection) {
     SharedKillSwitch end = KillSwitches.shared("connection");
     // Abort, because a graceful shutdown would wait for a client that does not read.
-    Callers.Caller caller =
-        new Callers.Caller(
-            connection.remoteAddress().getAddress(), () -> end.abort(new MakesRoomException()));
-    callers.came(caller);
+    ConnectionTable.Caller caller =
+        new ConnectionTable.Caller(
+            connection.remoteAddress().getAddress(), () -> end.abort(new EvictedException()));
+    callers.accepted(caller);
     BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> ending =
         BidiFlow.fromFlows(
             Flow.of(ByteString.class)
                 .via(end.flow())
                 .watchTermination(
                     (unused, done) -> {
-                      done.whenComplete((a, failure) -> callers.left(caller));
+                      done.whenComplete((a, failure) -> callers.closed(caller));
                       return NotUsed.getInstance();
                     }),
             Flow.of(ByteString.class).via(end.flow()));
@@ -92,24 +95,22 @@ final class Listener {
         .run(materializer);
   }
 
-  /**
- * Closes a connection that was evicted to make room for a new one.
- */
-  private static final class MakesRoomException extends IOException {
+  /** Closes a connection that was evicted to make room for a new one. */
+  private static final class EvictedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    MakesRoomException() {
+    EvictedException() {
       super("there are too many connections");
     }
   }
 
-  private Flow<ByteString, ByteString, NotUsed> onFirstByte(Callers.Caller caller) {
-    callers.handshakes(caller);
+  private Flow<ByteString, ByteString, NotUsed> onFirstByte(ConnectionTable.Caller caller) {
+    callers.handshakeStarted(caller);
     return Flow.of(HttpRequest.class).mapAsync(1, request -> answer(request, caller)).join(layers);
   }
 
-  private CompletionStage<HttpResponse> answer(HttpRequest request, Callers.Caller caller) {
-    callers.asks(caller);
+  private CompletionStage<HttpResponse> answer(HttpRequest request, ConnectionTable.Caller caller) {
+    callers.requestArrived(caller);
     return answers.to(request).whenComplete((answer, failure) -> callers.answered(caller));
   }
 }

@@ -22,9 +22,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/**
- * Renders the ring's status in the Prometheus text format; see {@code docs/reference/api.md}.
- */
+/** Renders the ring's status in the Prometheus text format; see {@code docs/reference/api.md}. */
 final class Metrics {
   private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
 
@@ -37,9 +35,7 @@ final class Metrics {
     return text(snapshots(status, counts));
   }
 
-  /**
- * Returns the single metric that a standby reports.
- */
+  /** Returns the single metric that a standby reports. */
   static byte[] standby() {
     return text(MetricSnapshots.of(serving(0)));
   }

@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An API error, sent as {@code application/problem+json} (RFC 9457).
- */
+/** An API error, sent as {@code application/problem+json} (RFC 9457). */
 final class Problem extends RuntimeException {
   private static final String BUSY = "busy";
   private static final int UNAUTHORIZED = 401;
@@ -28,9 +26,7 @@ final class Problem extends RuntimeException {
   /** The challenge for a caller without credentials (RFC 6750). */
   static final String BEARER = "Bearer realm=\"countersign\"";
 
-  /**
- * The challenge for a caller with an invalid token.
- */
+  /** The challenge for a caller with an invalid token. */
   static final String INVALID_TOKEN = BEARER + ", error=\"invalid_token\"";
 
   private static final String NOT_YET = "not-yet";
@@ -43,9 +39,7 @@ final class Problem extends RuntimeException {
   private final @Nullable String request;
   private final transient List<HttpHeader> headers;
 
-  /**
- * The JSON body of an error response.
- */
+  /** The JSON body of an error response. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Document(
       String type,
@@ -78,8 +72,8 @@ final class Problem extends RuntimeException {
   }
 
   /**
- * @param status the HTTP status that the parser chose
- */
+   * @param status the HTTP status that the parser chose
+   */
   static Problem unreadable(int status, String detail) {
     return of(status, "The request cannot be read", "bad-request", detail);
   }
@@ -90,9 +84,7 @@ final class Problem extends RuntimeException {
         .unauthenticated(INVALID_TOKEN);
   }
 
-  /**
- * Returns this problem with status 401 and a challenge.
- */
+  /** Returns this problem with status 401 and a challenge. */
   Problem unauthenticated(String challenge) {
     return new Problem(
         UNAUTHORIZED, title, code, check, detail, request, header("WWW-Authenticate", challenge));
@@ -159,8 +151,8 @@ final class Problem extends RuntimeException {
   }
 
   /**
- * @param request the id of the refused request, if known
- */
+   * @param request the id of the refused request, if known
+   */
   static Problem refused(EvidenceException why, Optional<Octets> request) {
     return new Problem(
         422,
@@ -200,7 +192,8 @@ final class Problem extends RuntimeException {
   }
 
   static Problem internal() {
-    return of(500, "Internal error", "internal", "unexpected error in the coordinator; see its log");
+    return of(
+        500, "Internal error", "internal", "unexpected error in the coordinator; see its log");
   }
 
   private static Problem of(int status, String title, String code, String detail) {
@@ -216,9 +209,11 @@ final class Problem extends RuntimeException {
   }
 
   /**
- * Returns the audit entry for a client's error. Empty for server errors and for ordinary answers such as {@code not-signed}.
- * @param client the party's name by its certificate, or {@code unknown}
- */
+   * Returns the audit entry for a client's error. Empty for server errors and for ordinary answers
+   * such as {@code not-signed}.
+   *
+   * @param client the party's name by its certificate, or {@code unknown}
+   */
   Optional<CoordinatorCommand.Refused> refusal(String client) {
     boolean refused = status < 500 && status != 409 && !check.equals(NOT_YET) || code.equals(BUSY);
     return refused

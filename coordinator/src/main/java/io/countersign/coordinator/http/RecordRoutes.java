@@ -22,13 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/**
- * Serves {@code /v1/records}: the ring's configuration records after number 0.
- */
+/** Serves {@code /v1/records}: the ring's configuration records after number 0. */
 final class RecordRoutes {
   private final HttpSetup setup;
   private final Asker asker;
-  private final Bodies bodies;
+  private final BodyReader bodies;
   private final Executor disk;
 
   /** The body of {@code POST /v1/records}, and the answer of {@code GET /v1/records/N}. */
@@ -38,16 +36,18 @@ final class RecordRoutes {
   record RecordView(long sequence, String hash) {}
 
   /**
- * The response of {@code GET /v1/formats}: the highest configuration record version that each node reads.
- * @param coordinator the version of the answering coordinator
- * @param nodes the versions that other nodes have reported
- */
+   * The response of {@code GET /v1/formats}: the highest configuration record version that each
+   * node reads.
+   *
+   * @param coordinator the version of the answering coordinator
+   * @param nodes the versions that other nodes have reported
+   */
   record FormatsView(int coordinator, Map<String, Integer> nodes) {}
 
   /**
- * @param disk the executor for blocking reads
- */
-  RecordRoutes(HttpSetup setup, Asker asker, Bodies bodies, Executor disk) {
+   * @param disk the executor for blocking reads
+   */
+  RecordRoutes(HttpSetup setup, Asker asker, BodyReader bodies, Executor disk) {
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
@@ -60,9 +60,7 @@ final class RecordRoutes {
         path(segment(), sequence -> onGet(() -> show(sequence))));
   }
 
-  /**
- * Submits a configuration record. Only the admin key's signature authorizes it.
- */
+  /** Submits a configuration record. Only the admin key's signature authorizes it. */
   private CompletionStage<HttpResponse> take(HttpRequest request) {
     return bodies
         .read(request, RecordBody.class)
@@ -85,15 +83,13 @@ final class RecordRoutes {
   }
 
   /**
- * @param nodes empty on a standby, which reports only its own version
- */
+   * @param nodes empty on a standby, which reports only its own version
+   */
   static HttpResponse formats(Map<String, Integer> nodes) {
     return Routes.ok(new FormatsView(Versions.RECORDS, nodes));
   }
 
-  /**
- * Returns a configuration record. Number 0 is not served: clients have it and pin its hash.
- */
+  /** Returns a configuration record. Number 0 is not served: clients have it and pin its hash. */
   private CompletionStage<HttpResponse> show(String sequence) {
     if (!sequence.matches("[1-9][0-9]{0,8}")) {
       throw Problem.notFound("records after number 0 are numbered from 1");

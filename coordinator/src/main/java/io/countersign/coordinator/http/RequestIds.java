@@ -24,16 +24,14 @@ final class RequestIds {
   private static final int DIGITS = 64;
   private static final Pattern FORM = Pattern.compile("[0-9a-fA-F]{4," + DIGITS + "}");
 
-  /**
- * Limit on matches, because each is read from the journal to find its owner.
- */
+  /** Limit on matches, because each is read from the journal to find its owner. */
   private static final int MATCHES_MAX = 32;
 
   private RequestIds() {}
 
   /**
- * Returns the full id. A full id is returned without a lookup.
- *
+   * Returns the full id. A full id is returned without a lookup.
+   *
    * @param show makes the command that shows a request to this caller, without waiting
    * @param listed a further condition on what the caller may see
    * @return fails with {@link Problem} {@code not-found} or {@code ambiguous-id}

@@ -37,9 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * Serves {@code /v1/requests}: a requester's own signing requests.
- */
+/** Serves {@code /v1/requests}: a requester's own signing requests. */
 final class RequestRoutes {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
@@ -47,17 +45,15 @@ final class RequestRoutes {
   /** The id of the event with a request's final state; the others have none. */
   private static final String LAST_EVENT = "end";
 
-  /**
- * Optional header for retries. If present, it must equal the signed request's nonce.
- */
+  /** Optional header for retries. If present, it must equal the signed request's nonce. */
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
   private final HttpSetup setup;
   private final Asker asker;
-  private final Bodies bodies;
+  private final BodyReader bodies;
   private final EvidenceRoutes evidence;
 
-  RequestRoutes(HttpSetup setup, Asker asker, Bodies bodies, EvidenceRoutes evidence) {
+  RequestRoutes(HttpSetup setup, Asker asker, BodyReader bodies, EvidenceRoutes evidence) {
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
@@ -140,8 +136,9 @@ final class RequestRoutes {
   }
 
   /**
- * Handles an invalid enclosed approval: refuses a new request, but returns one that was accepted before (I6).
- */
+   * Handles an invalid enclosed approval: refuses a new request, but returns one that was accepted
+   * before (I6).
+   */
   private CompletionStage<HttpResponse> knownOrRefused(
       SignedRequest signed, EvidenceException why) {
     return asker
@@ -206,8 +203,8 @@ final class RequestRoutes {
   }
 
   /**
- * @param known true if the request was accepted earlier or has already ended
- */
+   * @param known true if the request was accepted earlier or has already ended
+   */
   private static HttpResponse submitted(RequestView view, boolean known) {
     return known
         ? Routes.ok(view)
@@ -229,9 +226,7 @@ final class RequestRoutes {
         .thenApply(list -> Routes.ok(page(list.requests(), after, Integer.parseInt(limit))));
   }
 
-  /**
- * Returns one page, newest first. The page is empty if {@code after} is no longer listed.
- */
+  /** Returns one page, newest first. The page is empty if {@code after} is no longer listed. */
   private static RequestsBody page(List<RequestView> all, Optional<String> after, int limit) {
     List<RequestView> left =
         after
@@ -249,9 +244,7 @@ final class RequestRoutes {
         .thenApply(reply -> Routes.ok(whole(found(reply))));
   }
 
-  /**
- * Returns the view with the signature, if any, which saves the client a second call.
- */
+  /** Returns the view with the signature, if any, which saves the client a second call. */
   private static RequestView whole(CoordinatorCommand.Found found) {
     return found.signature().map(found.view()::with).orElse(found.view());
   }
@@ -269,9 +262,7 @@ final class RequestRoutes {
         && request.getHeader("Last-Event-ID").filter(h -> h.value().equals(LAST_EVENT)).isPresent();
   }
 
-  /**
- * Streams each change of the request as a server-sent event, until the request ends.
- */
+  /** Streams each change of the request as a server-sent event, until the request ends. */
   private HttpResponse events(HttpRequest request, CoordinatorCommand.Found now, String requester) {
     if (isAfterLastEvent(request, now.view())) {
       return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
@@ -289,9 +280,7 @@ final class RequestRoutes {
             HttpEntities.createChunked(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), events));
   }
 
-  /**
- * Stream stage that drops consecutive duplicates. Not thread-safe.
- */
+  /** Stream stage that drops consecutive duplicates. Not thread-safe. */
   private static final class Changes
       implements akka.japi.function.Function<RequestView, Iterable<RequestView>> {
     private static final long serialVersionUID = 1L;

@@ -69,9 +69,7 @@ final class Routes {
   private static final ContentType PEM =
       ContentTypes.create(MediaTypes.applicationBinary("x-pem-file", true));
 
-  /**
- * Bytes of a rejected body that are drained, so that the client can read the response.
- */
+  /** Bytes of a rejected body that are drained, so that the client can read the response. */
   private static final long DRAINED_MAX = 16L * 1024 * 1024;
 
   /** Akka HTTP has no exception type for a chunk over the limit, only this text. */
@@ -83,8 +81,8 @@ final class Routes {
   private final ActorRef<CoordinatorCommand> coordinator;
   private final Ring ring;
   private final Asker asker;
-  private final Bodies bodies;
-  private final Answers answers;
+  private final BodyReader bodies;
+  private final ResponseBudget answers;
   private final RecordRoutes records;
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
@@ -96,8 +94,8 @@ final class Routes {
     this.coordinator = coordinator;
     this.ring = setup.ring();
     this.asker = new Asker(coordinator, setup.limits().answer(), system);
-    this.bodies = new Bodies(system, setup);
-    this.answers = new Answers(system);
+    this.bodies = new BodyReader(system, setup);
+    this.answers = new ResponseBudget(system);
     Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());
     this.records = new RecordRoutes(setup, asker, bodies, disk);
     EvidenceRoutes evidence = new EvidenceRoutes(setup.records(), disk);
@@ -116,9 +114,9 @@ final class Routes {
 
   /** Identifies the requester by the access token if there is one, else by the certificate. */
   private Route authenticate(HttpRequest request, Function<String, Route> inner) {
-    return TokenRoutes.shown(request)
+    return TokenRoutes.bearerToken(request)
         .<Route>map(token -> onSuccess(tokens.requester(request, token), inner))
-        .orElseGet(() -> inner.apply(Client.requester(request, ring)));
+        .orElseGet(() -> inner.apply(ClientIdentity.requester(request, ring)));
   }
 
   private Route authenticated(HttpRequest request, String requester) {
@@ -171,7 +169,7 @@ final class Routes {
         .matchAny(
             failure -> {
               Problem problem = problemOf(failure);
-              problem.refusal(Client.name(request, ring)).ifPresent(coordinator::tell);
+              problem.refusal(ClientIdentity.name(request, ring)).ifPresent(coordinator::tell);
               return complete(
                   early(request, problem.response(), !problem.isUnauthenticated(), system));
             })
@@ -186,9 +184,12 @@ final class Routes {
   }
 
   /**
- * Prepares a response that is sent without reading the body. The body is drained, so that a client that is still sending can read the response. Akka HTTP buffers each chunk whole, so an unauthenticated client's chunks are left unread and its connection is closed.
- * @param known true if the caller showed credentials of the ring
- */
+   * Prepares a response that is sent without reading the body. The body is drained, so that a
+   * client that is still sending can read the response. Akka HTTP buffers each chunk whole, so an
+   * unauthenticated client's chunks are left unread and its connection is closed.
+   *
+   * @param known true if the caller showed credentials of the ring
+   */
   static HttpResponse early(
       HttpRequest request, HttpResponse response, boolean known, ActorSystem<?> system) {
     if (!known && request.entity().isChunked()) {

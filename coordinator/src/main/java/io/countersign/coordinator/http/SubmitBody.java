@@ -12,9 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code POST /v1/requests}: the signed request, the document in base64 if the request's form is {@code content}, and any approvals collected in advance.
+ * The body of {@code POST /v1/requests}: the signed request, the document in base64 if the
+ * request's form is {@code content}, and any approvals collected in advance.
  *
- * <p>This is not a record because the strict mapper requires every record component, and {@code content} is optional.
+ * <p>This is not a record because the strict mapper requires every record component, and {@code
+ * content} is optional.
  */
 final class SubmitBody {
   private final String request;
@@ -38,8 +40,9 @@ final class SubmitBody {
   }
 
   /**
- * List that enforces its limit during parsing. Many short strings would otherwise take ten times the body's size in memory.
- */
+   * List that enforces its limit during parsing. Many short strings would otherwise take ten times
+   * the body's size in memory.
+   */
   static final class Bounded extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
     private static final int MOST = Threshold.DEVICES_MAX * KeyRecord.MAX_QUORUM;

@@ -27,17 +27,15 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves {@code /v1/tokens} and authenticates calls made with an access token. A token lets a program read, and submit requests that its requester has signed. It cannot sign, approve or create another token.
+ * Serves {@code /v1/tokens} and authenticates calls made with an access token. A token lets a
+ * program read, and submit requests that its requester has signed. It cannot sign, approve or
+ * create another token.
  */
 final class TokenRoutes {
-  /**
- * Token syntax. The fixed prefix makes a leaked token easy to recognize.
- */
+  /** Token syntax. The fixed prefix makes a leaked token easy to recognize. */
   private static final String FORM = "countersign_[A-Za-z0-9_-]{43}";
 
-  /**
- * Paths that a token may read, by the segment after {@code v1}.
- */
+  /** Paths that a token may read, by the segment after {@code v1}. */
   private static final Set<String> READ =
       Set.of(
           "requests",
@@ -54,7 +52,7 @@ final class TokenRoutes {
 
   private final HttpSetup setup;
   private final Asker asker;
-  private final Bodies bodies;
+  private final BodyReader bodies;
 
   /** The body of {@code POST /v1/tokens}. */
   record TokenBody(String name, String sha256, String may, int days) {}
@@ -62,16 +60,14 @@ final class TokenRoutes {
   /** The answer of {@code GET /v1/tokens}. */
   record TokensBody(List<TokenView> tokens) {}
 
-  TokenRoutes(HttpSetup setup, Asker asker, Bodies bodies) {
+  TokenRoutes(HttpSetup setup, Asker asker, BodyReader bodies) {
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
   }
 
-  /**
- * Returns the call's bearer token, which takes precedence over a client certificate.
- */
-  static Optional<String> shown(HttpRequest request) {
+  /** Returns the call's bearer token, which takes precedence over a client certificate. */
+  static Optional<String> bearerToken(HttpRequest request) {
     return request
         .getHeader(Authorization.class)
         .map(
@@ -80,8 +76,8 @@ final class TokenRoutes {
   }
 
   /**
- * Returns the requester who owns the token, if the token permits this call.
- *
+   * Returns the requester who owns the token, if the token permits this call.
+   *
    * @return fails with {@link Problem} {@code bad-token}, {@code not-for-tokens} or {@code
    *     not-a-requester}
    */
@@ -102,12 +98,14 @@ final class TokenRoutes {
     }
     TokenView token = found.get(0);
     try {
-      Client.requireRequester(token.requester(), setup.ring());
+      ClientIdentity.requireRequester(token.requester(), setup.ring());
     } catch (Problem revoked) {
       throw revoked.unauthenticated(Problem.INVALID_TOKEN);
     }
-    if (!Client.isBelieved(token.requester(), Octets.ofHex(token.certificate()), setup.ring())) {
-      throw Problem.badToken("it was created with a certificate that is no longer valid: create a new token");
+    if (!ClientIdentity.isTrusted(
+        token.requester(), Octets.ofHex(token.certificate()), setup.ring())) {
+      throw Problem.badToken(
+          "it was created with a certificate that is no longer valid: create a new token");
     }
     if (!mayCall(request, token)) {
       throw Problem.notForTokens(
@@ -149,7 +147,7 @@ final class TokenRoutes {
   private CompletionStage<HttpResponse> create(HttpRequest request, String requester) {
     return bodies
         .read(request, TokenBody.class)
-        .thenCompose(body -> ask(wish(requester, Client.certificate(request), body)))
+        .thenCompose(body -> ask(creation(requester, ClientIdentity.certificate(request), body)))
         .thenApply(made -> Routes.ok(made.get(0)));
   }
 
@@ -165,7 +163,7 @@ final class TokenRoutes {
             });
   }
 
-  private TokenQuestion wish(String requester, Octets certificate, TokenBody body) {
+  private TokenQuestion creation(String requester, Octets certificate, TokenBody body) {
     if (!setup.tokens()) {
       throw Problem.notForTokens("this coordinator accepts no tokens: set coordinator.tokens = on");
     }

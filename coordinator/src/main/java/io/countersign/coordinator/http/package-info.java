@@ -1,7 +1,9 @@
 /**
  * The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}.
  *
- * <p>{@code HttpApi} is the entry point. {@code Listener} accepts TLS connections, and {@code Routes} authenticates each call and passes it to one of the other {@code *Routes} classes. Errors are {@code Problem}s. The {@code *View} records are JSON responses.
+ * <p>{@code HttpApi} is the entry point. {@code Listener} accepts TLS connections, and {@code
+ * Routes} authenticates each call and passes it to one of the other {@code *Routes} classes. Errors
+ * are {@code Problem}s. The {@code *View} records are JSON responses.
  */
 @NullMarked
 package io.countersign.coordinator.http;

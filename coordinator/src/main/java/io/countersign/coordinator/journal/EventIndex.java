@@ -11,22 +11,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory index from events to file offsets: about ten bytes per event, and no content. Thread-safe. The journal file is not replaced while a thread holds this object's monitor.
+ * In-memory index from events to file offsets: about ten bytes per event, and no content.
+ * Thread-safe. The journal file is not replaced while a thread holds this object's monitor.
  */
 final class EventIndex {
   private NavigableMap<String, Entry> entries = new TreeMap<>();
 
   /**
- * The events of one persistence id, numbered deleted + 1 to highest, with their frame offsets.
- */
+   * The events of one persistence id, numbered deleted + 1 to highest, with their frame offsets.
+   */
   private static final class Entry {
     private long deleted;
     private long highest;
     private long[] offsets = new long[4];
 
-    /**
- * Serializer manifest of the last event, interned.
- */
+    /** Serializer manifest of the last event, interned. */
     private String last = "";
 
     private int count() {
@@ -66,17 +65,13 @@ final class EventIndex {
     }
   }
 
-  /**
- * Returns the highest sequence number ever written for an id, deleted or not; 0 if none.
- */
+  /** Returns the highest sequence number ever written for an id, deleted or not; 0 if none. */
   synchronized long highestSequenceNr(String persistenceId) {
     Entry entry = entries.get(persistenceId);
     return entry == null ? 0 : entry.highest;
   }
 
-  /**
- * Returns the distinct offsets of the frames that hold these events, ascending.
- */
+  /** Returns the distinct offsets of the frames that hold these events, ascending. */
   synchronized List<Long> frames(String persistenceId, long from, long to) {
     @Nullable Entry entry = entries.get(persistenceId);
     List<Long> frames = new ArrayList<>();
@@ -93,17 +88,13 @@ final class EventIndex {
     return frames;
   }
 
-  /**
- * Returns the first sequence number that is not deleted.
- */
+  /** Returns the first sequence number that is not deleted. */
   synchronized long firstSequenceNr(String persistenceId) {
     Entry entry = entries.get(persistenceId);
     return entry == null ? 1 : entry.deleted + 1;
   }
 
-  /**
- * Returns the ids with this prefix whose last event's manifest matches, in file order.
- */
+  /** Returns the ids with this prefix whose last event's manifest matches, in file order. */
   synchronized List<String> persistenceIds(String prefix, Predicate<String> last) {
     return entries.subMap(prefix, prefix + Character.MAX_VALUE).entrySet().stream()
         .filter(e -> e.getValue().count() > 0)
@@ -113,10 +104,8 @@ final class EventIndex {
         .toList();
   }
 
-  /**
- * Takes over the contents of another index, which must not be used afterwards.
- */
-  synchronized void become(EventIndex other) {
+  /** Takes over the contents of another index, which must not be used afterwards. */
+  synchronized void replaceWith(EventIndex other) {
     entries = other.entries;
   }
 

@@ -21,21 +21,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Journal storage in the file {@code events.journal}, in a locked directory that only its owner can access.
+ * Journal storage in the file {@code events.journal}, in a locked directory that only its owner can
+ * access.
  */
 public final class FileJournalStore implements JournalStore {
-  /**
- * Name of the journal file.
- */
+  /** Name of the journal file. */
   public static final String NAME = "events.journal";
 
   private static final String SUCCESSOR = NAME + ".next";
   private static final String ARCHIVE = "archive-";
 
-  /**
- * Disk space kept free for logs and the live journal during compaction.
- */
-  private static final long RESERVE_OCTETS = 256L << 20;
+  /** Disk space kept free for logs and the live journal during compaction. */
+  private static final long RESERVE_BYTES = 256L << 20;
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -46,9 +43,7 @@ public final class FileJournalStore implements JournalStore {
   private FileChannel tail;
   private long length;
 
-  /**
- * True if the journal file was replaced and the directory has not been synced since.
- */
+  /** True if the journal file was replaced and the directory has not been synced since. */
   private boolean renamed;
 
   private FileJournalStore(Path folder, FolderLock lock, FileChannel tail) {
@@ -59,8 +54,8 @@ public final class FileJournalStore implements JournalStore {
   }
 
   /**
- * Opens and locks a directory, creating it and the file if needed.
- *
+   * Opens and locks a directory, creating it and the file if needed.
+   *
    * @throws io.countersign.protocol.log.LogInUse if another process has it
    * @throws JournalDamaged if the directory or the file is a link
    * @throws IOException if they cannot be opened
@@ -99,9 +94,7 @@ public final class FileJournalStore implements JournalStore {
     }
   }
 
-  /**
- * Deletes the leftovers of an interrupted compaction.
- */
+  /** Deletes the leftovers of an interrupted compaction. */
   private static void clear(Path folder, Path file) throws IOException {
     Files.deleteIfExists(folder.resolve(SUCCESSOR));
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(folder, ARCHIVE + "*")) {
@@ -141,7 +134,9 @@ public final class FileJournalStore implements JournalStore {
     Path copy = freeName("torn-" + TIME.format(now), ".bin");
     try (FileChannel to =
         FileChannel.open(
-            copy, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), DurableFiles.PRIVATE_FILE)) {
+            copy,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            DurableFiles.PRIVATE_FILE)) {
       for (long at = cut; at < tail.size(); ) {
         at += tail.transferTo(at, tail.size() - at, to);
       }
@@ -180,9 +175,9 @@ public final class FileJournalStore implements JournalStore {
     Path next = folder.resolve(SUCCESSOR);
     Files.deleteIfExists(next);
     long free = Files.getFileStore(folder).getUsableSpace();
-    if (free - RESERVE_OCTETS < length) {
+    if (free - RESERVE_BYTES < length) {
       throw new IOException(
-          "a copy may need " + (length + RESERVE_OCTETS) + " bytes, and " + free + " are free");
+          "a copy may need " + (length + RESERVE_BYTES) + " bytes, and " + free + " are free");
     }
     return Optional.of(
         new Next(
@@ -201,9 +196,7 @@ public final class FileJournalStore implements JournalStore {
     private final FileChannel to;
     private long end;
 
-    /**
- * The channel to close: the new file's, or the old file's once it has been replaced.
- */
+    /** The channel to close: the new file's, or the old file's once it has been replaced. */
     private FileChannel idle;
 
     private @Nullable Path archive;
@@ -253,8 +246,9 @@ public final class FileJournalStore implements JournalStore {
   }
 
   /**
- * Deletes an archive that is still a hard link to the live journal, since changing it would change the journal.
- */
+   * Deletes an archive that is still a hard link to the live journal, since changing it would
+   * change the journal.
+   */
   private static void deleteIfLive(Path archive, Path file) throws IOException {
     if (Files.exists(archive) && Files.exists(file) && Files.isSameFile(archive, file)) {
       Files.delete(archive);

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes and parses the headers of the journal file and its frames. The package documentation gives the format.
+ * Encodes and parses the headers of the journal file and its frames. The package documentation
+ * gives the format.
  */
 final class Frame {
   static final int FILE_HEADER_OCTETS = 16;
@@ -18,11 +19,12 @@ final class Frame {
   private Frame() {}
 
   /**
- * A frame header with a valid checksum.
- * @param length payload size in bytes
- * @param batch number of the frame's batch
- * @param left number of frames that follow in the batch
- */
+   * A frame header with a valid checksum.
+   *
+   * @param length payload size in bytes
+   * @param batch number of the frame's batch
+   * @param left number of frames that follow in the batch
+   */
   record Header(int length, long batch, int left, int payloadCrc) {
     boolean matches(byte[] payload) {
       return payload.length == length && crc(payload, 0, payload.length) == payloadCrc;
@@ -35,9 +37,7 @@ final class Frame {
     return out.putInt(crc(out.array(), 0, 12)).array();
   }
 
-  /**
- * Returns the version in a file header; empty if this is not a journal.
- */
+  /** Returns the version in a file header; empty if this is not a journal. */
   static Optional<Integer> version(byte[] octets) {
     ByteBuffer in = ByteBuffer.wrap(octets);
     boolean whole =
@@ -55,9 +55,7 @@ final class Frame {
     return out.put(payload).array();
   }
 
-  /**
- * Parses the frame header at an index; empty if its checksum or length is invalid.
- */
+  /** Parses the frame header at an index; empty if its checksum or length is invalid. */
   static Optional<Header> header(byte[] octets, int at) {
     if (at + HEADER_OCTETS > octets.length) {
       return Optional.empty();
@@ -68,7 +66,7 @@ final class Frame {
     }
     Header header = new Header(in.getInt(4), in.getLong(8), in.getInt(16), in.getInt(20));
     boolean sensible =
-        header.left >= 0 && header.length >= 0 && header.length <= JournalLimits.FRAME_OCTETS;
+        header.left >= 0 && header.length >= 0 && header.length <= JournalLimits.FRAME_BYTES;
     return sensible ? Optional.of(header) : Optional.empty();
   }
 

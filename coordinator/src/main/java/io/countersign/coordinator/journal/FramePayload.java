@@ -9,9 +9,7 @@ import java.io.UTFDataFormatException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The content of a frame: an atomic write of events for one persistence id, or a deletion.
- */
+/** The content of a frame: an atomic write of events for one persistence id, or a deletion. */
 sealed interface FramePayload {
   int WRITE = 1;
   int DELETE = 2;
@@ -19,14 +17,12 @@ sealed interface FramePayload {
   /** Last byte of every payload, so that a frame never ends in zeros by itself. */
   int END = 0x2e;
 
-  /**
- * Returns the persistence id, at most 65,535 bytes in modified UTF-8.
- */
+  /** Returns the persistence id, at most 65,535 bytes in modified UTF-8. */
   String persistenceId();
 
   /**
- * Events that are stored atomically.
- *
+   * Events that are stored atomically.
+   *
    * @param firstSequenceNr of the first event, from 1; the others follow without a gap
    */
   record Write(String persistenceId, long firstSequenceNr, List<StoredEvent> events)
@@ -47,15 +43,13 @@ sealed interface FramePayload {
     }
   }
 
-  /**
- * A deletion: events up to and including this sequence number are no longer replayed.
- */
+  /** A deletion: events up to and including this sequence number are no longer replayed. */
   record Delete(String persistenceId, long toSequenceNr) implements FramePayload {}
 
   /**
- * Encodes a payload.
- *
-   * @throws JournalMisused if it is longer than {@link JournalLimits#FRAME_OCTETS}, or a name is
+   * Encodes a payload.
+   *
+   * @throws JournalMisused if it is longer than {@link JournalLimits#FRAME_BYTES}, or a name is
    *     longer than 65,535 bytes
    */
   static byte[] encode(FramePayload payload) throws JournalMisused {
@@ -80,10 +74,10 @@ sealed interface FramePayload {
     } catch (IOException e) {
       throw new IllegalStateException("memory cannot fail to be written", e);
     }
-    if (octets.size() > JournalLimits.FRAME_OCTETS) {
+    if (octets.size() > JournalLimits.FRAME_BYTES) {
       throw new JournalMisused(
           "an atomic write has at most "
-              + JournalLimits.FRAME_OCTETS
+              + JournalLimits.FRAME_BYTES
               + " bytes, got "
               + octets.size());
     }
@@ -101,8 +95,8 @@ sealed interface FramePayload {
   }
 
   /**
- * Decodes a payload whose checksum has been verified.
- *
+   * Decodes a payload whose checksum has been verified.
+   *
    * @throws IOException if it is not of format 1
    */
   static FramePayload decode(byte[] octets) throws IOException {
@@ -140,7 +134,8 @@ sealed interface FramePayload {
     String writer = in.readUTF();
     int length = in.readInt();
     if (length < 0 || length > in.available()) {
-      throw new IOException("an event of " + length + " bytes where " + in.available() + " are left");
+      throw new IOException(
+          "an event of " + length + " bytes where " + in.available() + " are left");
     }
     byte[] octets = in.readNBytes(length);
     return new StoredEvent(

@@ -10,23 +10,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/**
- * Read-only access to an archived or copied journal file. Each call scans the whole file.
- */
+/** Read-only access to an archived or copied journal file. Each call scans the whole file. */
 public final class JournalArchive {
   private JournalArchive() {}
 
-  /**
- * Callback that receives events in the order in which they were written.
- */
+  /** Callback that receives events in the order in which they were written. */
   @FunctionalInterface
   public interface Reader {
     void event(String manifest, byte[] octets);
   }
 
   /**
- * Reads the events of one persistence id, ignoring an interrupted write at the end.
- *
+   * Reads the events of one persistence id, ignoring an interrupted write at the end.
+   *
    * @throws JournalDamaged if a frame before the end is not as it was written
    * @throws IOException if the file is no journal or cannot be read
    */
@@ -41,8 +37,8 @@ public final class JournalArchive {
   }
 
   /**
- * Returns the persistence ids in a file that begin with a prefix.
- *
+   * Returns the persistence ids in a file that begin with a prefix.
+   *
    * @throws IOException as {@link #read}
    */
   public static SortedSet<String> persistenceIds(Path file, String prefix) throws IOException {
@@ -71,9 +67,9 @@ public final class JournalArchive {
       while (at < in.size()) {
         EncodedFrame frame;
         try {
-          frame = JournalScan.again(in, at, file.toString());
+          frame = JournalScan.reread(in, at, file.toString());
         } catch (JournalDamaged e) {
-          if (in.size() - at > JournalLimits.BATCH_OCTETS) {
+          if (in.size() - at > JournalLimits.BATCH_BYTES) {
             throw e;
           }
           return;

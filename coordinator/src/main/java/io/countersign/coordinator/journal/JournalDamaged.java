@@ -1,7 +1,8 @@
 package io.countersign.coordinator.journal;
 
 /**
- * Corruption of journal data that may have been acknowledged. The coordinator must not start, because it could forget or contradict an accepted request (I6).
+ * Corruption of journal data that may have been acknowledged. The coordinator must not start,
+ * because it could forget or contradict an accepted request (I6).
  */
 public final class JournalDamaged extends JournalException {
   private static final long serialVersionUID = 1L;
@@ -17,8 +18,8 @@ public final class JournalDamaged extends JournalException {
             + offset
             + ": "
             + reason
-            + ". The coordinator does not start on it. Keep the file as evidence and restore a copy;"
-            + " without one, requests accepted after that byte are lost",
+            + ". The coordinator does not start on it. Keep the file as evidence and restore a"
+            + " copy; without one, requests accepted after that byte are lost",
         null);
     this.file = file;
     this.offset = offset;
@@ -29,9 +30,7 @@ public final class JournalDamaged extends JournalException {
     return file;
   }
 
-  /**
- * Returns the byte offset of the first bad frame.
- */
+  /** Returns the byte offset of the first bad frame. */
   public long offset() {
     return offset;
   }

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The embedded journal, independent of Akka: appends, replays and lists events. An append completes only after fsync. Thread-safe: one thread writes, and each reader has its own channel.
+ * The embedded journal, independent of Akka: appends, replays and lists events. An append completes
+ * only after fsync. Thread-safe: one thread writes, and each reader has its own channel.
  */
 public final class JournalFile implements Closeable {
   private final JournalStore store;
@@ -37,8 +38,8 @@ public final class JournalFile implements Closeable {
   }
 
   /**
- * Opens or creates the journal in a directory.
- *
+   * Opens or creates the journal in a directory.
+   *
    * @throws JournalDamaged if it is not as it was written; the coordinator must not start
    * @throws io.countersign.protocol.log.LogInUse if another process has it
    */
@@ -64,46 +65,43 @@ public final class JournalFile implements Closeable {
   }
 
   /**
- * Returns the file to which an interrupted, unacknowledged write was moved at opening, if any.
- */
+   * Returns the file to which an interrupted, unacknowledged write was moved at opening, if any.
+   */
   public Optional<String> torn() {
     return torn;
   }
 
   /**
- * Returns the persistence ids whose last event matches, ordered by when that event was written.
- * @param prefix required prefix of the ids; empty for all
- * @param last tests the serializer manifest of the last event
- */
+   * Returns the persistence ids whose last event matches, ordered by when that event was written.
+   *
+   * @param prefix required prefix of the ids; empty for all
+   * @param last tests the serializer manifest of the last event
+   */
   public List<String> persistenceIds(String prefix, Predicate<String> last) {
     return index.persistenceIds(prefix, last);
   }
 
-  /**
- * Returns the number of persistence ids.
- */
+  /** Returns the number of persistence ids. */
   public int size() {
     return index.size();
   }
 
-  /**
- * Returns true if the persistence id has events.
- */
+  /** Returns true if the persistence id has events. */
   public boolean holds(String persistenceId) {
     return index.holds(persistenceId);
   }
 
   /**
- * Appends frames atomically.
- * @return completes when they are durable; fails with {@link JournalUnwritable} if they were not stored, or with {@link JournalMisused} if one is out of sequence
- */
+   * Appends frames atomically.
+   *
+   * @return completes when they are durable; fails with {@link JournalUnwritable} if they were not
+   *     stored, or with {@link JournalMisused} if one is out of sequence
+   */
   CompletionStage<Void> append(List<EncodedFrame> frames) {
     return writer.submit(frames);
   }
 
-  /**
- * Returns an id's highest sequence number, or 0, once all earlier appends have finished.
- */
+  /** Returns an id's highest sequence number, or 0, once all earlier appends have finished. */
   CompletionStage<Long> highestSequenceNr(String persistenceId) {
     return writer
         .submit(List.of())
@@ -147,9 +145,7 @@ public final class JournalFile implements Closeable {
     }
   }
 
-  /**
- * Passes the first event of a persistence id, if any, to the reader. Blocks.
- */
+  /** Passes the first event of a persistence id, if any, to the reader. Blocks. */
   public void first(String persistenceId, JournalArchive.Reader reader) throws IOException {
     replay(
         persistenceId,
@@ -161,7 +157,7 @@ public final class JournalFile implements Closeable {
 
   private FramePayload.Write read(SeekableByteChannel in, long offset, String persistenceId)
       throws IOException {
-    if (JournalScan.again(in, offset, store.name()).payload() instanceof FramePayload.Write write
+    if (JournalScan.reread(in, offset, store.name()).payload() instanceof FramePayload.Write write
         && write.persistenceId().equals(persistenceId)) {
       return write;
     }
@@ -169,18 +165,20 @@ public final class JournalFile implements Closeable {
   }
 
   /**
- * Compacts the journal: copies all other ids to a new file while writing continues, then switches to it. The old file is kept as an archive. Blocks.
- * @param ids the ids to drop; nothing more may be written for them
- * @return the archive's location; empty if the store cannot compact
- * @throws IOException if compaction fails; the journal is then unchanged
- */
+   * Compacts the journal: copies all other ids to a new file while writing continues, then switches
+   * to it. The old file is kept as an archive. Blocks.
+   *
+   * @param ids the ids to drop; nothing more may be written for them
+   * @return the archive's location; empty if the store cannot compact
+   * @throws IOException if compaction fails; the journal is then unchanged
+   */
   public Optional<String> leaveOut(Set<String> ids) throws IOException {
     Optional<JournalStore.Successor> successor = store.successor();
     if (successor.isEmpty()) {
       return Optional.empty();
     }
     try (JournalStore.Successor to = successor.get()) {
-      JournalRenewal renewal = new JournalRenewal(store, to, ids, clock.instant());
+      JournalCompaction renewal = new JournalCompaction(store, to, ids, clock.instant());
       renewal.copy(writer.length());
       writer.submit(renewal).toCompletableFuture().join();
       return Optional.of(renewal.archive());
@@ -192,9 +190,7 @@ public final class JournalFile implements Closeable {
     }
   }
 
-  /**
- * Waits for pending appends, then closes the file and unlocks the directory.
- */
+  /** Waits for pending appends, then closes the file and unlocks the directory. */
   @Override
   public void close() throws IOException {
     writer.stop();

@@ -1,8 +1,6 @@
 package io.countersign.coordinator.journal;
 
-/**
- * An invalid write: its sequence number is wrong, or it is too large.
- */
+/** An invalid write: its sequence number is wrong, or it is too large. */
 public final class JournalMisused extends JournalException {
   private static final long serialVersionUID = 1L;
 

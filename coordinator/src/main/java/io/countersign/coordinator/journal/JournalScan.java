@@ -10,9 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Start-up scan that reads the journal into an index. Only complete batches count.
- */
+/** Start-up scan that reads the journal into an index. Only complete batches count. */
 final class JournalScan {
   private final JournalStore store;
   private final EventIndex index;
@@ -31,13 +29,14 @@ final class JournalScan {
   }
 
   /**
- * The result of a scan: the offset to append at, the last batch number, and the file holding an interrupted write.
- */
+   * The result of a scan: the offset to append at, the last batch number, and the file holding an
+   * interrupted write.
+   */
   record Recovered(long length, long batch, Optional<String> torn) {}
 
   /**
- * Prepares the journal for writing: initializes a new one, or moves an interrupted write aside.
- *
+   * Prepares the journal for writing: initializes a new one, or moves an interrupted write aside.
+   *
    * @throws JournalDamaged if bytes before an unfinished end are not as they were written
    */
   Recovered run(Instant now) throws IOException {
@@ -56,9 +55,7 @@ final class JournalScan {
     return new Recovered(end, batch, torn);
   }
 
-  /**
- * Returns true if the file header is complete, false if the file's creation was interrupted.
- */
+  /** Returns true if the file header is complete, false if the file's creation was interrupted. */
   private boolean hasFileHeader(SeekableByteChannel in) throws IOException {
     byte[] head = read(in, 0, Frame.FILE_HEADER_OCTETS);
     Optional<Integer> version = Frame.version(head);
@@ -83,9 +80,7 @@ final class JournalScan {
     return new Recovered(Frame.FILE_HEADER_OCTETS, 0, torn);
   }
 
-  /**
- * Reads the next frame; returns false if it is incomplete.
- */
+  /** Reads the next frame; returns false if it is incomplete. */
   private boolean frame(SeekableByteChannel in) throws IOException {
     Optional<Frame.Header> header = Frame.header(read(in, at, Frame.HEADER_OCTETS), 0);
     if (header.isEmpty()) {
@@ -111,8 +106,8 @@ final class JournalScan {
     pending.add(new Placed(payload(octets), at));
     left = header.get().left();
     at += Frame.HEADER_OCTETS + octets.length;
-    if (at - end > JournalLimits.BATCH_OCTETS) {
-      throw damaged("a batch of more than " + JournalLimits.BATCH_OCTETS + " bytes");
+    if (at - end > JournalLimits.BATCH_BYTES) {
+      throw damaged("a batch of more than " + JournalLimits.BATCH_BYTES + " bytes");
     }
     if (left == 0) {
       for (Placed frame : pending) {
@@ -149,11 +144,11 @@ final class JournalScan {
   }
 
   private void requireUnfinishedWrite(SeekableByteChannel in) throws IOException {
-    if (in.size() - end > JournalLimits.BATCH_OCTETS) {
+    if (in.size() - end > JournalLimits.BATCH_BYTES) {
       throw damaged("a bad frame that more than one batch follows");
     }
     byte[] octets = read(in, end, Math.toIntExact(in.size() - end));
-    if (!new UnfinishedEnd(octets, end, batch + 1).isUnfinishedWrite(Math.toIntExact(at - end))) {
+    if (!new TornTail(octets, end, batch + 1).isUnfinishedWrite(Math.toIntExact(at - end))) {
       throw damaged("a frame whose checksum is wrong");
     }
   }
@@ -163,10 +158,11 @@ final class JournalScan {
   }
 
   /**
- * Reads a frame that was written or scanned earlier.
- * @throws JournalDamaged if it is now corrupt
- */
-  static EncodedFrame again(SeekableByteChannel in, long at, String name) throws IOException {
+   * Reads a frame that was written or scanned earlier.
+   *
+   * @throws JournalDamaged if it is now corrupt
+   */
+  static EncodedFrame reread(SeekableByteChannel in, long at, String name) throws IOException {
     Optional<Frame.Header> header = Frame.header(read(in, at, Frame.HEADER_OCTETS), 0);
     if (header.isPresent()) {
       byte[] octets = read(in, at + Frame.HEADER_OCTETS, header.get().length());
@@ -177,9 +173,7 @@ final class JournalScan {
     throw new JournalDamaged(name, at, "a frame that was valid earlier is now corrupt");
   }
 
-  /**
- * Reads up to {@code length} bytes, fewer at the end of the file.
- */
+  /** Reads up to {@code length} bytes, fewer at the end of the file. */
   static byte[] read(SeekableByteChannel in, long from, int length) throws IOException {
     ByteBuffer octets = ByteBuffer.allocate(length);
     in.position(from);

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Actor system setup that wraps or replaces the journal's storage, for fault injection and simulation. Without it the journal uses its file directly.
+ * Actor system setup that wraps or replaces the journal's storage, for fault injection and
+ * simulation. Without it the journal uses its file directly.
  */
 public final class JournalSetup extends Setup {
   private final UnaryOperator<JournalStore> between;
@@ -16,9 +17,7 @@ public final class JournalSetup extends Setup {
     this.own = Optional.empty();
   }
 
-  /**
- * Creates a setup that uses this store instead of a directory.
- */
+  /** Creates a setup that uses this store instead of a directory. */
   public JournalSetup(JournalStore own) {
     this.between = UnaryOperator.identity();
     this.own = Optional.of(own);

@@ -15,7 +15,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The journal's writer thread, with group commit: all that is submitted during one fsync forms the next batch. Each batch is written, synced, indexed and then acknowledged.
+ * The journal's writer thread, with group commit: all that is submitted during one fsync forms the
+ * next batch. Each batch is written, synced, indexed and then acknowledged.
  */
 final class JournalWriter {
   private final JournalStore store;
@@ -30,10 +31,12 @@ final class JournalWriter {
   private boolean closed;
 
   /**
- * @param renewal a compaction to finish after the frames are written
- */
+   * @param renewal a compaction to finish after the frames are written
+   */
   private record Submission(
-      List<EncodedFrame> frames, Optional<JournalRenewal> renewal, CompletableFuture<Void> done) {}
+      List<EncodedFrame> frames,
+      Optional<JournalCompaction> renewal,
+      CompletableFuture<Void> done) {}
 
   private record Placed(FramePayload payload, long offset) {}
 
@@ -52,34 +55,28 @@ final class JournalWriter {
     }
   }
 
-  /**
- * Queues frames. An empty list writes nothing and completes after all earlier submissions.
- */
+  /** Queues frames. An empty list writes nothing and completes after all earlier submissions. */
   CompletionStage<Void> submit(List<EncodedFrame> frames) {
     return submit(new Submission(List.copyOf(frames), Optional.empty(), new CompletableFuture<>()));
   }
 
-  /**
- * Finishes a compaction: copies the latest writes and switches to the new file.
- */
-  CompletionStage<Void> submit(JournalRenewal renewal) {
+  /** Finishes a compaction: copies the latest writes and switches to the new file. */
+  CompletionStage<Void> submit(JournalCompaction renewal) {
     return submit(new Submission(List.of(), Optional.of(renewal), new CompletableFuture<>()));
   }
 
-  /**
- * Returns the number of durable bytes. Thread-safe.
- */
+  /** Returns the number of durable bytes. Thread-safe. */
   long length() {
     return length;
   }
 
   private CompletionStage<Void> submit(Submission submission) {
     List<EncodedFrame> frames = submission.frames;
-    if (EncodedFrame.length(frames) > JournalLimits.BATCH_OCTETS) {
+    if (EncodedFrame.length(frames) > JournalLimits.BATCH_BYTES) {
       return CompletableFuture.failedFuture(
           new JournalMisused(
               "writes together have at most "
-                  + JournalLimits.BATCH_OCTETS
+                  + JournalLimits.BATCH_BYTES
                   + " bytes, got "
                   + EncodedFrame.length(frames)));
     }
@@ -102,9 +99,7 @@ final class JournalWriter {
     return submission.done;
   }
 
-  /**
- * Stops the writer after pending submissions, and waits for it.
- */
+  /** Stops the writer after pending submissions, and waits for it. */
   void stop() {
     refuseMore();
     store.writer().ifPresent(other -> run());
@@ -121,9 +116,7 @@ final class JournalWriter {
     }
   }
 
-  /**
- * Commits pending submissions, when the store supplies the executor.
- */
+  /** Commits pending submissions, when the store supplies the executor. */
   private void commitWaiting() {
     if (isAnyWaiting()) {
       commit(next());
@@ -192,7 +185,7 @@ final class JournalWriter {
     }
   }
 
-  private void renew(JournalRenewal renewal) throws IOException {
+  private void renew(JournalCompaction renewal) throws IOException {
     renewal.copy(length);
     renewal.takeOver(index);
     length = renewal.length();
@@ -223,17 +216,15 @@ final class JournalWriter {
       store.write(octets);
       store.sync();
     } catch (IOException e) {
-      clearAway(e);
+      removePartialBatch(e);
       throw e;
     }
     doubtful = false;
     length = end;
   }
 
-  /**
- * Removes a partial batch, which on a full disk would prevent the next start from writing.
- */
-  private void clearAway(IOException failure) {
+  /** Removes a partial batch, which on a full disk would prevent the next start from writing. */
+  private void removePartialBatch(IOException failure) {
     try {
       store.rewind(length);
       doubtful = false;
@@ -243,8 +234,9 @@ final class JournalWriter {
   }
 
   /**
- * Checks the sequence numbers. Two incarnations of an actor, or a write after a failed one, must not leave a gap or a duplicate.
- */
+   * Checks the sequence numbers. Two incarnations of an actor, or a write after a failed one, must
+   * not leave a gap or a duplicate.
+   */
   private boolean continues(Submission submission, Map<String, Long> highest) {
     Map<String, Long> after = new HashMap<>();
     for (EncodedFrame frame : submission.frames) {
@@ -275,7 +267,7 @@ final class JournalWriter {
       long octets = 0;
       while (!queue.isEmpty()) {
         octets += EncodedFrame.length(queue.element().frames);
-        if (!taken.isEmpty() && octets > JournalLimits.BATCH_OCTETS) {
+        if (!taken.isEmpty() && octets > JournalLimits.BATCH_BYTES) {
           break;
         }
         taken.add(queue.remove());

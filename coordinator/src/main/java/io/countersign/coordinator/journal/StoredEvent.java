@@ -3,9 +3,7 @@ package io.countersign.coordinator.journal;
 import java.util.Arrays;
 import java.util.Objects;
 
-/**
- * One serialized event. Callers must not modify its bytes.
- */
+/** One serialized event. Callers must not modify its bytes. */
 final class StoredEvent {
   private final long timestamp;
   private final int serializerId;
@@ -15,11 +13,11 @@ final class StoredEvent {
   private final byte[] octets;
 
   /**
- * @param timestamp milliseconds since 1970, as Akka set it
- * @param serializerManifest the event's type, for the serializer
- * @param eventManifest the event's type, for an event adapter
- * @param writer the incarnation of the persistent actor that wrote it
- */
+   * @param timestamp milliseconds since 1970, as Akka set it
+   * @param serializerManifest the event's type, for the serializer
+   * @param eventManifest the event's type, for an event adapter
+   * @param writer the incarnation of the persistent actor that wrote it
+   */
   StoredEvent(
       long timestamp,
       int serializerId,
@@ -75,9 +73,7 @@ final class StoredEvent {
     return Objects.hash(timestamp, serializerId, Arrays.hashCode(octets));
   }
 
-  /**
- * Omits the content, to keep documents and approvals out of error logs.
- */
+  /** Omits the content, to keep documents and approvals out of error logs. */
   @Override
   public String toString() {
     return "StoredEvent[" + serializerManifest + ", " + octets.length + " bytes]";

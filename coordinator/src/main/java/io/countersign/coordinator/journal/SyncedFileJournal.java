@@ -25,9 +25,12 @@ import scala.jdk.javaapi.FutureConverters;
 import scala.util.Try;
 
 /**
- * Akka Persistence plugin for {@link JournalFile}. A write is acknowledged after fsync (I6). An event that cannot be serialized, is too large or has metadata is rejected individually. A disk failure fails the write, which stops the persistent actor. Tags are dropped.
+ * Akka Persistence plugin for {@link JournalFile}. A write is acknowledged after fsync (I6). An
+ * event that cannot be serialized, is too large or has metadata is rejected individually. A disk
+ * failure fails the write, which stops the persistent actor. Tags are dropped.
  *
- * <p>Events are serialized in this actor, written by {@link JournalWriter}, and read on the replay dispatcher.
+ * <p>Events are serialized in this actor, written by {@link JournalWriter}, and read on the replay
+ * dispatcher.
  */
 public final class SyncedFileJournal extends AsyncWriteJournal {
   private final SyncedJournal journal;

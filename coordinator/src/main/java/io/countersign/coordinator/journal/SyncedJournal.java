@@ -13,7 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Akka extension that opens the embedded journal once and closes it with the actor system. A coordinator loads it first, so that an unusable journal stops the start, and finds the requests to resume with {@link JournalFile#persistenceIds}.
+ * Akka extension that opens the embedded journal once and closes it with the actor system. A
+ * coordinator loads it first, so that an unusable journal stops the start, and finds the requests
+ * to resume with {@link JournalFile#persistenceIds}.
  */
 public final class SyncedJournal implements Extension {
   /** Path of the configuration, and the plugin's id. */
@@ -44,8 +46,9 @@ public final class SyncedJournal implements Extension {
   }
 
   /**
- * Reopens the journal as a restarted coordinator would. For the simulator, where the actor system outlives a coordinator. The previous journal must no longer be in use.
- */
+   * Reopens the journal as a restarted coordinator would. For the simulator, where the actor system
+   * outlives a coordinator. The previous journal must no longer be in use.
+   */
   public void openAgain(JournalStore store, Clock clock) throws IOException {
     file = JournalFile.open(store, clock);
   }

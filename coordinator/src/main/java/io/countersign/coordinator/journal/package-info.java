@@ -1,7 +1,7 @@
 /**
- * The embedded journal of a coordinator: events of requests in one
- * append-only, checksummed file that is synced before an event is acknowledged, so that an accepted
- * request is never lost (I6). One process, one file, no database.
+ * The embedded journal of a coordinator: events of requests in one append-only, checksummed file
+ * that is synced before an event is acknowledged, so that an accepted request is never lost (I6).
+ * One process, one file, no database.
  *
  * <p>{@link io.countersign.coordinator.journal.SyncedFileJournal} is the Akka Persistence plugin
  * named by {@code countersign.journal}; {@link io.countersign.coordinator.journal.SyncedJournal} is
@@ -11,8 +11,8 @@
  *
  * <h2>Format, version 1</h2>
  *
- * File {@code events.journal}; all numbers big-endian. It begins with 16 bytes: "CSGNJRNL",
- * version (4), CRC-32C of these 12 bytes (4). Then frames:
+ * File {@code events.journal}; all numbers big-endian. It begins with 16 bytes: "CSGNJRNL", version
+ * (4), CRC-32C of these 12 bytes (4). Then frames:
  *
  * <pre>
  * "CSJF"  length (4)  batch (8)  frames of the batch that follow (4)

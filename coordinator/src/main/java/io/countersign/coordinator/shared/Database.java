@@ -19,15 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connection settings and schema of the PostgreSQL database that a ring's coordinators share. The database belongs to one ring and stores the hash of its configuration record 0. Thread-safe. Holds the database password.
+ * Connection settings and schema of the PostgreSQL database that a ring's coordinators share. The
+ * database belongs to one ring and stores the hash of its configuration record 0. Thread-safe.
+ * Holds the database password.
+ *
  * @param url such as {@code jdbc:postgresql://db.example:5432/countersign?sslmode=verify-full}
  * @param user owns the tables or may use them
- * @param life id of this incarnation of the process; set on every connection and checked on each journal write
+ * @param life id of this incarnation of the process; set on every connection and checked on each
+ *     journal write
  */
 public record Database(String url, String user, String password, String life) {
-  /**
- * Required prefix of the URL.
- */
+  /** Required prefix of the URL. */
   public static final String SCHEME = "jdbc:postgresql:";
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
@@ -54,14 +56,12 @@ public record Database(String url, String user, String password, String life) {
   private static final int VERSION = 1;
   private static final Duration CONNECT = Duration.ofSeconds(3);
 
-  /**
- * Key of the advisory lock that lets only one starting coordinator create the tables.
- */
+  /** Key of the advisory lock that lets only one starting coordinator create the tables. */
   private static final long MAKING = 0x636f756e74657273L;
 
   /**
- * @throws IllegalArgumentException if the URL is not a PostgreSQL URL
- */
+   * @throws IllegalArgumentException if the URL is not a PostgreSQL URL
+   */
   public Database {
     if (!url.startsWith(SCHEME)) {
       throw new IllegalArgumentException(
@@ -70,9 +70,10 @@ public record Database(String url, String user, String password, String life) {
   }
 
   /**
- * Opens a connection tagged with this incarnation's id.
- * @param answer the statement timeout
- */
+   * Opens a connection tagged with this incarnation's id.
+   *
+   * @param answer the statement timeout
+   */
   Connection connect(Duration answer) throws SQLException {
     Properties properties = new Properties();
     properties.put("user", user);
@@ -98,9 +99,7 @@ public record Database(String url, String user, String password, String life) {
     return SESSION_SETUP.formatted(life.replace("'", "''"));
   }
 
-  /**
- * Returns the JDBC driver properties for every connection.
- */
+  /** Returns the JDBC driver properties for every connection. */
   Map<String, String> properties(Duration answer) {
     return Map.of(
         "ApplicationName",
@@ -120,8 +119,8 @@ public record Database(String url, String user, String password, String life) {
   }
 
   /**
- * Creates the tables if they are missing.
- *
+   * Creates the tables if they are missing.
+   *
    * @param genesis hash of the ring's record number 0
    * @throws SQLException if the database cannot be used; a {@link
    *     java.sql.SQLNonTransientException} names what an operator has to change
@@ -161,8 +160,8 @@ public record Database(String url, String user, String password, String life) {
   }
 
   /**
- * Checks that the ring could use the database, without changing it.
- *
+   * Checks that the ring could use the database, without changing it.
+   *
    * @throws SQLException as {@link #prepare}
    * @throws NotOurDatabase as {@link #prepare}
    */

@@ -12,7 +12,8 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks of the database's configuration. A fault that retrying cannot fix is thrown as a {@link SQLNonTransientException} whose message names the cause and the next step.
+ * Checks of the database's configuration. A fault that retrying cannot fix is thrown as a {@link
+ * SQLNonTransientException} whose message names the cause and the next step.
  */
 final class DatabaseChecks {
   private static final int POOLER_PROBES = 8;
@@ -33,9 +34,7 @@ final class DatabaseChecks {
 
   private DatabaseChecks() {}
 
-  /**
- * Adds the next step to a connection failure whose cause is a known mistake.
- */
+  /** Adds the next step to a connection failure whose cause is a known mistake. */
   static SQLException explained(SQLException failure) {
     String step = nextStep(failure);
     if (step == null) {
@@ -122,9 +121,7 @@ final class DatabaseChecks {
     }
   }
 
-  /**
- * Returns false if the server runs with {@code fsync = off}, which no session can override.
- */
+  /** Returns false if the server runs with {@code fsync = off}, which no session can override. */
   static boolean syncs(Statement statement) throws SQLException {
     try (ResultSet row = statement.executeQuery("SELECT current_setting('fsync')::boolean")) {
       return row.next() && row.getBoolean(1);

@@ -52,8 +52,9 @@ final class DocumentCleaner implements Runnable {
   private long done;
 
   /**
- * Journal position where the last run ended. Writes commit out of order, so the next run rescans that range.
- */
+   * Journal position where the last run ended. Writes commit out of order, so the next run rescans
+   * that range.
+   */
   private long reached;
 
   DocumentCleaner(Database database, String coordinator, Ring ring) {
@@ -80,8 +81,9 @@ final class DocumentCleaner implements Runnable {
   }
 
   /**
- * Lists this coordinator as a reader of the new format. Returns false if the ring's tables do not exist yet.
- */
+   * Lists this coordinator as a reader of the new format. Returns false if the ring's tables do not
+   * exist yet.
+   */
   private boolean register(Connection session) throws SQLException {
     try (Statement statement = session.createStatement()) {
       if (!Database.isThere(statement)) {
@@ -146,9 +148,7 @@ final class DocumentCleaner implements Runnable {
     reached = Math.max(reached, position);
   }
 
-  /**
- * Returns a page of ended requests, keyed by the position of their last event.
- */
+  /** Returns a page of ended requests, keyed by the position of their last event. */
   private static NavigableMap<Long, String> endedAfter(Connection session, long position)
       throws SQLException {
     try (PreparedStatement select =
@@ -192,9 +192,7 @@ final class DocumentCleaner implements Runnable {
     }
   }
 
-  /**
- * Returns the event without its document, or empty to leave it unchanged.
- */
+  /** Returns the event without its document, or empty to leave it unchanged. */
   private static Optional<byte[]> withoutDocument(String id, byte[] accepted) {
     try {
       if (!(CBOR.readTree(accepted) instanceof ObjectNode event) || !event.hasNonNull("content")) {

@@ -11,21 +11,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database lease that decides which coordinator process serves the ring. Another process can take it when the holder has not renewed it for {@link #LIFE}, by the database's clock, or as soon as the holder dies: the holder also has an advisory lock, which the database releases with its connection.
+ * The database lease that decides which coordinator process serves the ring. Another process can
+ * take it when the holder has not renewed it for {@link #LIFE}, by the database's clock, or as soon
+ * as the holder dies: the holder also has an advisory lock, which the database releases with its
+ * connection.
  *
- * <p>The lease alone does not stop a former holder from writing. A trigger in {@code tables.sql} does, by checking the writer's incarnation. Not thread-safe.
+ * <p>The lease alone does not stop a former holder from writing. A trigger in {@code tables.sql}
+ * does, by checking the writer's incarnation. Not thread-safe.
  */
 public final class Lease implements AutoCloseable {
-  /**
- * Time after which a lease that is not renewed expires.
- */
+  /** Time after which a lease that is not renewed expires. */
   public static final Duration LIFE = Duration.ofSeconds(10);
 
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
-  /**
- * First half of the advisory lock key; the second half is the lease's epoch.
- */
+  /** First half of the advisory lock key; the second half is the lease's epoch. */
   private static final int LOCKS = 0x6373; // "cs"
 
   private final Database database;
@@ -33,31 +33,25 @@ public final class Lease implements AutoCloseable {
   private final String api;
   private @Nullable Connection connection;
 
-  /**
- * True if the session holds the advisory lock of this process's epoch.
- */
+  /** True if the session holds the advisory lock of this process's epoch. */
   private boolean locked;
 
-  /**
- * The serving coordinator and its API address.
- */
+  /** The serving coordinator and its API address. */
   public record Holder(String coordinator, String api) {}
 
   private record Row(int epoch, String life, boolean fresh, Holder holder) {}
 
   /**
- * @param coordinator this coordinator's name
- * @param api its API address, to which standbys refer clients
- */
+   * @param coordinator this coordinator's name
+   * @param api its API address, to which standbys refer clients
+   */
   public Lease(Database database, String coordinator, String api) {
     this.database = database;
     this.coordinator = coordinator;
     this.api = api;
   }
 
-  /**
- * Returns the other process that holds the lease; empty if this one may take it.
- */
+  /** Returns the other process that holds the lease; empty if this one may take it. */
   public Optional<Holder> holder() throws SQLException {
     return with(
         session -> {
@@ -66,9 +60,7 @@ public final class Lease implements AutoCloseable {
         });
   }
 
-  /**
- * Returns how far the local clock is ahead of the database's; negative if it is behind.
- */
+  /** Returns how far the local clock is ahead of the database's; negative if it is behind. */
   public Duration ahead(InstantSource clock) throws SQLException {
     return with(
         session -> {
@@ -83,9 +75,10 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
- * Takes the lease if it is free.
- * @return true if this process now holds it
- */
+   * Takes the lease if it is free.
+   *
+   * @return true if this process now holds it
+   */
   public boolean take() throws SQLException {
     return with(
         session -> {
@@ -122,9 +115,10 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
- * Renews the lease, even after expiry if no other process has taken it.
- * @return true if this process still holds it
- */
+   * Renews the lease, even after expiry if no other process has taken it.
+   *
+   * @return true if this process still holds it
+   */
   public boolean renew() throws SQLException {
     return with(
         session -> {
@@ -165,9 +159,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /**
- * Returns true if the lease has expired, is ours, or its holder's session has ended.
- */
+  /** Returns true if the lease has expired, is ours, or its holder's session has ended. */
   private boolean isFree(Connection session, Row row) throws SQLException {
     if (!row.fresh() || row.life().equals(database.life())) {
       return true;
@@ -192,9 +184,7 @@ public final class Lease implements AutoCloseable {
     T of(Connection session) throws SQLException;
   }
 
-  /**
- * Runs the work in the lease's session. After a failure, the next call reconnects.
- */
+  /** Runs the work in the lease's session. After a failure, the next call reconnects. */
   private <T> T with(Work<T> work) throws SQLException {
     Connection session = connection;
     if (session == null) {
@@ -218,9 +208,7 @@ public final class Lease implements AutoCloseable {
     leave();
   }
 
-  /**
- * Closes the session, which lets another process take the lease at once.
- */
+  /** Closes the session, which lets another process take the lease at once. */
   public void leave() {
     Connection session = connection;
     connection = null;

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The request journal in the shared database: settings for akka-persistence-jdbc, and queries for request ids.
+ * The request journal in the shared database: settings for akka-persistence-jdbc, and queries for
+ * request ids.
  */
 public final class SharedJournal {
   private static final String PLUGIN_ID = "jdbc-journal";
@@ -31,14 +32,10 @@ public final class SharedJournal {
    */
   private static final int WRITES_WAITING = 2 * CoordinatorLimits.defaults().openRequests();
 
-  /**
- * Number of ended requests that a starting coordinator loads.
- */
+  /** Number of ended requests that a starting coordinator loads. */
   private static final int ENDED = 200;
 
-  /**
- * SQL condition that matches the final event of a request.
- */
+  /** SQL condition that matches the final event of a request. */
   static final String ENDING =
       "(event_ser_manifest LIKE 'signed/%' OR event_ser_manifest LIKE 'failed/%'"
           + " OR event_ser_manifest LIKE 'expired/%')";
@@ -49,9 +46,7 @@ public final class SharedJournal {
     this.database = database;
   }
 
-  /**
- * Returns Akka's settings by path. They include the database password.
- */
+  /** Returns Akka's settings by path. They include the database password. */
   public static Map<String, Object> settings(Database database) {
     Map<String, Object> pool = new HashMap<>();
     pool.put("url", database.url());
@@ -93,9 +88,7 @@ public final class SharedJournal {
     return new DocumentCleaner(database, coordinator, ring);
   }
 
-  /**
- * Returns the open requests and the most recently ended ones.
- */
+  /** Returns the open requests and the most recently ended ones. */
   public RequestDirectory requests() throws SQLException {
     return new Found(
         this,
@@ -109,9 +102,7 @@ public final class SharedJournal {
         ended());
   }
 
-  /**
- * Returns only recently ended requests. They no longer change, so a standby can load them.
- */
+  /** Returns only recently ended requests. They no longer change, so a standby can load them. */
   public RequestDirectory lastEnded() throws SQLException {
     return new Found(this, List.of(), ended());
   }
@@ -125,9 +116,7 @@ public final class SharedJournal {
             + ENDED);
   }
 
-  /**
- * The ids loaded at start-up. Other requests are looked up in the database on demand.
- */
+  /** The ids loaded at start-up. Other requests are looked up in the database on demand. */
   private record Found(SharedJournal journal, List<String> open, List<String> ended)
       implements RequestDirectory {
     @Override

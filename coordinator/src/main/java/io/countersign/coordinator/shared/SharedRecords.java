@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Store of the configuration records after number 0, shared by all coordinators. A new record goes to the database first and then to the local directory. Each is signed by the admin key, so the database need not be trusted. Thread-safe.
+ * Store of the configuration records after number 0, shared by all coordinators. A new record goes
+ * to the database first and then to the local directory. Each is signed by the admin key, so the
+ * database need not be trusted. Thread-safe.
  */
 public final class SharedRecords implements RecordTaker.Keeper {
   private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -22,8 +24,8 @@ public final class SharedRecords implements RecordTaker.Keeper {
   private final RecordTaker.Keeper own;
 
   /**
- * @param own this coordinator's local store
- */
+   * @param own this coordinator's local store
+   */
   public SharedRecords(Database database, RecordTaker.Keeper own) {
     this.database = database;
     this.own = own;
@@ -62,10 +64,12 @@ public final class SharedRecords implements RecordTaker.Keeper {
   }
 
   /**
- * Uploads local configuration records that the database lacks, as when it is added to an existing ring.
- * @param sequence the number of the current local record
- * @return the later records in the database, in order
- */
+   * Uploads local configuration records that the database lacks, as when it is added to an existing
+   * ring.
+   *
+   * @param sequence the number of the current local record
+   * @return the later records in the database, in order
+   */
   public List<String> exchange(long sequence) throws IOException, SQLException {
     try (Connection session = database.connect(ANSWER)) {
       for (long n = last(session) + 1; n <= sequence; n++) {

@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests authentication of approvers' signed calls, including replays.
- */
+/** Tests authentication of approvers' signed calls, including replays. */
 class AgentCallsTest {
   private static final TestRing RING = Rings.SMALL;
   private static final String ADA = "agent-1-1";
@@ -111,9 +109,7 @@ class AgentCallsTest {
     assertThat(refusal(early)).startsWith("refused: call:challenge");
   }
 
-  /**
- * One agent's calls cannot use up the others' rate limit.
- */
+  /** One agent's calls cannot use up the others' rate limit. */
   @Test
   void whoCallsTooOftenWaitsAlone() {
     AgentCalls few = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, 3);

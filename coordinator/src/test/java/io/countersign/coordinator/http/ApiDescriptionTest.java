@@ -25,9 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks the served OpenAPI document against the API's behaviour.
- */
+/** Checks the served OpenAPI document against the API's behaviour. */
 class ApiDescriptionTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A manifest.".getBytes(StandardCharsets.UTF_8);
@@ -129,9 +127,7 @@ class ApiDescriptionTest {
         .formatted(hash);
   }
 
-  /**
- * Each operation accepts an access token exactly if the document says so.
- */
+  /** Each operation accepts an access token exactly if the document says so. */
   @Test
   void aTokenIsEnoughForWhatIsDescribedSo() throws Exception {
     assertThat(api.send("/v1/tokens", newToken(), "").statusCode()).isEqualTo(200);

@@ -41,7 +41,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Test fixture: a coordinator with its API over real TLS, and a client for requesters and approvers.
+ * Test fixture: a coordinator with its API over real TLS, and a client for requesters and
+ * approvers.
  */
 final class ApiFixture {
   private final TestRing made;
@@ -55,9 +56,9 @@ final class ApiFixture {
   private final AtomicInteger engines = new AtomicInteger();
 
   /**
- * @param document the document to sign
- * @param persons agents' nodes whose approvers decide manually
- */
+   * @param document the document to sign
+   * @param persons agents' nodes whose approvers decide manually
+   */
   ApiFixture(TestRing made, byte[] document, Path folder, String... persons) throws Exception {
     this.made = made;
     this.document = document.clone();
@@ -112,9 +113,7 @@ final class ApiFixture {
     answers = HttpApi.standingBy(coordinator.system(), () -> "another serves");
   }
 
-  /**
- * Returns the number of TLS engines that the listener has created.
- */
+  /** Returns the number of TLS engines that the listener has created. */
   int engines() {
     return engines.get();
   }
@@ -127,9 +126,7 @@ final class ApiFixture {
     return engine;
   }
 
-  /**
- * Calls without a certificate, and with the token if it is not empty.
- */
+  /** Calls without a certificate, and with the token if it is not empty. */
   HttpResponse<String> stranger(String method, String target, String body, String token)
       throws Exception {
     HttpRequest.Builder request =
@@ -177,8 +174,8 @@ final class ApiFixture {
   }
 
   /**
- * @param evidence the agent's signed decision; empty for a read
- */
+   * @param evidence the agent's signed decision; empty for a read
+   */
   HttpResponse<String> call(String agent, String target, String evidence) throws Exception {
     byte[] nonce = new byte[16];
     new SecureRandom().nextBytes(nonce);
@@ -203,9 +200,9 @@ final class ApiFixture {
   }
 
   /**
- * @param body the body of a POST; empty for a GET
- * @param call an agent's signed call; empty for a requester
- */
+   * @param body the body of a POST; empty for a GET
+   * @param call an agent's signed call; empty for a requester
+   */
   HttpResponse<String> send(String target, String body, String call) throws Exception {
     return send(body.isEmpty() ? "GET" : "POST", target, body, call);
   }

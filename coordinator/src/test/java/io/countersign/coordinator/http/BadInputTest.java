@@ -19,9 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that bad input gets a clear error and does not affect other clients.
- */
+/** Tests that bad input gets a clear error and does not affect other clients. */
 class BadInputTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A will.".getBytes(StandardCharsets.UTF_8);
@@ -147,9 +145,7 @@ class BadInputTest {
     assertThat(api.send("/v1/requests", api.body(api.request()), "").statusCode()).isEqualTo(202);
   }
 
-  /**
- * Sends raw bytes and returns the response, up to the connection's close or a pause.
- */
+  /** Sends raw bytes and returns the response, up to the connection's close or a pause. */
   private static String said(byte[] octets) throws IOException {
     return said(api, octets);
   }

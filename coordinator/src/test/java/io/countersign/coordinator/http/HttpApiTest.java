@@ -55,9 +55,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the API over real TLS on loopback.
- */
+/** Tests the API over real TLS on loopback. */
 class HttpApiTest {
   private static final TestRing RING = Rings.SMALL;
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);

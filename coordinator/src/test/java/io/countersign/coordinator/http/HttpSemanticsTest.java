@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the behaviour that generic HTTP clients, monitors and browsers rely on (RFC 9110, RFC 9112).
+ * Tests the behaviour that generic HTTP clients, monitors and browsers rely on (RFC 9110, RFC
+ * 9112).
  */
 class HttpSemanticsTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);

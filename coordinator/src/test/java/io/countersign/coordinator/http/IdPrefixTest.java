@@ -17,9 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the lookup of requests by id prefix.
- */
+/** Tests the lookup of requests by id prefix. */
 class IdPrefixTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A release.".getBytes(StandardCharsets.UTF_8);

@@ -23,9 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests {@code /v1/inbox} over real TLS. Approvers of devices 1 and 3 decide manually.
- */
+/** Tests {@code /v1/inbox} over real TLS. Approvers of devices 1 and 3 decide manually. */
 class InboxApiTest {
   private static final TestRing RING = TestRing.withOutsider(2, 3);
   private static final byte[] DOCUMENT = "A bill of lading.".getBytes(StandardCharsets.UTF_8);
@@ -136,9 +134,7 @@ class InboxApiTest {
         api.call(ADA, path + "/approval", api.approval(ADA, request)), 422, "approval:refused");
   }
 
-  /**
- * Approvers of another owner at the same device do not see the request either.
- */
+  /** Approvers of another owner at the same device do not see the request either. */
   @ParameterizedTest
   @ValueSource(strings = {TestRing.OUTSIDER, TestRing.GUEST})
   void answersForRequestsOfOtherPeopleAsForUnknownOnes(String outsider) throws Exception {
@@ -181,8 +177,8 @@ class InboxApiTest {
   }
 
   /**
- * @param detail the expected start of the problem's detail
- */
+   * @param detail the expected start of the problem's detail
+   */
   private static void assertProblem(HttpResponse<String> response, int status, String detail)
       throws IOException {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);

@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the rendering of a status as Prometheus metrics.
- */
+/** Tests the rendering of a status as Prometheus metrics. */
 class MetricsTest {
   private static final CountsView COUNTS =
       new CountsView(

@@ -27,9 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests {@code /v1/records} over real TLS on loopback. Each test has its own ring.
- */
+/** Tests {@code /v1/records} over real TLS on loopback. Each test has its own ring. */
 class RecordsApiTest {
   private final TestRing made = TestRing.of(2, 3, 2, 2);
   private final Ring ring = made.ring();

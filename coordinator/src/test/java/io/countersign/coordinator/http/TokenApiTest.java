@@ -17,9 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests what a client with an access token can and cannot do.
- */
+/** Tests what a client with an access token can and cannot do. */
 class TokenApiTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A bill of lading.".getBytes(StandardCharsets.UTF_8);
@@ -127,9 +125,7 @@ class TokenApiTest {
     }
   }
 
-  /**
- * Tokens end with their certificate, because a thief may have created them.
- */
+  /** Tokens end with their certificate, because a thief may have created them. */
   @Test
   void endsWithTheCertificateThatMadeIt(@TempDir Path folder) throws Exception {
     TestRing own = TestRing.of(2, 3, 2, 2);

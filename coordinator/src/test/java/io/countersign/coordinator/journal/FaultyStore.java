@@ -6,9 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * A journal store that runs a test's hook before each write and sync, and after each sync.
- */
+/** A journal store that runs a test's hook before each write and sync, and after each sync. */
 public final class FaultyStore implements JournalStore {
   public enum Step {
     BEFORE_WRITE,
@@ -20,9 +18,7 @@ public final class FaultyStore implements JournalStore {
     BEFORE_RENEWAL
   }
 
-  /**
- * A hook, which may throw a disk error or end the process.
- */
+  /** A hook, which may throw a disk error or end the process. */
   @FunctionalInterface
   public interface Fault {
     void at(Step step) throws IOException;

@@ -138,7 +138,7 @@ class JournalFileTest {
   @Test
   void refusesWritesThatAreTooLong() throws IOException {
     try (JournalFile journal = open()) {
-      StoredEvent large = Journals.event("x".repeat(JournalLimits.FRAME_OCTETS));
+      StoredEvent large = Journals.event("x".repeat(JournalLimits.FRAME_BYTES));
       FramePayload tooLong = new FramePayload.Write("a", 1, List.of(large));
       assertMisused(Journals.submit(journal, tooLong), "at most 8388608 bytes");
       FramePayload name = Journals.write("n".repeat(70_000), 1, 1);

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests recovery: interrupted writes are set aside, corruption is rejected, and nothing acknowledged is lost.
+ * Tests recovery: interrupted writes are set aside, corruption is rejected, and nothing
+ * acknowledged is lost.
  */
 @Timeout(120)
 class JournalRecoveryTest {
@@ -246,9 +247,7 @@ class JournalRecoveryTest {
     return Stream.iterate(1, i -> i + 1).limit(count).map(i -> "a#" + i).toList();
   }
 
-  /**
- * Simulates a power cut: each sector of the batch is either written or not.
- */
+  /** Simulates a power cut: each sector of the batch is either written or not. */
   private static byte[] withUnwrittenSectors(byte[] octets, int start, Random random) {
     byte[] torn = octets.clone();
     for (int at = start; at < torn.length; at = (at / 512 + 1) * 512) {

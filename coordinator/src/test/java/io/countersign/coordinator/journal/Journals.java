@@ -12,9 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Test helpers that write and read journals.
- */
+/** Test helpers that write and read journals. */
 final class Journals {
   static final Clock CLOCK = Clock.fixed(Instant.parse("2026-11-21T09:18:49.123Z"), ZoneOffset.UTC);
 

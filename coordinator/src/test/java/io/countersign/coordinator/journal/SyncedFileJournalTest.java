@@ -33,9 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the plugin with real event-sourced actors and restarts of the actor system.
- */
+/** Tests the plugin with real event-sourced actors and restarts of the actor system. */
 @Timeout(120)
 class SyncedFileJournalTest {
   private final Path folder;
@@ -216,8 +214,8 @@ class SyncedFileJournalTest {
   }
 
   /**
- * A persistent actor that stores texts as events. Those of one command are written atomically.
- */
+   * A persistent actor that stores texts as events. Those of one command are written atomically.
+   */
   static final class Notes
       extends EventSourcedBehaviorWithEnforcedReplies<Notes.Command, String, List<String>> {
     interface Command {}

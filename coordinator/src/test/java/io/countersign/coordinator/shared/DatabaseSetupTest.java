@@ -30,9 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests privileges, TLS, poolers and other database setups against a real PostgreSQL.
- */
+/** Tests privileges, TLS, poolers and other database setups against a real PostgreSQL. */
 class DatabaseSetupTest {
   private static final Octets GENESIS = Octets.ofHex("01".repeat(32));
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -16,9 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * A temporary PostgreSQL server on loopback, run from the locally installed binaries.
- */
+/** A temporary PostgreSQL server on loopback, run from the locally installed binaries. */
 public final class Postgres implements AutoCloseable {
   private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
   private static final String USER = "postgres";
@@ -33,9 +31,7 @@ public final class Postgres implements AutoCloseable {
     this.port = port;
   }
 
-  /**
- * Starts the server. If PostgreSQL is not installed, skips the test, except in CI.
- */
+  /** Starts the server. If PostgreSQL is not installed, skips the test, except in CI. */
   public static Postgres start() {
     Optional<Path> binaries = binaries();
     Ci.require(
@@ -101,9 +97,7 @@ public final class Postgres implements AutoCloseable {
     }
   }
 
-  /**
- * Creates a database and returns a coordinator's settings for it.
- */
+  /** Creates a database and returns a coordinator's settings for it. */
   public Database database() {
     String name = "test_" + UUID.randomUUID().toString().replace('-', '_');
     tool("createdb", "-h", "127.0.0.1", "-p", "" + port, "-U", USER, name);

@@ -8,32 +8,30 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests which connection is evicted when there are too many.
- */
-class CallersTest {
-  private final Callers callers = new Callers(8);
+/** Tests which connection is evicted when there are too many. */
+class ConnectionTableTest {
+  private final ConnectionTable callers = new ConnectionTable(8);
   private final List<Integer> ended = new ArrayList<>();
 
-  private Callers.Caller comes(int number) {
+  private ConnectionTable.Caller comes(int number) {
     return comes(number, InetAddress.getLoopbackAddress());
   }
 
-  private Callers.Caller comes(int number, InetAddress from) {
-    Callers.Caller caller = new Callers.Caller(from, () -> ended.add(number));
-    callers.came(caller);
+  private ConnectionTable.Caller comes(int number, InetAddress from) {
+    ConnectionTable.Caller caller = new ConnectionTable.Caller(from, () -> ended.add(number));
+    callers.accepted(caller);
     return caller;
   }
 
-  private Callers.Caller asks(int number) {
-    Callers.Caller caller = comes(number);
-    callers.asks(caller);
+  private ConnectionTable.Caller requestArrived(int number) {
+    ConnectionTable.Caller caller = comes(number);
+    callers.requestArrived(caller);
     return caller;
   }
 
   @Test
   void whoSaysNothingKeepsNobodyOut() {
-    callers.answered(asks(1));
+    callers.answered(requestArrived(1));
 
     for (int i = 2; i < 100; i++) {
       comes(i);
@@ -55,7 +53,7 @@ class CallersTest {
 
   @Test
   void silentConnectionsDoNotEndAHandshakeFromTheSameAddress() {
-    callers.handshakes(comes(1));
+    callers.handshakeStarted(comes(1));
 
     for (int i = 2; i < 100; i++) {
       comes(i);
@@ -66,24 +64,24 @@ class CallersTest {
 
   @Test
   void thoseThatAskNothingNowGoBeforeThoseThatWait() {
-    Callers.Caller waiting = asks(1);
+    ConnectionTable.Caller waiting = requestArrived(1);
     for (int i = 2; i <= 8; i++) {
-      callers.answered(asks(i));
+      callers.answered(requestArrived(i));
     }
 
-    asks(9);
-    asks(10);
+    requestArrived(9);
+    requestArrived(10);
     assertThat(ended).containsExactly(2, 3);
 
-    callers.left(waiting);
-    asks(11);
+    callers.closed(waiting);
+    requestArrived(11);
     assertThat(ended).containsExactly(2, 3);
   }
 
   @Test
   void ofThoseThatWaitTheOldestGoes() {
     for (int i = 1; i <= 10; i++) {
-      asks(i);
+      requestArrived(i);
     }
 
     assertThat(ended).containsExactly(1, 2);

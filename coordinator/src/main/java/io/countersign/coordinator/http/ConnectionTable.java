@@ -10,37 +10,34 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Bounded table of open API connections. When it is full, a new connection evicts an old one, so idle connections cannot lock clients out. Thread-safe.
+ * Bounded table of open API connections. When it is full, a new connection evicts an old one, so
+ * idle connections cannot lock clients out. Thread-safe.
  *
- * <p>Connections that never sent a request go first, if they are over a quarter of all: the oldest of the largest group, by address and by whether the TLS handshake has begun. Idle connections go next, and last those that await a response, which their clients can request again.
+ * <p>Connections that never sent a request go first, if they are over a quarter of all: the oldest
+ * of the largest group, by address and by whether the TLS handshake has begun. Idle connections go
+ * next, and last those that await a response, which their clients can request again.
  */
-final class Callers {
-  /**
- * Connections that never sent a request are evicted first when they exceed 1/PARTS of all.
- */
+final class ConnectionTable {
+  /** Connections that never sent a request are evicted first when they exceed 1/PARTS of all. */
   private static final int PARTS = 4;
 
   private final int most;
 
-  /**
- * Each set is ordered by when its connections entered that state.
- */
+  /** Each set is ordered by when its connections entered that state. */
   private final Set<Caller> silent = new LinkedHashSet<>();
 
   private final Set<Caller> idle = new LinkedHashSet<>();
   private final Set<Caller> asking = new LinkedHashSet<>();
 
-  /**
- * One connection and its remote address. Compared by identity.
- */
+  /** One connection and its remote address. Compared by identity. */
   static final class Caller {
     private final InetAddress from;
     private final Runnable end;
     private boolean handshaking;
 
     /**
- * @param end closes the connection immediately
- */
+     * @param end closes the connection immediately
+     */
     Caller(InetAddress from, Runnable end) {
       this.from = from;
       this.end = end;
@@ -49,19 +46,17 @@ final class Callers {
 
   private record Group(InetAddress from, boolean handshaking) {}
 
-  Callers(int most) {
+  ConnectionTable(int most) {
     this.most = most;
   }
 
-  /**
- * Adds an accepted connection, evicting another if the table is full.
- */
-  void came(Caller caller) {
+  /** Adds an accepted connection, evicting another if the table is full. */
+  void accepted(Caller caller) {
     List<Caller> over = new ArrayList<>();
     synchronized (this) {
       silent.add(caller);
       if (silent.size() > Math.max(1, most / PARTS)) {
-        over.add(first(ofTheBusiest(silent)));
+        over.add(first(largestGroup(silent)));
         silent.removeAll(over);
       }
       if (silent.size() + idle.size() + asking.size() > most) {
@@ -71,44 +66,34 @@ final class Callers {
     over.forEach(old -> old.end.run());
   }
 
-  /**
- * Notes that the connection's first byte arrived.
- */
-  synchronized void handshakes(Caller caller) {
+  /** Notes that the connection's first byte arrived. */
+  synchronized void handshakeStarted(Caller caller) {
     caller.handshaking = true;
   }
 
-  /**
- * Notes that a request arrived.
- */
-  synchronized void asks(Caller caller) {
+  /** Notes that a request arrived. */
+  synchronized void requestArrived(Caller caller) {
     if (silent.remove(caller) || idle.remove(caller)) {
       asking.add(caller);
     }
   }
 
-  /**
- * Notes that the response is ready.
- */
+  /** Notes that the response is ready. */
   synchronized void answered(Caller caller) {
     if (asking.remove(caller)) {
       idle.add(caller);
     }
   }
 
-  /**
- * Removes a closed connection.
- */
-  synchronized void left(Caller caller) {
+  /** Removes a closed connection. */
+  synchronized void closed(Caller caller) {
     if (!silent.remove(caller) && !idle.remove(caller)) {
       asking.remove(caller);
     }
   }
 
-  /**
- * Returns the largest group of connections.
- */
-  private static Set<Caller> ofTheBusiest(Set<Caller> callers) {
+  /** Returns the largest group of connections. */
+  private static Set<Caller> largestGroup(Set<Caller> callers) {
     Map<Group, Set<Caller>> groups = new LinkedHashMap<>();
     Set<Caller> most = Set.of();
     for (Caller caller : callers) {

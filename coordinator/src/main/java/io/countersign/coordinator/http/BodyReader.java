@@ -17,16 +17,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Reads JSON request bodies, with limits on size, time and concurrent uploads. Thread-safe.
- */
-final class Bodies {
+/** Reads JSON request bodies, with limits on size, time and concurrent uploads. Thread-safe. */
+final class BodyReader {
   private static final int PARTS = 4;
 
-  /**
- * Larger bodies are parsed and checked off the transport's thread.
- */
-  private static final int SHORT_OCTETS = 16 * 1024;
+  /** Larger bodies are parsed and checked off the transport's thread. */
+  private static final int SHORT_BYTES = 16 * 1024;
 
   private final ActorSystem<?> system;
   private final HttpSetup.Limits limits;
@@ -34,32 +30,30 @@ final class Bodies {
   private final Map<String, Integer> byRequester = new ConcurrentHashMap<>();
   private final Ring ring;
 
-  /**
- * Upload limit per requester. If there are several, each leaves a quarter for the others.
- */
-  private final int mostOfOne;
+  /** Upload limit per requester. If there are several, each leaves a quarter for the others. */
+  private final int maxPerRequester;
 
-  Bodies(ActorSystem<?> system, HttpSetup setup) {
+  BodyReader(ActorSystem<?> system, HttpSetup setup) {
     this.system = system;
     this.limits = setup.limits();
     this.ring = setup.ring();
     boolean shared = ring.parties(Role.REQUESTER).size() > 1;
-    this.mostOfOne = limits.bodies() - (shared ? limits.bodies() / PARTS : 0);
+    this.maxPerRequester = limits.bodies() - (shared ? limits.bodies() / PARTS : 0);
   }
 
   /**
- * Parses the body as the given type.
- * @return fails with {@link Problem} {@code bad-request} if it is malformed, and as {@code toStrict} does if it is too large or too slow
- * @throws Problem {@code unsupported-media-type}, {@code too-large} or {@code busy}
- */
+   * Parses the body as the given type.
+   *
+   * @return fails with {@link Problem} {@code bad-request} if it is malformed, and as {@code
+   *     toStrict} does if it is too large or too slow
+   * @throws Problem {@code unsupported-media-type}, {@code too-large} or {@code busy}
+   */
   <T> CompletionStage<T> read(HttpRequest request, Class<T> form) {
     requireJson(request);
     return whole(request).thenApply(body -> parsed(body, form));
   }
 
-  /**
- * Discards the body of an operation that takes none.
- */
+  /** Discards the body of an operation that takes none. */
   void ignore(HttpRequest request) {
     request.discardEntityBytes(system);
   }
@@ -72,9 +66,7 @@ final class Bodies {
     return Problem.slowBody("the body did not arrive within " + limits.bodyTime());
   }
 
-  /**
- * Rejects other media types, and compressed bodies because their real size is unknown.
- */
+  /** Rejects other media types, and compressed bodies because their real size is unknown. */
   private static void requireJson(HttpRequest request) {
     request
         .getHeader("Content-Encoding")
@@ -96,11 +88,11 @@ final class Bodies {
       throw tooLarge();
     }
     if (request.entity() instanceof HttpEntity.Strict strict
-        && strict.getData().length() <= SHORT_OCTETS) {
+        && strict.getData().length() <= SHORT_BYTES) {
       return CompletableFuture.completedFuture(strict);
     }
     boolean counted = !request.entity().isStrict();
-    String requester = counted ? Client.name(request, ring) : "";
+    String requester = counted ? ClientIdentity.name(request, ring) : "";
     if (counted) {
       begin(requester);
     }
@@ -117,8 +109,8 @@ final class Bodies {
 
   private void begin(String requester) {
     int all = arriving.incrementAndGet();
-    int his = byRequester.merge(requester, 1, Integer::sum);
-    if (all > limits.bodies() || his > mostOfOne) {
+    int own = byRequester.merge(requester, 1, Integer::sum);
+    if (all > limits.bodies() || own > maxPerRequester) {
       end(requester);
       throw Problem.busy(
           "the bodies of " + (all - 1) + " requests are arriving already", Duration.ofSeconds(1));

@@ -7,9 +7,10 @@ import java.time.Instant;
 import java.util.Set;
 
 /**
- * One compaction of the journal: copies all frames except those of some persistence ids to a replacement file. Each frame becomes its own batch, since all are already durable.
+ * One compaction of the journal: copies all frames except those of some persistence ids to a
+ * replacement file. Each frame becomes its own batch, since all are already durable.
  */
-final class JournalRenewal {
+final class JournalCompaction {
   private static final int CHUNK_OCTETS = 1 << 20;
 
   private final JournalStore store;
@@ -23,7 +24,8 @@ final class JournalRenewal {
   private long batch;
   private String archive = "";
 
-  JournalRenewal(JournalStore store, JournalStore.Successor to, Set<String> without, Instant now) {
+  JournalCompaction(
+      JournalStore store, JournalStore.Successor to, Set<String> without, Instant now) {
     this.store = store;
     this.to = to;
     this.without = Set.copyOf(without);
@@ -31,13 +33,11 @@ final class JournalRenewal {
     unwritten.writeBytes(Frame.fileHeader());
   }
 
-  /**
- * Copies and syncs up to an offset, which must be the end of a batch.
- */
+  /** Copies and syncs up to an offset, which must be the end of a batch. */
   void copy(long until) throws IOException {
     try (SeekableByteChannel in = store.read()) {
       while (copied < until) {
-        EncodedFrame frame = JournalScan.again(in, copied, store.name());
+        EncodedFrame frame = JournalScan.reread(in, copied, store.name());
         copied += Frame.HEADER_OCTETS + frame.octets().length;
         if (!without.contains(frame.payload().persistenceId())) {
           add(frame);
@@ -64,34 +64,26 @@ final class JournalRenewal {
     unwritten.reset();
   }
 
-  /**
- * Replaces the journal file and its index with the copy's.
- */
+  /** Replaces the journal file and its index with the copy's. */
   void takeOver(EventIndex old) throws IOException {
     archive = to.keepOld(now);
     synchronized (old) {
       to.takeOver();
-      old.become(index);
+      old.replaceWith(index);
     }
   }
 
-  /**
- * Returns the copy's size in bytes.
- */
+  /** Returns the copy's size in bytes. */
   long length() {
     return length;
   }
 
-  /**
- * Returns the number of the copy's last batch.
- */
+  /** Returns the number of the copy's last batch. */
   long batch() {
     return batch;
   }
 
-  /**
- * Returns the location of the archived old file.
- */
+  /** Returns the location of the archived old file. */
   String archive() {
     return archive;
   }

@@ -10,25 +10,24 @@ import java.security.cert.CertificateEncodingException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/**
- * Identifies the API client by the pinned certificate of its TLS session.
- */
-final class Client {
+/** Identifies the API client by the pinned certificate of its TLS session. */
+final class ClientIdentity {
   private static final String UNKNOWN = "unknown";
 
-  private Client() {}
+  private ClientIdentity() {}
 
   /**
- * Returns the requester's name.
- * @throws Problem {@code not-a-requester} if the certificate is not that of an active requester
- */
+   * Returns the requester's name.
+   *
+   * @throws Problem {@code not-a-requester} if the certificate is not that of an active requester
+   */
   static String requester(HttpRequest request, Ring ring) {
     return requireRequester(party(request, ring));
   }
 
   /**
- * Checks that the name is that of a requester who is not revoked.
- *
+   * Checks that the name is that of a requester who is not revoked.
+   *
    * @throws Problem {@code not-a-requester}
    */
   static void requireRequester(String name, Ring ring) {
@@ -49,9 +48,7 @@ final class Client {
     return party.name();
   }
 
-  /**
- * Returns the client's name for the audit log, whatever its role, or {@code unknown}.
- */
+  /** Returns the client's name for the audit log, whatever its role, or {@code unknown}. */
   static String name(HttpRequest request, Ring ring) {
     try {
       return party(request, ring).name();
@@ -70,10 +67,8 @@ final class Client {
     }
   }
 
-  /**
- * Returns true if the ring still accepts the party's TLS certificate with this SHA-256.
- */
-  static boolean isBelieved(String name, Octets sha256, Ring ring) {
+  /** Returns true if the ring still accepts the party's TLS certificate with this SHA-256. */
+  static boolean isTrusted(String name, Octets sha256, Ring ring) {
     return ring.party(name).stream()
         .flatMap(party -> Stream.concat(Stream.of(party.tls()), party.formerTls().stream()))
         .anyMatch(certificate -> sha256.equals(Octets.of(der(certificate)).sha256()));
@@ -89,12 +84,13 @@ final class Client {
 
   private static Ring.Party party(HttpRequest request, Ring ring) {
     return ring.partyOfTls(certificate(request).toByteArray())
-        .orElseThrow(() -> Problem.notARequester("the certificate belongs to no party of the ring"));
+        .orElseThrow(
+            () -> Problem.notARequester("the certificate belongs to no party of the ring"));
   }
 
   /**
- * Returns the client's certificate in DER.
- *
+   * Returns the client's certificate in DER.
+   *
    * @throws Problem {@code not-a-requester} if it showed none
    */
   static Octets certificate(HttpRequest request) {

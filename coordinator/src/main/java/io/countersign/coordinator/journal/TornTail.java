@@ -5,9 +5,11 @@ import java.util.Optional;
 /**
  * Classifies the bytes after the last complete batch as an interrupted write or as corruption.
  *
- * <p>A crash leaves a prefix of a batch: whole frames, then a truncated one. A power cut may also leave whole sectors of zeros. A complete but wrong frame is corruption. So is anything followed by a later batch, because a batch starts only after the previous one was synced.
+ * <p>A crash leaves a prefix of a batch: whole frames, then a truncated one. A power cut may also
+ * leave whole sectors of zeros. A complete but wrong frame is corruption. So is anything followed
+ * by a later batch, because a batch starts only after the previous one was synced.
  */
-final class UnfinishedEnd {
+final class TornTail {
   private static final int SECTOR = 512;
 
   private final byte[] octets;
@@ -15,19 +17,19 @@ final class UnfinishedEnd {
   private final long underWay;
 
   /**
- * @param octets the bytes from the end of the last complete batch to the end of the file
- * @param offset their position in the file
- * @param underWay the number of the next batch
- */
-  UnfinishedEnd(byte[] octets, long offset, long underWay) {
+   * @param octets the bytes from the end of the last complete batch to the end of the file
+   * @param offset their position in the file
+   * @param underWay the number of the next batch
+   */
+  TornTail(byte[] octets, long offset, long underWay) {
     this.octets = octets;
     this.offset = offset;
     this.underWay = underWay;
   }
 
   /**
- * @param bad index of the first incomplete or invalid frame; the length if there is none
- */
+   * @param bad index of the first incomplete or invalid frame; the length if there is none
+   */
   boolean isUnfinishedWrite(int bad) {
     if (octets.length - bad < Frame.HEADER_OCTETS) {
       return true;
@@ -41,9 +43,7 @@ final class UnfinishedEnd {
     return cut || (hasHole(bad, Math.toIntExact(end)) && !isFollowedByALaterBatch());
   }
 
-  /**
- * Returns true if a sector, or its part within these bytes, is all zeros.
- */
+  /** Returns true if a sector, or its part within these bytes, is all zeros. */
   private boolean hasHole(int from, int to) {
     int start = Math.max(0, from - (int) ((offset + from) % SECTOR));
     while (start < to) {

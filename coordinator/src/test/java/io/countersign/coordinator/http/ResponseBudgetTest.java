@@ -15,14 +15,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that clients that do not read their responses cannot exhaust memory.
- */
-class AnswersTest {
+/** Tests that clients that do not read their responses cannot exhaust memory. */
+class ResponseBudgetTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final int MEBIBYTE = 1 << 20;
 
-  private final Answers answers = new Answers(KIT.system());
+  private final ResponseBudget answers = new ResponseBudget(KIT.system());
 
   @AfterAll
   static void end() {

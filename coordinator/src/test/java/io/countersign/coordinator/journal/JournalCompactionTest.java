@@ -19,15 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that compaction drops the given requests and nothing else.
- */
+/** Tests that compaction drops the given requests and nothing else. */
 @Timeout(60)
-class JournalRenewalTest {
+class JournalCompactionTest {
   private final Path folder;
   private final Path file;
 
-  JournalRenewalTest(@TempDir Path parent) {
+  JournalCompactionTest(@TempDir Path parent) {
     this.folder = parent.resolve("journal");
     this.file = folder.resolve(FileJournalStore.NAME);
   }
