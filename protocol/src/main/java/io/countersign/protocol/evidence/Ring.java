@@ -163,6 +163,19 @@ public final class Ring {
     this.view = first;
   }
 
+  private Ring(Octets genesis, RingView view) {
+    this.genesis = genesis;
+    this.view = view;
+  }
+
+  /**
+   * Returns a copy fixed at the current configuration record. A later {@link #take} on this ring
+   * does not affect it.
+   */
+  public Ring snapshot() {
+    return new Ring(genesis, view);
+  }
+
   /** A record that was found to be the next one; {@link #take} puts it in force. */
   public static final class Next {
     private final String text;
