@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import java.io.BufferedReader;
 import io.countersign.deploy.local.JavaCommand;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -89,10 +90,10 @@ final class SeatGroup implements Seats {
     }
     Process process =
         new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     running = Optional.of(process);
+    Threads.start("seats-output", () -> forward(process));
     answer.ifPresent(line -> type(process, line));
     return running;
   }
@@ -130,6 +131,17 @@ final class SeatGroup implements Seats {
           .destroyForcibly()
           .onExit()
           .join();
+    }
+  }
+
+  /** Passes the process's standard error to the caller, which decides how much of it to show. */
+  private void forward(Process process) {
+    try (BufferedReader lines = process.errorReader(StandardCharsets.UTF_8)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        say.accept(line);
+      }
+    } catch (IOException e) {
+      // Destroying the process closes the stream.
     }
   }
 }
