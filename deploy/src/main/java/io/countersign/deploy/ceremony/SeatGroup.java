@@ -1,7 +1,7 @@
 package io.countersign.deploy.ceremony;
 
-import java.io.BufferedReader;
 import io.countersign.deploy.local.JavaCommand;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -89,9 +89,7 @@ final class SeatGroup implements Seats {
       return Optional.empty();
     }
     Process process =
-        new ProcessBuilder(command)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
+        new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     running = Optional.of(process);
     Threads.start("seats-output", () -> forward(process));
     answer.ifPresent(line -> type(process, line));
