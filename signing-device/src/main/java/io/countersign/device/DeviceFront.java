@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -8,7 +9,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.admission.AdmissionFilter;
-import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.FairQueue;
 import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.admission.SenderQuota;
@@ -17,7 +18,6 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
-import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.ServerProtocol.Urgency;
@@ -60,10 +60,9 @@ final class DeviceFront {
   static final int CORE_MAILBOX_MAX = 4;
 
   private final DeviceSetup setup;
-  private final EnvelopeOpener opener;
-  private final EnvelopeSealer sealer;
+  private final NodeEndpoint endpoint;
   private final ActorRef<CoreMessage> core;
-  private final ByteBudget intake;
+  private final InboundBudget inbound;
   private final LockOutTracker lockOuts;
   private final FairQueue<CoreMessage.Asked> waiting = new FairQueue<>();
   private final SenderQuota places;
@@ -95,22 +94,14 @@ final class DeviceFront {
   record Faulted(String sender) implements FromCore {}
 
   private DeviceFront(
-      DeviceSetup setup, EnvelopeOpener opener, ByteBudget intake, ActorRef<CoreMessage> core) {
+      DeviceSetup setup, NodeEndpoint endpoint, InboundBudget inbound, ActorRef<CoreMessage> core) {
     this.setup = setup;
-    this.intake = intake;
+    this.inbound = inbound;
     this.places = new SenderQuota(setup.ring(), "in work");
     this.lockOuts = new LockOutTracker(setup.limits().lockOut());
     lockOuts.restore(setup.log().lockOuts().senders(), setup.clock().instant(), monotonic());
     this.core = core;
-    this.opener = opener;
-    this.sealer =
-        new EnvelopeSealer(
-            setup.name(),
-            setup.ring(),
-            setup.identity()::sign,
-            setup.agreement(),
-            setup.clock(),
-            setup.random());
+    this.endpoint = endpoint;
   }
 
   /**
@@ -118,34 +109,33 @@ final class DeviceFront {
    * starts later.
    */
   static Behavior<SealedEnvelope> create(DeviceSetup setup) {
-    EnvelopeOpener opener = opener(setup);
+    NodeEndpoint endpoint = endpoint(setup);
     return AdmissionFilter.<Message>before(
         setup.limits().octetsInWork(),
         "front",
-        intake -> Behaviors.setup(own -> start(own, setup, opener, intake)),
+        inbound -> Behaviors.setup(own -> start(own, setup, endpoint, inbound)),
         FromNet::new);
   }
 
   private static Behavior<Message> start(
-      ActorContext<Message> context, DeviceSetup setup, EnvelopeOpener opener, ByteBudget intake) {
+      ActorContext<Message> context, DeviceSetup setup, NodeEndpoint endpoint, InboundBudget inbound) {
     ActorRef<CoreMessage> core =
         context.spawn(
             SigningDevice.core(setup, context.getSelf().narrow()),
             "core",
             DispatcherSelector.fromConfig(SigningDevice.CORE_DISPATCHER));
     context.watch(core);
-    return new DeviceFront(setup, opener, intake, core).open();
+    return new DeviceFront(setup, endpoint, inbound, core).open();
   }
 
-  private static EnvelopeOpener opener(DeviceSetup setup) {
-    return new EnvelopeOpener(
-        setup.name(), setup.ring(), ADMITTED, setup.agreement(), setup.clock());
+  private static NodeEndpoint endpoint(DeviceSetup setup) {
+    return new NodeEndpoint(setup.name(), setup.ring(), ADMITTED, setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
   }
 
   /** Creates only the front, connected to the given core. For tests. */
   static Behavior<Message> frontOnly(
-      DeviceSetup setup, ByteBudget intake, ActorRef<CoreMessage> core) {
-    return new DeviceFront(setup, opener(setup), intake, core).open();
+      DeviceSetup setup, InboundBudget inbound, ActorRef<CoreMessage> core) {
+    return new DeviceFront(setup, endpoint(setup), inbound, core).open();
   }
 
   private Behavior<Message> open() {
@@ -162,14 +152,14 @@ final class DeviceFront {
 
   private Behavior<Message> onFromNet(FromNet net) {
     Instant now = setup.clock().instant();
-    intake.taken(net.sealed());
+    inbound.release(net.sealed());
     noteDropped(now);
     try {
-      EnvelopeOpener.Opened opened = opener.open(net.sealed());
+      EnvelopeOpener.Opened opened = endpoint.open(net.sealed());
       if (opened.message() instanceof DeviceProtocol.NextRecord next) {
         forwardRecord(opened.from(), next);
       } else if (opened.message() instanceof DeviceProtocol message) {
-        forward(opened.from(), message, ByteBudget.cost(net.sealed()), now);
+        forward(opened.from(), message, InboundBudget.cost(net.sealed()), now);
       } else {
         unreadable("wire:type", "an agent's message from " + opened.from(), now);
       }
@@ -201,7 +191,7 @@ final class DeviceFront {
   }
 
   private void noteDropped(Instant now) {
-    long dropped = intake.dropped();
+    long dropped = inbound.takeDropped();
     if (dropped > 0) {
       unreadable(
           "front:full",
@@ -310,12 +300,11 @@ final class DeviceFront {
   }
 
   private void send(String to, DeviceProtocol message) {
-    setup.outbox().send(to, sealer.seal(to, message), Subject.of(message));
+    endpoint.send(to, message, Subject.of(message));
   }
 
   private Behavior<Message> onStop() {
-    opener.close();
-    sealer.close();
+    endpoint.close();
     return Behaviors.same();
   }
 }

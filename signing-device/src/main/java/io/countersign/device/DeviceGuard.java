@@ -1,5 +1,8 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.refusal.Printable;
+import java.util.Map;
+import io.countersign.protocol.internal.node.RefusalSummary;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -13,7 +16,7 @@ import io.countersign.device.internal.guard.GuardMessage.MarkWritten;
 import io.countersign.device.internal.guard.GuardMessage.Opened;
 import io.countersign.device.internal.guard.GuardResources;
 import io.countersign.device.internal.guard.HeartbeatMonitor;
-import io.countersign.device.internal.guard.HeartbeatRefusals;
+
 import io.countersign.device.internal.guard.MarkWriter;
 import io.countersign.device.internal.guard.SatellitePoller;
 import io.countersign.device.internal.guard.SoftwareMismatches;
@@ -53,7 +56,7 @@ final class DeviceGuard {
   private final ActorContext<GuardMessage> context;
   private final GuardSetup setup;
   private final GuardGate gate;
-  private final HeartbeatRefusals refused = new HeartbeatRefusals();
+  private final RefusalSummary refused = new RefusalSummary("node-beats-refused", Map.Entry.comparingByValue());
   private final SoftwareMismatches expected = new SoftwareMismatches();
   private final ThreatCounter threats;
   private final HeartbeatMonitor heartbeat;
@@ -148,7 +151,7 @@ final class DeviceGuard {
         setup.opener().accepted(heartbeat.counters());
       }
     } catch (BeatRefused e) {
-      refused.add(e);
+      refused.add(e.check(), Printable.of(String.valueOf(e.getMessage())));
       ThreatEvent.ofBeat(e.check())
           .filter(event -> event != ThreatEvent.WRONG_SOFTWARE || expected.countMismatch())
           .ifPresent(this::threatened);

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.internal.node.HaltedState;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -10,7 +11,6 @@ import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
 import io.countersign.device.CoreMessage.Unwritable;
 import io.countersign.device.internal.core.Effect;
-import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
@@ -36,28 +36,27 @@ import java.util.List;
  * </pre>
  */
 final class HaltedDevice {
-  /** Interval between attempts to write the log. */
-  static final Duration RETRY = Duration.ofSeconds(1);
+  
 
   private final ActorContext<CoreMessage> context;
   private final DeviceSetup setup;
   private final ActorRef<DeviceFront.FromCore> front;
   private final HeadSpeaker speaker;
-  private Halt halt;
-  private boolean trying;
+  private final HaltedState halted;
   private boolean recorded;
 
-  HaltedDevice(
+  /** @throws DeviceHalted if retrying cannot fix the failure */
+ HaltedDevice(
       ActorContext<CoreMessage> context,
       DeviceSetup setup,
       ActorRef<DeviceFront.FromCore> front,
       HeadSpeaker speaker,
-      Halt halt) {
+      Throwable failure) {
     this.context = context;
     this.setup = setup;
     this.front = front;
     this.speaker = speaker;
-    this.halt = halt;
+    this.halted = new HaltedState(failure, setup.clock().instant(), cause -> DeviceHalted.by(setup.name(), cause));
   }
 
   /**
@@ -67,12 +66,12 @@ final class HaltedDevice {
    * @param stopped releases the device's resources
    */
   Behavior<CoreMessage> begin(List<Effect> undone, Runnable stopped) {
-    context.getLog().error("{} does nothing: {}", setup.name(), halt.reason());
+    context.getLog().error("{} does nothing: {}", setup.name(), halted.reason());
     setup.vault().close();
     undone.forEach(this::refuse);
     return Behaviors.withTimers(
         timers -> {
-          timers.startTimerWithFixedDelay(new Ticked(), RETRY);
+          timers.startTimerWithFixedDelay(new Ticked(), HaltedState.RETRY_INTERVAL);
           return waiting(stopped);
         });
   }
@@ -122,7 +121,7 @@ final class HaltedDevice {
   }
 
   private DeviceProtocol halted(long probe) {
-    return new DeviceProtocol.Halted(probe, setup.name(), halt.reason());
+    return new DeviceProtocol.Halted(probe, setup.name(), halted.reason());
   }
 
   private DeviceProtocol head() {
@@ -131,8 +130,7 @@ final class HaltedDevice {
   }
 
   private DeviceProtocol refused(Subject subject) {
-    String detail = setup.name() + " does nothing: " + halt.reason() + "; it goes on by itself";
-    Refusal refusal = Refusal.of(Refusal.Code.NOT_READY, "log:unwritable", detail);
+    Refusal refusal = halted.refusal(setup.name() + " does nothing");
     return new DeviceProtocol.Refused(subject.request(), subject.attempt(), setup.name(), refusal);
   }
 
@@ -140,20 +138,14 @@ final class HaltedDevice {
     if (recorded) {
       return endIfMarked();
     }
-    if (!trying) {
-      trying = true;
-      context.pipeToSelf(
-          setup.log().append(List.of(halt.entry())),
-          (records, failure) -> failure == null ? new Synced() : new Unwritable(failure));
-    }
+    halted.retry(entry -> context.pipeToSelf(
+          setup.log().append(List.of(entry)),
+          (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
     return Behaviors.same();
   }
 
   private Behavior<CoreMessage> onUnwritable(Unwritable failed) {
-    trying = false;
-    halt =
-        Halt.of(failed.cause(), halt.since())
-            .orElseThrow(() -> DeviceHalted.by(setup.name(), failed.cause()));
+    halted.writeFailed(failed.cause());
     return Behaviors.same();
   }
 
@@ -166,7 +158,7 @@ final class HaltedDevice {
     if (setup.gate().isMarked()) {
       throw new DeviceHalted(setup.name() + " begins anew: its log can be written again");
     }
-    halt = new Halt("its guard's mark cannot be written", halt.since());
+    halted.setReason("its guard's mark cannot be written");
     return Behaviors.same();
   }
 }

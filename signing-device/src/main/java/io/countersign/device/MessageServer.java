@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -7,7 +8,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.admission.AdmissionFilter;
-import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.device.internal.server.ForwardingCheck;
@@ -16,9 +17,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.wire.EnvelopeOpener;
-import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.RecordTaker;
 import io.countersign.protocol.wire.Refusal;
@@ -59,9 +58,8 @@ public final class MessageServer {
 
   private final ActorContext<Message> context;
   private final MessageServerSetup setup;
-  private final EnvelopeOpener opener;
-  private final EnvelopeSealer sealer;
-  private final ByteBudget intake;
+  private final NodeEndpoint endpoint;
+  private final InboundBudget inbound;
   private final LockOutTracker lockOuts;
   private final ServerLog log;
   private final HeadSpeaker speaker;
@@ -101,12 +99,12 @@ public final class MessageServer {
   private MessageServer(
       ActorContext<Message> context,
       MessageServerSetup setup,
-      EnvelopeOpener opener,
-      ByteBudget intake) {
+      NodeEndpoint endpoint,
+      InboundBudget inbound) {
     this.context = context;
     this.setup = setup;
-    this.opener = opener;
-    this.intake = intake;
+    this.endpoint = endpoint;
+    this.inbound = inbound;
     this.device = DeviceQueue.deviceOf(setup);
     this.lockOuts = new LockOutTracker(setup.limits().lockOut());
     lockOuts.restore(setup.lockOuts().senders(), setup.clock().instant(), monotonic());
@@ -114,23 +112,13 @@ public final class MessageServer {
     this.log = new ServerLog(setup, context::getLog);
     this.line = new DeviceQueue(setup.link(), setup.ring(), setup.limits());
     this.check = new ForwardingCheck(setup, lockOuts, line);
-    this.sealer =
-        new EnvelopeSealer(
-            setup.name(),
-            setup.ring(),
-            setup.identity()::sign,
-            setup.agreement(),
-            setup.clock(),
-            setup.random());
     this.records =
         new RecordTaker(
             setup.ring(),
             setup.records(),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
     this.speaker =
-        new HeadSpeaker(
-            new NodeIdentity(setup.name(), setup.identity().publicKey().serial()),
-            setup.identity()::sign);
+        HeadSpeaker.of(setup.name(), setup.identity());
   }
 
   /**
@@ -139,12 +127,12 @@ public final class MessageServer {
    * {@link DeviceHalted}, to be restarted. It closes link and log when it stops.
    */
   public static Behavior<SealedEnvelope> create(MessageServerSetup setup) {
-    EnvelopeOpener opener =
-        new EnvelopeOpener(setup.name(), setup.ring(), ADMITTED, setup.agreement(), setup.clock());
+    NodeEndpoint endpoint =
+        new NodeEndpoint(setup.name(), setup.ring(), ADMITTED, setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
     return AdmissionFilter.<Message>before(
         setup.limits().octetsInWork(),
         "server",
-        intake -> Behaviors.setup(own -> new MessageServer(own, setup, opener, intake).start()),
+        inbound -> Behaviors.setup(own -> new MessageServer(own, setup, endpoint, inbound).start()),
         FromNet::new);
   }
 
@@ -179,13 +167,13 @@ public final class MessageServer {
   }
 
   private Behavior<Message> onFromNet(FromNet net) {
-    intake.taken(net.sealed());
-    long dropped = intake.dropped();
+    inbound.release(net.sealed());
+    long dropped = inbound.takeDropped();
     if (dropped > 0) {
       log.refused("front:full", dropped + " messages were dropped unopened");
     }
     try {
-      EnvelopeOpener.Opened opened = opener.open(net.sealed());
+      EnvelopeOpener.Opened opened = endpoint.open(net.sealed());
       pass(opened);
     } catch (WireException e) {
       log.refused(e.check(), String.valueOf(e.getMessage()));
@@ -243,12 +231,12 @@ public final class MessageServer {
   }
 
   private void turnAway(String to, Pass message, Refusal refusal) {
-    send(to, new ServerProtocol.TurnedAway(message.request(), message.attempt(), refusal));
+    endpoint.send(to, new ServerProtocol.TurnedAway(message.request(), message.attempt(), refusal));
     log.refused(refusal.check(), refusal.detail());
   }
 
   private void tellState(String to) {
-    send(
+    endpoint.send(
         to,
         new ServerProtocol.ServerState(
             speaker.state(setup.log().head(), monotonic()),
@@ -258,9 +246,6 @@ public final class MessageServer {
             lockOuts.list(monotonic())));
   }
 
-  private void send(String to, ServerProtocol message) {
-    setup.outbox().send(to, sealer.seal(to, message));
-  }
 
   /** Counts a failure towards lock-out. The sender must have been authenticated by its key. */
   private void failed(String sender) {
@@ -324,14 +309,13 @@ public final class MessageServer {
   }
 
   private Behavior<Message> onUnwritable(Unwritable failed) {
-    HaltedServer halted = new HaltedServer(context, setup, intake, opener, sealer, log);
-    return halted.begin(failed.cause(), signal -> onStop());
+    HaltedServer halted = new HaltedServer(context, setup, inbound, endpoint, log, failed.cause());
+    return halted.begin( signal -> onStop());
   }
 
   private Behavior<Message> onStop() throws IOException {
     setup.link().close();
-    opener.close();
-    sealer.close();
+    endpoint.close();
     log.close();
     return Behaviors.same();
   }

@@ -26,10 +26,8 @@ import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.log.Halt;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
-import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -103,9 +101,7 @@ public final class SigningDevice {
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.head = setup.log().head();
     this.speaker =
-        new HeadSpeaker(
-            new NodeIdentity(setup.name(), setup.identity().publicKey().serial()),
-            setup.identity()::sign);
+        HeadSpeaker.of(setup.name(), setup.identity());
   }
 
   /**
@@ -319,12 +315,7 @@ public final class SigningDevice {
   /** Halts the device: nothing may happen without a log entry (I7). */
   private Behavior<CoreMessage> onUnwritable(Unwritable failed) {
     setup.gate().halted(setup.name());
-    return Halt.of(failed.cause(), now())
-        .map(
-            halt ->
-                new HaltedDevice(context, setup, front, speaker, halt)
-                    .begin(effects.discardAll(), this::close))
-        .orElseThrow(() -> DeviceHalted.by(setup.name(), failed.cause()));
+    return new HaltedDevice(context, setup, front, speaker, failed.cause()).begin(effects.discardAll(), this::close);
   }
 
   private Behavior<CoreMessage> onStopped() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.protocol.evidence.Ring;
@@ -142,7 +142,7 @@ class SeveralSendersTest {
             Gate.ALWAYS,
             next -> {});
     ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.frontOnly(setup, new ByteBudget(10_000_000), core.ref()));
+        KIT.spawn(DeviceFront.frontOnly(setup, new InboundBudget(10_000_000), core.ref()));
     EnvelopeSealer his = sealer(MALLORY);
     int share = LIMITS.messagesInWork() / 2;
     for (int i = 1; i <= share + 1; i++) {

@@ -9,7 +9,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
-import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.core.Job;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
@@ -405,7 +405,7 @@ class SigningDeviceTest {
     GatedLogStore store = new GatedLogStore();
     DeviceLog log = store.newLog(1, clock);
     store.open();
-    int probeOctets = (int) ByteBudget.cost(coordinator.seal("device-1", new Probe(0)));
+    int probeOctets = (int) InboundBudget.cost(coordinator.seal("device-1", new Probe(0)));
     ActorRef<SealedEnvelope> device =
         spawn(setup(1, log, limitsOf(256, 8, probeOctets + probeOctets / 2)));
     devices.put(1, device);
@@ -430,10 +430,10 @@ class SigningDeviceTest {
     DeviceLog log = store.newLog(1, clock);
     store.open();
     TestProbe<CoreMessage> core = KIT.createTestProbe();
-    int octets = (int) ByteBudget.cost(coordinator.seal("device-1", new Probe(0)));
+    int octets = (int) InboundBudget.cost(coordinator.seal("device-1", new Probe(0)));
     DeviceSetup setup = setup(1, log, limitsOf(256, 8, 2 * octets + octets / 2));
     ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.frontOnly(setup, new ByteBudget(1_000_000), core.ref()));
+        KIT.spawn(DeviceFront.frontOnly(setup, new InboundBudget(1_000_000), core.ref()));
 
     for (int i = 1; i <= 3; i++) {
       front.tell(new DeviceFront.FromNet(coordinator.seal("device-1", new Probe(i))));
@@ -459,7 +459,7 @@ class SigningDeviceTest {
     TestProbe<CoreMessage> core = KIT.createTestProbe();
     DeviceSetup setup = setup(1, log, DeviceLimits.DEFAULT).guardedBy(open::get);
     ActorRef<DeviceFront.Message> front =
-        KIT.spawn(DeviceFront.frontOnly(setup, new ByteBudget(1_000_000), core.ref()));
+        KIT.spawn(DeviceFront.frontOnly(setup, new InboundBudget(1_000_000), core.ref()));
     TestAttempt attempt = TestAttempt.parallel(1, 1, 2, 4);
     Octets id = attempt.request().id();
     Voted vote = new Voted(id, 1, attempt.header().hash().octets(), 1, Octets.EMPTY);

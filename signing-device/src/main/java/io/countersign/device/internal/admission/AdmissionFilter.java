@@ -1,5 +1,6 @@
 package io.countersign.device.internal.admission;
 
+import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -9,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * An actor that bounds, in bytes, the mailbox of the actor that decrypts envelopes. It drops what
- * exceeds the {@link ByteBudget}. A bounded Akka mailbox would not do: it counts messages, and
+ * exceeds the {@link InboundBudget}. A bounded Akka mailbox would not do: it counts messages, and
  * would also drop internal ones.
  */
 public final class AdmissionFilter {
@@ -26,18 +27,18 @@ public final class AdmissionFilter {
   public static <T> Behavior<SealedEnvelope> before(
       int bytes,
       String name,
-      Function<ByteBudget, Behavior<T>> behind,
+      Function<InboundBudget, Behavior<T>> behind,
       Function<SealedEnvelope, T> arrived) {
     return Behaviors.setup(
         context -> {
-          ByteBudget intake = new ByteBudget(bytes);
-          ActorRef<T> inside = context.spawn(behind.apply(intake), name);
+          InboundBudget inbound = new InboundBudget(bytes);
+          ActorRef<T> inside = context.spawn(behind.apply(inbound), name);
           context.watch(inside);
           return Behaviors.receive(SealedEnvelope.class)
               .onMessage(
                   SealedEnvelope.class,
                   message -> {
-                    if (intake.admit(message)) {
+                    if (inbound.admit(message)) {
                       inside.tell(arrived.apply(message));
                     }
                     return Behaviors.same();

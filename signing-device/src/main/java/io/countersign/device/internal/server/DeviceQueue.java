@@ -3,7 +3,7 @@ package io.countersign.device.internal.server;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.DeviceLink;
 import io.countersign.device.MessageServerSetup;
-import io.countersign.device.internal.admission.ByteBudget;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -50,7 +50,7 @@ public final class DeviceQueue {
    */
   public record Waiting(String from, Urgency urgency, Subject about, SealedEnvelope message) {
     private long bytes() {
-      return ByteBudget.cost(message);
+      return InboundBudget.cost(message);
     }
   }
 
