@@ -261,8 +261,7 @@ public final class SigningDevice {
       records.obey(obey.next());
       reloadShares();
     } else if (effect instanceof Effect.Note note) {
-      log(note);
-    }
+      log(note); } else {throw new IllegalStateException("no handler for " + effect.getClass().getName());}
   }
 
   /** Reloads the shares if a key was added or deleted. On a guarded device the guard does this. */

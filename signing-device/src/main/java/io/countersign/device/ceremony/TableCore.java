@@ -64,9 +64,9 @@ public final class TableCore {
 
   public TableStep step(TableState state, TableInput input) {
     TableStep step = new TableStep(state, List.of());
-    return input instanceof TableInput.Heard heard
-        ? heard(step, heard.text())
-        : abort(step, ((TableInput.Abort) input).reason());
+    if (input instanceof TableInput.Heard heard) { return heard(step, heard.text()); }
+if (input instanceof TableInput.Abort abort) { return abort(step, abort.reason()); }
+throw new IllegalStateException("no handler for " + input.getClass().getName());
   }
 
   private TableStep heard(TableStep step, String text) {

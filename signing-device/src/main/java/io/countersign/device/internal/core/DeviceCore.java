@@ -127,7 +127,8 @@ public final class DeviceCore {
     if (input instanceof Input.Startup began) {
       return Step.of(state).log(began.notice());
     }
-    return tick(state, (Input.Tick) input);
+    if (input instanceof Input.Tick tick) { return tick(state, tick); }
+throw new IllegalStateException("no handler for " + input.getClass().getName());
   }
 
   /**
@@ -268,11 +269,7 @@ public final class DeviceCore {
     } else if (computed.outcome() instanceof Job.ProofMade made) {
       step = step.act(new Proved(id.request(), id.attempt(), made.proof()));
       answer = Replies.proved(id.request(), attempt.get(), made.proof());
-    } else {
-      answer =
-          Replies.partiallySigned(
-              id.request(), attempt.get(), (Job.PartialMade) computed.outcome());
-    }
+    } else if (computed.outcome() instanceof Job.PartialMade made) { answer = Replies.partiallySigned(id.request(), attempt.get(), made); } else {throw new IllegalStateException("no handler for " + computed.outcome().getClass().getName());}
     for (String to : waiting) {
       step = step.send(to, answer);
     }

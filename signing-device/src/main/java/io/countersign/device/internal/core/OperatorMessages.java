@@ -45,15 +45,15 @@ public final class OperatorMessages {
     if (record instanceof Omitted omitted) {
       return new Effect.Note(true, "more refusals and dropped messages: " + omitted.counts());
     }
-    Started started = (Started) record;
-    return new Effect.Note(
+    if (record instanceof Started started) {return new Effect.Note(
         false,
         "shares of "
             + started.keys()
             + " in engine "
             + started.engine()
             + (started.eraseGuarantee() ? "" : ", no erase guarantee"));
-  }
+}
+throw new IllegalStateException("no handler for " + record.getClass().getName());}
 
   private static String what(Act act) {
     if (act instanceof Voted voted) {
@@ -65,7 +65,9 @@ public final class OperatorMessages {
     if (act instanceof HopStarted started) {
       return "begins hop " + started.position();
     }
-    return act instanceof DeviceEvent.HopAnswered ? "releases its hop" : "releases its proof";
+    if (act instanceof DeviceEvent.HopAnswered) { return "releases its hop"; }
+if (act instanceof DeviceEvent.Proved) { return "releases its proof"; }
+throw new IllegalStateException("no handler for " + act.getClass().getName());
   }
 
   private static String refused(Refused refused) {

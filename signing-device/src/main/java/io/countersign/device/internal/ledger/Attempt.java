@@ -90,7 +90,8 @@ public record Attempt(
     if (act instanceof DeviceEvent.Proved proved) {
       return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
     }
-    return this;
+    if (act instanceof DeviceEvent.Voted) { return this; }
+throw new IllegalStateException("no handler for " + act.getClass().getName());
   }
 
   public Plan plan() {

@@ -81,8 +81,7 @@ public final class EventWriter {
     if (record instanceof Omitted omitted) {
       return LogEntry.of(OMITTED, new HashMap<>(Map.of("counts", counts(omitted))));
     }
-    Started started = (Started) record;
-    return LogEntry.of(
+    if (record instanceof Started started) {return LogEntry.of(
         STARTED,
         Map.of(
             "engine", started.engine(),
@@ -90,7 +89,8 @@ public final class EventWriter {
             "keys", started.keys(),
             "problems", started.problems(),
             "ring", started.ring().hex()));
-  }
+}
+throw new IllegalStateException("no handler for " + record.getClass().getName());}
 
   private static LogEntry actEntry(Act act) {
     Map<String, Object> body = new HashMap<>();
@@ -115,10 +115,7 @@ public final class EventWriter {
       body.put("y", answered.hop().y().hex());
       body.put("proof", answered.hop().proof().hex());
       body.put("signature", answered.hop().signature().hex());
-    } else {
-      kind = PROOF;
-      body.put("proof", ((Proved) act).proof().hex());
-    }
+    } else if (act instanceof Proved proved) { kind = PROOF; body.put("proof", proved.proof().hex()); } else {throw new IllegalStateException("no handler for " + act.getClass().getName());}
     return LogEntry.of(kind, act.request().hex(), body);
   }
 
