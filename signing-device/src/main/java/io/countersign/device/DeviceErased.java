@@ -9,6 +9,8 @@ public final class DeviceErased extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   DeviceErased(String device) {
-    super(device + " is erased by its guard, and its log says why: it never signs again");
+    super(
+        device
+            + " was erased by its guard and can never sign again: see its audit log for the cause");
   }
 }

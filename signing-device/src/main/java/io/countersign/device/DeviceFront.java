@@ -1,6 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -9,12 +8,13 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.admission.AdmissionFilter;
-import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.FairQueue;
 import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.device.internal.core.Input;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
@@ -118,7 +118,10 @@ final class DeviceFront {
   }
 
   private static Behavior<Message> start(
-      ActorContext<Message> context, DeviceSetup setup, NodeEndpoint endpoint, InboundBudget inbound) {
+      ActorContext<Message> context,
+      DeviceSetup setup,
+      NodeEndpoint endpoint,
+      InboundBudget inbound) {
     ActorRef<CoreMessage> core =
         context.spawn(
             SigningDevice.core(setup, context.getSelf().narrow()),
@@ -129,7 +132,15 @@ final class DeviceFront {
   }
 
   private static NodeEndpoint endpoint(DeviceSetup setup) {
-    return new NodeEndpoint(setup.name(), setup.ring(), ADMITTED, setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
+    return new NodeEndpoint(
+        setup.name(),
+        setup.ring(),
+        ADMITTED,
+        setup.identity()::sign,
+        setup.agreement(),
+        setup.clock(),
+        setup.random(),
+        setup.outbox());
   }
 
   /** Creates only the front, connected to the given core. For tests. */
@@ -198,7 +209,7 @@ final class DeviceFront {
           dropped
               + " messages were dropped unopened: "
               + setup.limits().octetsInWork()
-              + " octets waited already",
+              + " bytes were already queued",
           now);
     }
   }

@@ -1,8 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.device.internal.refusal.Printable;
-import java.util.Map;
-import io.countersign.protocol.internal.node.RefusalSummary;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -16,11 +13,11 @@ import io.countersign.device.internal.guard.GuardMessage.MarkWritten;
 import io.countersign.device.internal.guard.GuardMessage.Opened;
 import io.countersign.device.internal.guard.GuardResources;
 import io.countersign.device.internal.guard.HeartbeatMonitor;
-
 import io.countersign.device.internal.guard.MarkWriter;
 import io.countersign.device.internal.guard.SatellitePoller;
 import io.countersign.device.internal.guard.SoftwareMismatches;
 import io.countersign.device.internal.guard.ThreatCounter;
+import io.countersign.device.internal.refusal.Printable;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatOpener;
@@ -29,12 +26,14 @@ import io.countersign.protocol.guard.Heartbeat.Change;
 import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.guard.SatelliteAnswer;
+import io.countersign.protocol.internal.node.RefusalSummary;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.time.internal.Durations;
 import io.countersign.protocol.wire.HeadStatement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -56,7 +55,8 @@ final class DeviceGuard {
   private final ActorContext<GuardMessage> context;
   private final GuardSetup setup;
   private final GuardGate gate;
-  private final RefusalSummary refused = new RefusalSummary("node-beats-refused", Map.Entry.comparingByValue());
+  private final RefusalSummary refused =
+      new RefusalSummary("node-beats-refused", Map.Entry.comparingByValue());
   private final SoftwareMismatches expected = new SoftwareMismatches();
   private final ThreatCounter threats;
   private final HeartbeatMonitor heartbeat;
@@ -185,7 +185,7 @@ final class DeviceGuard {
         .due(now.boot())
         .ifPresent(
             entry -> {
-              context.getLog().warn("beats were refused: {}", entry);
+              context.getLog().warn("heartbeats were rejected: {}", entry);
               append(entry);
             });
     return Behaviors.same();
@@ -199,7 +199,7 @@ final class DeviceGuard {
     }
     applied = Optional.of(policy);
     if (satellites.apply(policy.asked()) && vault.isOpen() && !satellites.allow(now.boot())) {
-      vault.disarm("it asks other satellites from now on");
+      vault.disarm("its satellite policy changed");
     }
   }
 
@@ -209,10 +209,10 @@ final class DeviceGuard {
   private void applySatellites(Duration now) {
     if (!heartbeat.isErased() && satellites.erase(now)) {
       heartbeat.erased();
-      vault.erase("a quorum of its satellites says that it is switched off");
+      vault.erase("a quorum of its satellites switched it off");
       alarmErased(ThreatEvent.SWITCHED_OFF);
     } else if (vault.isOpen() && !satellites.allow(now)) {
-      vault.disarm("too few of its satellites say that it may go on (guard:satellites)");
+      vault.disarm("too few of its satellites permit it to sign (guard:satellites)");
       threatened(ThreatEvent.SWITCHED_OFF);
     }
   }
@@ -237,12 +237,12 @@ final class DeviceGuard {
       case RECORD, ALARM -> {}
       case DISARM -> {
         vault.hold(now.plus(rule.hold()));
-        vault.disarm("it is threatened: it stays so for " + Durations.text(rule.hold()));
+        vault.disarm("a threat rule fired; it stays disarmed for " + Durations.text(rule.hold()));
       }
       case ERASE -> {
         if (!heartbeat.isErased()) {
           heartbeat.erased();
-          vault.erase("it is threatened");
+          vault.erase("a threat rule fired");
         }
       }
     }

@@ -72,6 +72,6 @@ public interface Gate {
     return Refusal.of(
         Code.NOT_READY,
         "guard:disarmed",
-        device + " is disarmed: too few heartbeat sources are heard; it goes on when they return");
+        device + " is disarmed: too few heartbeat sources are heard; it resumes when they return");
   }
 }

@@ -1,6 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.internal.node.HaltedState;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -11,6 +10,7 @@ import io.countersign.device.CoreMessage.Synced;
 import io.countersign.device.CoreMessage.Ticked;
 import io.countersign.device.CoreMessage.Unwritable;
 import io.countersign.device.internal.core.Effect;
+import io.countersign.protocol.internal.node.HaltedState;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.HeadSpeaker;
@@ -36,7 +36,6 @@ import java.util.List;
  * </pre>
  */
 final class HaltedDevice {
-  
 
   private final ActorContext<CoreMessage> context;
   private final DeviceSetup setup;
@@ -45,8 +44,10 @@ final class HaltedDevice {
   private final HaltedState halted;
   private boolean recorded;
 
-  /** @throws DeviceHalted if retrying cannot fix the failure */
- HaltedDevice(
+  /**
+   * @throws DeviceHalted if retrying cannot fix the failure
+   */
+  HaltedDevice(
       ActorContext<CoreMessage> context,
       DeviceSetup setup,
       ActorRef<DeviceFront.FromCore> front,
@@ -56,7 +57,9 @@ final class HaltedDevice {
     this.setup = setup;
     this.front = front;
     this.speaker = speaker;
-    this.halted = new HaltedState(failure, setup.clock().instant(), cause -> DeviceHalted.by(setup.name(), cause));
+    this.halted =
+        new HaltedState(
+            failure, setup.clock().instant(), cause -> DeviceHalted.by(setup.name(), cause));
   }
 
   /**
@@ -138,9 +141,11 @@ final class HaltedDevice {
     if (recorded) {
       return endIfMarked();
     }
-    halted.retry(entry -> context.pipeToSelf(
-          setup.log().append(List.of(entry)),
-          (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
+    halted.retry(
+        entry ->
+            context.pipeToSelf(
+                setup.log().append(List.of(entry)),
+                (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
     return Behaviors.same();
   }
 
@@ -156,7 +161,7 @@ final class HaltedDevice {
 
   private Behavior<CoreMessage> endIfMarked() {
     if (setup.gate().isMarked()) {
-      throw new DeviceHalted(setup.name() + " begins anew: its log can be written again");
+      throw new DeviceHalted(setup.name() + " restarts: its log can be written again");
     }
     halted.setReason("its guard's mark cannot be written");
     return Behaviors.same();

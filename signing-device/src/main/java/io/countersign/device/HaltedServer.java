@@ -1,7 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.internal.node.HaltedState;
-import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -12,8 +10,10 @@ import io.countersign.device.MessageServer.Message;
 import io.countersign.device.MessageServer.Retry;
 import io.countersign.device.MessageServer.Synced;
 import io.countersign.device.MessageServer.Unwritable;
-import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.server.ServerLog;
+import io.countersign.protocol.internal.node.HaltedState;
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.ServerProtocol.Pass;
@@ -29,20 +29,26 @@ final class HaltedServer {
   private final MessageServerSetup setup;
   private final InboundBudget inbound;
   private final NodeEndpoint endpoint;
- private final HaltedState halted;
+  private final HaltedState halted;
   private final ServerLog log;
 
-  /** @throws DeviceHalted if retrying cannot fix the failure */
- HaltedServer(
+  /**
+   * @throws DeviceHalted if retrying cannot fix the failure
+   */
+  HaltedServer(
       ActorContext<Message> context,
       MessageServerSetup setup,
       InboundBudget inbound,
-      NodeEndpoint endpoint, ServerLog log, Throwable failure) {
+      NodeEndpoint endpoint,
+      ServerLog log,
+      Throwable failure) {
     this.context = context;
     this.setup = setup;
     this.inbound = inbound;
     this.endpoint = endpoint;
- this.halted = new HaltedState(failure, setup.clock().instant(), cause -> DeviceHalted.by(setup.name(), cause));
+    this.halted =
+        new HaltedState(
+            failure, setup.clock().instant(), cause -> DeviceHalted.by(setup.name(), cause));
     this.log = log;
   }
 
@@ -51,9 +57,9 @@ final class HaltedServer {
    *
    * @param stopped releases the server's resources
    */
-  Behavior<Message> begin( Function<PostStop, Behavior<Message>> stopped) {
-    
-    context.getLog().error("{} hands nothing on: {}", setup.name(), halted.reason());
+  Behavior<Message> begin(Function<PostStop, Behavior<Message>> stopped) {
+
+    context.getLog().error("{} forwards nothing: {}", setup.name(), halted.reason());
     return Behaviors.withTimers(
         timers -> {
           timers.startTimerWithFixedDelay(Retry.LOG, HaltedState.RETRY_INTERVAL);
@@ -72,21 +78,18 @@ final class HaltedServer {
         .build();
   }
 
-
   private Behavior<Message> onFromNet(FromNet net) {
     inbound.release(net.sealed());
-    endpoint.openOrWarn(net.sealed(), context.getLog())
+    endpoint
+        .openOrWarn(net.sealed(), context.getLog())
         .filter(opened -> opened.message() instanceof Pass)
         .ifPresent(opened -> answer(opened.from(), (Pass) opened.message()));
     return Behaviors.same();
   }
 
- 
-
-
   private void answer(String to, Pass message) {
     long retryAfter = setup.limits().retryAfter().toMillis();
-    Refusal busy = Refusal.busy(setup.name() + " hands nothing on: " + halted.reason(), retryAfter);
+    Refusal busy = Refusal.busy(setup.name() + " forwards nothing: " + halted.reason(), retryAfter);
     ServerProtocol answer =
         message.urgency() == Urgency.PROBE
             ? new ServerProtocol.ServerHalted(halted.reason())
@@ -94,20 +97,21 @@ final class HaltedServer {
     endpoint.send(to, answer);
   }
 
- 
-
-
   private Behavior<Message> onRetry() {
-halted.retry(entry -> context.pipeToSelf(log.afterFailure(entry), (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
-return Behaviors.same();
-}
+    halted.retry(
+        entry ->
+            context.pipeToSelf(
+                log.afterFailure(entry),
+                (records, failure) -> failure == null ? new Synced() : new Unwritable(failure)));
+    return Behaviors.same();
+  }
 
-private Behavior<Message> onUnwritable(Unwritable failed) {
-halted.writeFailed(failed.cause());
-return Behaviors.same();
-}
+  private Behavior<Message> onUnwritable(Unwritable failed) {
+    halted.writeFailed(failed.cause());
+    return Behaviors.same();
+  }
 
-private Behavior<Message> onSynced() {
-    throw new DeviceHalted(setup.name() + " begins anew: its log can be written again");
+  private Behavior<Message> onSynced() {
+    throw new DeviceHalted(setup.name() + " restarts: its log can be written again");
   }
 }

@@ -83,7 +83,7 @@ final class JobRunner {
         Refusal.of(
             Code.NOT_READY,
             "compute",
-            setup.name() + " failed to compute; its operator finds why in its log of errors"),
+            setup.name() + " failed to compute; its operator should check its error log"),
         0);
   }
 

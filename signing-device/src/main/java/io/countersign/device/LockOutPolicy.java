@@ -30,7 +30,7 @@ public record LockOutPolicy(int failures, Duration within, Duration first, Durat
           "failures must be 0 to " + MOST_FAILURES + ", got " + failures);
     }
     if (within.isNegative() || within.isZero() || first.isNegative() || first.isZero()) {
-      throw new IllegalArgumentException("within and first must be more than nothing");
+      throw new IllegalArgumentException("within and first must be positive");
     }
     if (most.compareTo(first) < 0) {
       throw new IllegalArgumentException("most is " + most + ", less than first, " + first);

@@ -1,6 +1,5 @@
 package io.countersign.device;
 
-import io.countersign.protocol.internal.node.NodeEndpoint;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -8,7 +7,6 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.admission.AdmissionFilter;
-import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.LockOutTracker;
 import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.device.internal.server.ForwardingCheck;
@@ -17,6 +15,8 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.HeadSpeaker;
 import io.countersign.protocol.wire.RecordTaker;
@@ -117,8 +117,7 @@ public final class MessageServer {
             setup.ring(),
             setup.records(),
             context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
-    this.speaker =
-        HeadSpeaker.of(setup.name(), setup.identity());
+    this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
   }
 
   /**
@@ -128,7 +127,15 @@ public final class MessageServer {
    */
   public static Behavior<SealedEnvelope> create(MessageServerSetup setup) {
     NodeEndpoint endpoint =
-        new NodeEndpoint(setup.name(), setup.ring(), ADMITTED, setup.identity()::sign, setup.agreement(), setup.clock(), setup.random(), setup.outbox());
+        new NodeEndpoint(
+            setup.name(),
+            setup.ring(),
+            ADMITTED,
+            setup.identity()::sign,
+            setup.agreement(),
+            setup.clock(),
+            setup.random(),
+            setup.outbox());
     return AdmissionFilter.<Message>before(
         setup.limits().octetsInWork(),
         "server",
@@ -190,7 +197,8 @@ public final class MessageServer {
       return;
     }
     if (!(opened.message() instanceof Pass message)) {
-      throw new WireException("wire:type", from + " sent what a message server does not answer")
+      throw new WireException(
+              "wire:type", from + " sent a message type that a message server does not accept")
           .sentBy(from);
     }
     Duration now = monotonic();
@@ -245,7 +253,6 @@ public final class MessageServer {
             setup.ring().sequence(),
             lockOuts.list(monotonic())));
   }
-
 
   /** Counts a failure towards lock-out. The sender must have been authenticated by its key. */
   private void failed(String sender) {
@@ -310,7 +317,7 @@ public final class MessageServer {
 
   private Behavior<Message> onUnwritable(Unwritable failed) {
     HaltedServer halted = new HaltedServer(context, setup, inbound, endpoint, log, failed.cause());
-    return halted.begin( signal -> onStop());
+    return halted.begin(signal -> onStop());
   }
 
   private Behavior<Message> onStop() throws IOException {

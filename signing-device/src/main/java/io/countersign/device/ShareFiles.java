@@ -110,7 +110,7 @@ final class ShareFiles {
   void requireAbsent(Path file) throws IOException {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new FileAlreadyExistsException(
-          file.toString(), null, "share files are written once: choose a fresh folder");
+          file.toString(), null, "share files are written once: choose an empty directory");
     }
   }
 
@@ -135,7 +135,7 @@ final class ShareFiles {
   byte[] read(Path file) throws IOException {
     if (Files.isSymbolicLink(file)) {
       throw new IOException(
-          "it is a link: put the file itself there, for nobody destroys copies elsewhere");
+          "it is a link: put the file itself there, because erasing does not follow links");
     }
     Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
     if (!OWNER.containsAll(permissions)) {
@@ -146,7 +146,7 @@ final class ShareFiles {
     }
     long size = Files.size(file);
     if (size > BYTES_MAX) {
-      throw new IOException("it has " + size + " octets, at most " + BYTES_MAX);
+      throw new IOException("it has " + size + " bytes, at most " + BYTES_MAX);
     }
     return Files.readAllBytes(file);
   }

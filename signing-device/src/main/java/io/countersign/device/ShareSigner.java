@@ -91,9 +91,13 @@ final class ShareSigner {
         return new Job.ProofMade(
             serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record()));
       }
-      if (job instanceof Job.Partial) { return partial(held, em, job); }
-if (job instanceof Job.Proof) { return proof(held, em, job); }
-throw new IllegalStateException("no handler for " + job.getClass().getName());
+      if (job instanceof Job.Partial) {
+        return partial(held, em, job);
+      }
+      if (job instanceof Job.Proof) {
+        return proof(held, em, job);
+      }
+      throw new IllegalStateException("no handler for " + job.getClass().getName());
     } catch (CheckFailed failed) {
       return new Job.Failed(RefusalException.of(failed), failed.culprit().orElse(0));
     }

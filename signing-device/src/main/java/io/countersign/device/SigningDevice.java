@@ -100,8 +100,7 @@ public final class SigningDevice {
     this.jobs = new JobRunner(context, setup, compute);
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.head = setup.log().head();
-    this.speaker =
-        HeadSpeaker.of(setup.name(), setup.identity());
+    this.speaker = HeadSpeaker.of(setup.name(), setup.identity());
   }
 
   /**
@@ -161,8 +160,8 @@ public final class SigningDevice {
     if (state.clock().isTrusted() && state.ledger().lacksValidRequests(now())) {
       throw new DeviceHalted(
           setup.name()
-              + " begins anew: its clock was ahead and is not any more, and it had forgotten"
-              + " requests that are valid yet");
+              + " restarts to reload its log: while its clock was ahead, it dropped"
+              + " requests that are still valid");
     }
     jobs.tick();
     return step(new Input.Tick(now(), monotonic()));
@@ -194,7 +193,9 @@ public final class SigningDevice {
       front.tell(new DeviceFront.RecordJudged(told.from(), Optional.of(e.check())));
       return step(
           new Input.Unreadable(
-              e.check(), told.from() + " told a record of the ring: " + e.getMessage(), now()));
+              e.check(),
+              told.from() + " sent an invalid configuration record: " + e.getMessage(),
+              now()));
     }
     return Behaviors.same();
   }
@@ -261,7 +262,10 @@ public final class SigningDevice {
       records.obey(obey.next());
       reloadShares();
     } else if (effect instanceof Effect.Note note) {
-      log(note); } else {throw new IllegalStateException("no handler for " + effect.getClass().getName());}
+      log(note);
+    } else {
+      throw new IllegalStateException("no handler for " + effect.getClass().getName());
+    }
   }
 
   /** Reloads the shares if a key was added or deleted. On a guarded device the guard does this. */
@@ -275,7 +279,9 @@ public final class SigningDevice {
 
   private Behavior<CoreMessage> onSharesReloaded(SharesReloaded opened) {
     if (opened.failure() != null) {
-      context.getLog().error("the shares were not opened again, start it anew", opened.failure());
+      context
+          .getLog()
+          .error("the shares could not be reloaded: restart the device", opened.failure());
       return Behaviors.same();
     }
     setup.vault().problems().forEach(problem -> context.getLog().error("{}", problem));
@@ -314,7 +320,8 @@ public final class SigningDevice {
   /** Halts the device: nothing may happen without a log entry (I7). */
   private Behavior<CoreMessage> onUnwritable(Unwritable failed) {
     setup.gate().halted(setup.name());
-    return new HaltedDevice(context, setup, front, speaker, failed.cause()).begin(effects.discardAll(), this::close);
+    return new HaltedDevice(context, setup, front, speaker, failed.cause())
+        .begin(effects.discardAll(), this::close);
   }
 
   private Behavior<CoreMessage> onStopped() {

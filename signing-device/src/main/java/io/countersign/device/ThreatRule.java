@@ -65,10 +65,10 @@ public record ThreatRule(
       throw new IllegalArgumentException("count must be 1 to " + MOST_COUNT + ", got " + count);
     }
     if (within.isNegative() || within.isZero()) {
-      throw new IllegalArgumentException("within must be more than nothing");
+      throw new IllegalArgumentException("within must be positive");
     }
     if (action == Action.DISARM && (hold.isNegative() || hold.isZero())) {
-      throw new IllegalArgumentException("hold must be more than nothing");
+      throw new IllegalArgumentException("hold must be positive");
     }
   }
 

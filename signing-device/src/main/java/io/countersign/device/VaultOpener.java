@@ -69,7 +69,7 @@ final class VaultOpener {
         files.destroy(retired.name(), record);
       } catch (IOException e) {
         problems.add(
-            "a share of key %s, which is no more, is not destroyed: %s"
+            "a share of key %s, which was deleted, could not be destroyed: %s"
                 .formatted(retired.name(), e.getMessage()));
       }
     }

@@ -123,8 +123,8 @@ class ForwardingCheckTest {
     assertThat(busy.retryAfterMillis()).isEqualTo(250);
     assertThat(busy.detail())
         .isEqualTo(
-            "device-1-server has recorded 40000 messages of coordinator-1, its limit is that and"
-                + " 256 a second");
+            "device-1-server has reached its limit of 40000 messages from coordinator-1 in a burst,"
+                + " then 256 a second");
     now = now.plusSeconds(1);
     assertThat(passAll(50_000)).isEqualTo(256);
     assertThat(read(Urgency.PROBE).urgency()).isEqualTo(Urgency.PROBE);

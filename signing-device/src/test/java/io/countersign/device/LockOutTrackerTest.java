@@ -97,7 +97,7 @@ class LockOutTrackerTest {
     assertThatThrownBy(() -> new LockOutPolicy(10_001, second, second, second))
         .hasMessageContaining("failures");
     assertThatThrownBy(() -> new LockOutPolicy(1, Duration.ZERO, second, second))
-        .hasMessageContaining("more than nothing");
+        .hasMessageContaining("must be positive");
     assertThatThrownBy(() -> new LockOutPolicy(1, second, second, Duration.ofMillis(999)))
         .hasMessageContaining("less than first");
   }

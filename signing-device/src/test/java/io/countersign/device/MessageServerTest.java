@@ -191,7 +191,7 @@ class MessageServerTest {
     while (!(said instanceof TurnedAway)) {
       said = receive(ServerProtocol.class);
     }
-    assertThat(((TurnedAway) said).refusal().detail()).contains("hands nothing on");
+    assertThat(((TurnedAway) said).refusal().detail()).contains("forwards nothing");
     assertThat(link.sent).isEmpty();
     assertThat(store.text()).doesNotContain("passed-in");
 

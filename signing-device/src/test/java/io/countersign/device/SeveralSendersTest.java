@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.admission.SenderQuota;
 import io.countersign.device.internal.server.DeviceQueue;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol.Probe;
@@ -69,7 +69,7 @@ class SeveralSendersTest {
   void oneOfSeveralGetsHalfTheOctetsOrOneMessage() {
     assertThat(fill(places, MALLORY, 300)).isEqualTo(1);
     assertThat(places.reasonIfFull(MALLORY, 300, 16, 1000))
-        .contains("has messages of coordinator-3 of 300 octets in work, its limit is 500");
+        .contains("has messages of coordinator-3 of 300 bytes in work, its limit is 500");
     assertThat(fill(places, ALICE, 700)).isEqualTo(1);
     places.freeBytes(ALICE, 700);
     assertThat(fill(places, ALICE, 500)).isEqualTo(1);

@@ -163,7 +163,7 @@ class ShareVaultTest {
   void refusesAFileThatIsTooLong() throws IOException {
     Files.write(file("swa-add-0"), new byte[20_000]);
 
-    assertOneProblem("swa/add", "swa-add-0-", "20000 octets");
+    assertOneProblem("swa/add", "swa-add-0-", "20000 bytes");
   }
 
   @Test

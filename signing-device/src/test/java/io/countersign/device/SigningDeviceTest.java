@@ -9,8 +9,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
-import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.device.internal.core.Job;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.CombineResult;
@@ -441,7 +441,7 @@ class SigningDeviceTest {
 
     Refused busy = coordinator.receive(Refused.class);
     assertThat(busy.refusal().code()).isEqualTo(Code.BUSY);
-    assertThat(busy.refusal().detail()).contains("octets in work");
+    assertThat(busy.refusal().detail()).contains("bytes in work");
     CoreMessage.Asked first = core.expectMessageClass(CoreMessage.Asked.class);
     core.expectMessageClass(CoreMessage.Asked.class);
     front.tell(new DeviceFront.Taken(first.from(), first.bytes()));
@@ -563,7 +563,7 @@ class SigningDeviceTest {
 
     gate.marked = true;
     Throwable cause = parent.receiveMessage(Duration.ofSeconds(20));
-    assertThat(cause).isInstanceOf(DeviceHalted.class).hasMessageContaining("begins anew");
+    assertThat(cause).isInstanceOf(DeviceHalted.class).hasMessageContaining("restarts");
     assertThat(store.closed()).isTrue();
   }
 

@@ -67,7 +67,7 @@ record Backlog(List<Said> own, List<Said> early) {
             new Fault(
                 wrong.check(),
                 Plan.TABLE,
-                "it shows something else than before this seat was started again: "
+                "it shows a different history than before this participant restarted: "
                     + wrong.fault().detail()),
             wrong.evidence());
       }

@@ -123,7 +123,8 @@ final class LeadDealer {
           if (families(planned, whole).size() < planned.algorithms().size()) {
             throw refused(
                 planned,
-                "serial signing needs safe primes, which it has not; so do family poly and more than "
+                "serial signing needs safe primes, which it does not have; so do family poly and"
+                    + " more than "
                     + PerfectHashFamily.DEVICES_MAX
                     + " devices");
           }
@@ -186,7 +187,7 @@ final class LeadDealer {
     String committed = device.hello().commitment().substring(first, first + digits);
     if (!SeedCommitment.of(plan.id(), device.name(), seed).equals(committed)) {
       Arrays.fill(seed, (byte) 0);
-      throw wrong(device, "it revealed another seed than the one it had committed to");
+      throw wrong(device, "the seed that it revealed does not match its commitment");
     }
     return seed;
   }

@@ -111,10 +111,12 @@ public final class SeatCore {
     if (input instanceof SeatInput.Failed failed) {
       return object(SeatStep.of(state), failed.fault(), List.of());
     }
-    if (input instanceof SeatInput.Placed) {return isNow(state, Kind.INSTALLED, 1)
-        ? say(SeatStep.of(state), messages(state).installed(setup.identity()))
-        : SeatStep.of(state);}
-throw new IllegalStateException("no handler for " + input.getClass().getName());
+    if (input instanceof SeatInput.Placed) {
+      return isNow(state, Kind.INSTALLED, 1)
+          ? say(SeatStep.of(state), messages(state).installed(setup.identity()))
+          : SeatStep.of(state);
+    }
+    throw new IllegalStateException("no handler for " + input.getClass().getName());
   }
 
   private boolean isNow(SeatState state, Kind kind, int round) {

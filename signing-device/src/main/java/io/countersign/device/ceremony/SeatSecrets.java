@@ -52,7 +52,7 @@ public final class SeatSecrets implements AutoCloseable {
   public static SeatSecrets read(Path file) throws IOException {
     byte[] octets = SecretFile.read(file);
     if (octets.length <= SeedCommitment.SEED_OCTETS) {
-      throw new IOException(file + " is cut short: abort this ceremony and begin another");
+      throw new IOException(file + " is truncated: abort this ceremony and begin another");
     }
     return new SeatSecrets(octets);
   }

@@ -45,7 +45,8 @@ public record SeatSetup(
         plan.seat(name)
             .orElseThrow(() -> new IllegalArgumentException("the plan has no party " + name));
     if (secrets.isPresent() != (seat.kind() == Role.DEVICE)) {
-      throw new IllegalArgumentException("a device has secrets for the ceremony, and nobody else");
+      throw new IllegalArgumentException(
+          "ceremony secrets are required for a device and not allowed for others");
     }
     HexFormat hex = HexFormat.of();
     return new SeatSetup(

@@ -118,7 +118,7 @@ public final class SeatWorker {
             case DEALT -> new LeadDealer(messages, places.secrets(), engine, random, primes).deal();
             case HOLDS -> new ShareReceiver(messages, places, engine, cost).take();
             case PARTIALS -> partials(messages, task.round());
-            default -> throw new IllegalArgumentException(task + " is no work");
+            default -> throw new IllegalArgumentException(task + " is not a worker task");
           });
     } catch (CeremonyException wrong) {
       return new SeatInput.Failed(task, wrong.fault());

@@ -64,9 +64,13 @@ public final class TableCore {
 
   public TableStep step(TableState state, TableInput input) {
     TableStep step = new TableStep(state, List.of());
-    if (input instanceof TableInput.Heard heard) { return heard(step, heard.text()); }
-if (input instanceof TableInput.Abort abort) { return abort(step, abort.reason()); }
-throw new IllegalStateException("no handler for " + input.getClass().getName());
+    if (input instanceof TableInput.Heard heard) {
+      return heard(step, heard.text());
+    }
+    if (input instanceof TableInput.Abort abort) {
+      return abort(step, abort.reason());
+    }
+    throw new IllegalStateException("no handler for " + input.getClass().getName());
   }
 
   private TableStep heard(TableStep step, String text) {

@@ -1,10 +1,10 @@
 package io.countersign.device.internal.admission;
 
-import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.function.Function;
 

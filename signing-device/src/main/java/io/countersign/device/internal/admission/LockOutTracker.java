@@ -107,7 +107,7 @@ public final class LockOutTracker {
         .map(
             left -> {
               String detail =
-                  "%s has locked %s out for %d s more: what it sent failed again and again"
+                  "%s has locked %s out for %d s more: its messages failed too many checks"
                       .formatted(by, name, left.toSeconds());
               long retryAfter = left.toMillis() + 1;
               return new Refusal(Refusal.Code.BUSY, "sender:locked-out", detail, 0, 0, retryAfter);

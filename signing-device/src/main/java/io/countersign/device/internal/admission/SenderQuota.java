@@ -61,7 +61,7 @@ public final class SenderQuota {
     }
     return used.bytes + bytes > maxBytes
         ? Optional.of(
-            "has messages%s of %d octets %s, its limit is %d"
+            "has messages%s of %d bytes %s, its limit is %d"
                 .formatted(whose, used.bytes, where, maxBytes))
         : Optional.empty();
   }

@@ -89,7 +89,7 @@ public final class MessageValidator {
 
   private static void length(String what, @Nullable Octets octets, int wanted) {
     int got = octets == null ? 0 : octets.length();
-    require(got == wanted, what + " of " + got + " octets, need " + wanted);
+    require(got == wanted, what + " of " + got + " bytes, need " + wanted);
   }
 
   private static void require(boolean holds, String otherwise) {

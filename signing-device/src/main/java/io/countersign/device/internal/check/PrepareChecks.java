@@ -93,7 +93,7 @@ public final class PrepareChecks {
           throw new RefusalException(
               Code.NOT_READY,
               "share:further",
-              "the record gives %s a share of key %s, family %s, which it has not: a ceremony deals it"
+              "the record gives %s a share of key %s, family %s, which it does not have: run the ceremony that deals it"
                   .formatted(self.name(), further.name(), record.family().label()));
         }
       }
@@ -184,7 +184,7 @@ public final class PrepareChecks {
               + key.name()
               + ", family "
               + record.family().label()
-              + ": its log and status say why");
+              + ": see its log and status");
     }
     return record;
   }

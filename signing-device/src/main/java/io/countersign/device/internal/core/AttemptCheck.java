@@ -121,7 +121,7 @@ final class AttemptCheck {
           "record:other",
           "record "
               + record
-              + " of the ring is not the next any more, in force is "
+              + " of the ring is no longer the next one; the current record is "
               + ring.sequence());
     }
     if (ring.revokes(asked.requester())) {
@@ -131,7 +131,9 @@ final class AttemptCheck {
     for (String name : attempt.basis().approvers()) {
       if (ring.agent(name).filter(ring::revokes).isPresent()) {
         throw new RefusalException(
-            Code.ATTEMPT_USED, "approval:revoked", name + " or the node of his card is revoked");
+            Code.ATTEMPT_USED,
+            "approval:revoked",
+            name + " or the node that hosts their card is revoked");
       }
     }
   }
@@ -147,7 +149,7 @@ final class AttemptCheck {
       throw new RefusalException(
           Code.ATTEMPT_USED,
           "approval:expired",
-          "the approvals of the vote counted until " + Instant.ofEpochSecond(until));
+          "the approvals of this vote expired at " + Instant.ofEpochSecond(until));
     }
   }
 
@@ -172,14 +174,14 @@ final class AttemptCheck {
                             + key.name()
                             + " for mode "
                             + mode.label()
-                            + ", cannot be used: log and status say why"));
+                            + ", cannot be used: see the device's log and status"));
     sessions.requireActive(key, attempt.plan().signers());
     SessionHeader header = sessions.header(key, asked, request, attempt.plan());
     if (!header.hash().equals(attempt.header())) {
       throw new RefusalException(
           Code.ATTEMPT_USED,
           "header:hash",
-          "the ring's record changed since the vote for " + attempt.header());
+          "the configuration record changed since the vote for " + attempt.header());
     }
     return new Known(request, attempt, key, record, header);
   }

@@ -127,8 +127,10 @@ public final class DeviceCore {
     if (input instanceof Input.Startup began) {
       return Step.of(state).log(began.notice());
     }
-    if (input instanceof Input.Tick tick) { return tick(state, tick); }
-throw new IllegalStateException("no handler for " + input.getClass().getName());
+    if (input instanceof Input.Tick tick) {
+      return tick(state, tick);
+    }
+    throw new IllegalStateException("no handler for " + input.getClass().getName());
   }
 
   /**
@@ -255,7 +257,8 @@ throw new IllegalStateException("no handler for " + input.getClass().getName());
       return failed(step, id, waiting, named, computed.now());
     }
     if (attempt.isEmpty()) {
-      Refusal expired = Refusal.of(Code.EXPIRED, "request:expired", "the request ended meanwhile");
+      Refusal expired =
+          Refusal.of(Code.EXPIRED, "request:expired", "the request expired during the computation");
       return failed(step, id, waiting, expired, computed.now());
     }
     Optional<Refusal> over = attempts.over(state.ledger(), id.request(), attempt.get());
@@ -269,7 +272,11 @@ throw new IllegalStateException("no handler for " + input.getClass().getName());
     } else if (computed.outcome() instanceof Job.ProofMade made) {
       step = step.act(new Proved(id.request(), id.attempt(), made.proof()));
       answer = Replies.proved(id.request(), attempt.get(), made.proof());
-    } else if (computed.outcome() instanceof Job.PartialMade made) { answer = Replies.partiallySigned(id.request(), attempt.get(), made); } else {throw new IllegalStateException("no handler for " + computed.outcome().getClass().getName());}
+    } else if (computed.outcome() instanceof Job.PartialMade made) {
+      answer = Replies.partiallySigned(id.request(), attempt.get(), made);
+    } else {
+      throw new IllegalStateException("no handler for " + computed.outcome().getClass().getName());
+    }
     for (String to : waiting) {
       step = step.send(to, answer);
     }

@@ -92,7 +92,7 @@ public final class HopCheck {
               + position
               + " has "
               + told.y().length()
-              + " octets, need "
+              + " bytes, need "
               + record.modulusOctets());
     }
     Optional<ProofOfCorrectness> proof =

@@ -35,25 +35,27 @@ public final class OperatorMessages {
       LockedOut out = locked.lockOut();
       return new Effect.Note(
           true,
-          "ALARM: %s is locked out for %d s, for the %d. time: what it sends fails again and again"
+          "ALARM: %s is locked out for %d s, lock-out number %d: its messages failed too many checks"
               .formatted(out.sender(), out.leftMillis() / 1000, out.times()));
     }
     if (record instanceof DeviceEvent.RecordTaken taken) {
       return new Effect.Note(
-          false, "record " + taken.sequence() + " of the ring comes into force: " + taken.hash());
+          false, "record " + taken.sequence() + " of the ring takes effect: " + taken.hash());
     }
     if (record instanceof Omitted omitted) {
       return new Effect.Note(true, "more refusals and dropped messages: " + omitted.counts());
     }
-    if (record instanceof Started started) {return new Effect.Note(
-        false,
-        "shares of "
-            + started.keys()
-            + " in engine "
-            + started.engine()
-            + (started.eraseGuarantee() ? "" : ", no erase guarantee"));
-}
-throw new IllegalStateException("no handler for " + record.getClass().getName());}
+    if (record instanceof Started started) {
+      return new Effect.Note(
+          false,
+          "shares of "
+              + started.keys()
+              + " in engine "
+              + started.engine()
+              + (started.eraseGuarantee() ? "" : ", no erase guarantee"));
+    }
+    throw new IllegalStateException("no handler for " + record.getClass().getName());
+  }
 
   private static String what(Act act) {
     if (act instanceof Voted voted) {
@@ -65,9 +67,13 @@ throw new IllegalStateException("no handler for " + record.getClass().getName())
     if (act instanceof HopStarted started) {
       return "begins hop " + started.position();
     }
-    if (act instanceof DeviceEvent.HopAnswered) { return "releases its hop"; }
-if (act instanceof DeviceEvent.Proved) { return "releases its proof"; }
-throw new IllegalStateException("no handler for " + act.getClass().getName());
+    if (act instanceof DeviceEvent.HopAnswered) {
+      return "releases its hop";
+    }
+    if (act instanceof DeviceEvent.Proved) {
+      return "releases its proof";
+    }
+    throw new IllegalStateException("no handler for " + act.getClass().getName());
   }
 
   private static String refused(Refused refused) {

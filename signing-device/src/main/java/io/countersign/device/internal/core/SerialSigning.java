@@ -111,7 +111,7 @@ final class SerialSigning {
       throw new RefusalException(
           Code.BAD_REQUEST,
           "prove:released",
-          "this device did not give the attempt's hop before the last");
+          "this device did not compute the next-to-last hop of the attempt");
     }
     requirePlace(known.attempt(), new Attempt.Place(position, HopCheck.digest(prove.earlier())));
     Job job =
@@ -140,7 +140,7 @@ final class SerialSigning {
       throw new RefusalException(
           Code.ATTEMPT_USED,
           "hop:lost",
-          "the last hop of the attempt was begun and has no answer: plan a new attempt");
+          "the last hop of the attempt was started but its result is lost: plan a new attempt");
     }
     HopStarted act =
         new HopStarted(

@@ -63,7 +63,7 @@ public final class GuardGate implements Gate {
         : Refusal.of(
             Refusal.Code.NOT_READY,
             "guard:satellites",
-            device + " is disarmed: too few of its satellites say that it may go on");
+            device + " is disarmed: too few of its satellites permit it to sign");
   }
 
   @Override

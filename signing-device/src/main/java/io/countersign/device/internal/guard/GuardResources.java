@@ -26,7 +26,7 @@ public final class GuardResources implements Closeable {
       try {
         one.close();
       } catch (IOException e) {
-        log.warn("a port of the guard was not closed", e);
+        log.warn("a resource of the guard could not be closed", e);
       }
     }
   }

@@ -122,7 +122,7 @@ public final class MarkWriter implements Closeable {
 
   private void failed(String why) {
     if (saved) {
-      log.error("{} acts no more: its mark cannot be saved: {}", device, why);
+      log.error("{} stops signing: its guard state (mark) cannot be saved: {}", device, why);
     }
     saved = false;
   }

@@ -91,7 +91,7 @@ final class SatelliteQuorum {
     if (question == null || !counts(question.sent(), now)) {
       throw new BeatRefused(
           "satellite:nonce",
-          answer.satellite() + " answers what was not asked, was answered, or too long ago");
+          answer.satellite() + " answered a query that is unknown, already answered or expired");
     }
     if (!question.satellite().equals(answer.satellite())) {
       throw new BeatRefused(

@@ -90,8 +90,10 @@ public record Attempt(
     if (act instanceof DeviceEvent.Proved proved) {
       return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
     }
-    if (act instanceof DeviceEvent.Voted) { return this; }
-throw new IllegalStateException("no handler for " + act.getClass().getName());
+    if (act instanceof DeviceEvent.Voted) {
+      return this;
+    }
+    throw new IllegalStateException("no handler for " + act.getClass().getName());
   }
 
   public Plan plan() {

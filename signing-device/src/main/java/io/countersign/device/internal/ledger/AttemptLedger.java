@@ -263,7 +263,7 @@ public final class AttemptLedger {
       throw new RefusalException(
           Code.ATTEMPT_USED,
           "attempt:retired",
-          "attempt " + number + " was given up: plan a new one");
+          "attempt " + number + " was retired: plan a new attempt");
     }
     return known;
   }

@@ -44,7 +44,7 @@ public record ConfigCommitment(
       return;
     }
     if (record < sequence) {
-      throw other("has bound itself to record number " + sequence + " of the ring already");
+      throw other("has committed to record number " + sequence + " of the ring already");
     }
     if (!digest.equals(dochash) && (given || now.getEpochSecond() <= until)) {
       throw other(

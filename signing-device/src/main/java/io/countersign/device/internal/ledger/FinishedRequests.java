@@ -114,7 +114,8 @@ public final class FinishedRequests {
    */
   public FinishedRequests with(Octets piece) {
     if (piece.length() == 0 || piece.length() % (2 * Long.BYTES) != 0) {
-      throw new IllegalArgumentException(piece.length() + " octets are no finished requests");
+      throw new IllegalArgumentException(
+          piece.length() + " bytes are not a valid list of finished requests");
     }
     long[] run = new long[piece.length() / Long.BYTES];
     ByteBuffer.wrap(piece.toByteArray()).asLongBuffer().get(run);

@@ -56,7 +56,7 @@ public final class LedgerCapacity {
           "request:expired",
           "this device has forgotten requests that were valid until "
               + Instant.ofEpochSecond(ledger.forgottenUntil())
-              + " and takes no new one that ends before");
+              + " and accepts no new one that expires earlier");
     }
     AttemptLedger withRoom = open.map(known -> withinRequest(ledger, known, now)).orElse(ledger);
     if (ringRecord > 0) {
@@ -103,7 +103,7 @@ public final class LedgerCapacity {
               "quota:attempts",
               "this device voted for "
                   + own
-                  + " attempts of the request, its limit; votes that nothing came of make room "
+                  + " attempts of the request, its limit; unused votes are freed "
                   + "after "
                   + IDLE.toMinutes()
                   + " minutes"));

@@ -81,16 +81,18 @@ public final class EventWriter {
     if (record instanceof Omitted omitted) {
       return LogEntry.of(OMITTED, new HashMap<>(Map.of("counts", counts(omitted))));
     }
-    if (record instanceof Started started) {return LogEntry.of(
-        STARTED,
-        Map.of(
-            "engine", started.engine(),
-            "eraseGuarantee", started.eraseGuarantee(),
-            "keys", started.keys(),
-            "problems", started.problems(),
-            "ring", started.ring().hex()));
-}
-throw new IllegalStateException("no handler for " + record.getClass().getName());}
+    if (record instanceof Started started) {
+      return LogEntry.of(
+          STARTED,
+          Map.of(
+              "engine", started.engine(),
+              "eraseGuarantee", started.eraseGuarantee(),
+              "keys", started.keys(),
+              "problems", started.problems(),
+              "ring", started.ring().hex()));
+    }
+    throw new IllegalStateException("no handler for " + record.getClass().getName());
+  }
 
   private static LogEntry actEntry(Act act) {
     Map<String, Object> body = new HashMap<>();
@@ -115,7 +117,12 @@ throw new IllegalStateException("no handler for " + record.getClass().getName())
       body.put("y", answered.hop().y().hex());
       body.put("proof", answered.hop().proof().hex());
       body.put("signature", answered.hop().signature().hex());
-    } else if (act instanceof Proved proved) { kind = PROOF; body.put("proof", proved.proof().hex()); } else {throw new IllegalStateException("no handler for " + act.getClass().getName());}
+    } else if (act instanceof Proved proved) {
+      kind = PROOF;
+      body.put("proof", proved.proof().hex());
+    } else {
+      throw new IllegalStateException("no handler for " + act.getClass().getName());
+    }
     return LogEntry.of(kind, act.request().hex(), body);
   }
 

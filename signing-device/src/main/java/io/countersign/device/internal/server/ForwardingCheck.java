@@ -113,7 +113,7 @@ public final class ForwardingCheck {
       return Optional.empty();
     }
     String reason =
-        "has recorded %d messages of %s, its limit is that and %d a second"
+        "has reached its limit of %d messages from %s in a burst, then %d a second"
             .formatted(BURST, next.from(), PER_SECOND);
     Duration least = setup.limits().retryAfter();
     return Optional.of(busy(reason, timeUntilToken.compareTo(least) < 0 ? least : timeUntilToken));
