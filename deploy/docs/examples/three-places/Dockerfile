@@ -1,4 +1,4 @@
-# The same image where a registry of base images is at hand; deploy/src/dist/image.sh needs none.
+# A node image built from a registry's base image. deploy/src/dist/image.sh builds one without a registry.
 #   mvn -Pdist -DskipTests package && docker build -f deploy/docs/examples/three-places/Dockerfile deploy/target
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jre-headless libssl3 && rm -rf /var/lib/apt/lists/* \
