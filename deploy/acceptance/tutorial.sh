@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# Runs the commands of docs/tutorial.md and compares their output with the page. CS may name another launcher, such as the tarball's.
+#
+# In a "console" block, a line that starts with "$ " is a command, and each line after it must occur in that command's output.
+# There "..." stands for any text, and ids, times and durations may differ. A command must exit with 0, unless "echo $?" follows it.
+# shellcheck source=lib.sh
+. "$(dirname "$0")/lib.sh"
+
+countersign=$(realpath "${CS:-$countersign}")
+PATH="$(dirname "$countersign"):$PATH"
+unset COUNTERSIGN_RING
+mkdir "$work/tutorial"
+mapfile -t lines < <(awk '/^```/ { inside = ($0 == "```console"); next } inside' "$root/deploy/docs/tutorial.md")
+cd "$work/tutorial"
+
+normalize() {
+  sed -E 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g; s/[0-9a-f]{16,}/ID/g; s/[0-9][0-9.]* ?m?s\b/DURATION/g; s/[[:space:]]+/ /g; s/^ //; s/ $//'
+}
+
+# printed LINE: succeeds if a line of the last command's output matches.
+printed() {
+  local pattern
+  pattern=$(normalize <<<"$1" | sed -E 's/[][\.^$*+?(){}|]/\\&/g; s/ ?(\\\.){3} ?/.*/g')
+  normalize <"$work/output" | has_line -xE -- "$pattern"
+}
+
+status=0 commands=0 command=
+for index in "${!lines[@]}"; do
+  line=${lines[index]}
+  if [ "$line" = '$ echo $?' ]; then
+    echo "$status" >"$work/output"
+  elif [[ $line == '$ '* ]]; then
+    command=${line#'$ '} status=0 commands=$((commands + 1))
+    say "$command"
+    eval "$command" >"$work/output" 2>&1 </dev/null || status=$?
+    [ -z "${VERBOSE:-}" ] || cat "$work/output"
+    next=$(printf '%s\n' "${lines[@]:index+1}" | awk '/^\$ / && !seen++')
+    [ "$status" -eq 0 ] || [ "$next" = '$ echo $?' ] || fail "exit $status: $(cat "$work/output")"
+  elif [ -n "$line" ] && [ "$line" != ... ]; then
+    printed "$line" || fail "'$command' did not print '$line', but: $(cat "$work/output")"
+  fi
+done
+[ "$commands" -gt 0 ] || fail "the tutorial has no commands"
+say "all $commands commands of the tutorial printed what it shows"
