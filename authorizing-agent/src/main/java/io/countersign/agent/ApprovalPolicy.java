@@ -28,7 +28,7 @@ public interface ApprovalPolicy {
   /**
    * A request whose signature, validity period, key, purpose and content the node has verified.
    *
-   * @param ring the configuration against which it was verified
+   * @param ring the snapshot of the configuration against which it was verified
    * @param agent the approver who is asked
    * @param content the document; empty if the request carries only a digest
    * @param now the node's time of the check

@@ -23,12 +23,12 @@ final class RequestCheck {
   private final Ring.Party device;
 
   /**
-   * Creates the checks for one agent.
+   * Creates the checks for one step of one agent. They all read the same snapshot of the ring.
    *
    * @throws IllegalArgumentException if the ring does not list the agent
    */
-  RequestCheck(Ring ring, String agent) {
-    this.ring = ring;
+  RequestCheck(Ring current, String agent) {
+    this.ring = current.snapshot();
     this.agent =
         ring.agent(agent)
             .orElseThrow(
@@ -56,17 +56,16 @@ final class RequestCheck {
         ask.device().equals(device.name()),
         "ask:device",
         agent.name() + " is registered at " + device.name() + ", not at the device asked for");
-    Ring.Agent listed = listed();
-    check(!ring.revokes(listed), "agent:revoked", agent.name() + " is revoked");
+    check(!ring.revokes(agent), "agent:revoked", agent.name() + " is revoked");
     check(!ring.revokes(device.name()), "ask:device", device.name() + " is revoked");
     check(
-        now.getEpochSecond() <= listed.notAfter()
+        now.getEpochSecond() <= agent.notAfter()
             || Renewal.isDeclared(SignedRequest.again(ask.signedRequest())),
         "agent:expired",
         "the card of "
             + agent.name()
             + " expired at "
-            + Instant.ofEpochSecond(listed.notAfter())
+            + Instant.ofEpochSecond(agent.notAfter())
             + ": run 'countersign admin renew --all'");
   }
 
@@ -107,7 +106,7 @@ final class RequestCheck {
     SignedRequest signed = verified.signed();
     SigningRequest request = signed.request();
     long issued = verified.now().getEpochSecond();
-    long expires = Math.min(request.notAfter(), Renewal.cardEnd(listed(), request));
+    long expires = Math.min(request.notAfter(), Renewal.cardEnd(agent, request));
     check(expires > issued, "request:expired", "valid for less than a second more");
     return new Approval(
         Approval.VERSION,
@@ -120,11 +119,6 @@ final class RequestCheck {
         agent.name(),
         issued,
         expires);
-  }
-
-  /** Returns the agent's entry in the configuration record. */
-  private Ring.Agent listed() {
-    return ring.agent(agent.name()).orElseThrow();
   }
 
   private Ring.KeySet key(SigningRequest request) {
@@ -144,7 +138,7 @@ final class RequestCheck {
         "request:device",
         device.name() + " holds no share of key " + key.name());
     check(
-        listed().keys().contains(key.name()),
+        agent.keys().contains(key.name()),
         "agent:key",
         agent.name() + " may not approve for key " + key.name());
     boolean allowed =

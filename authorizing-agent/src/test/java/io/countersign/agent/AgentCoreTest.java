@@ -263,6 +263,25 @@ class AgentCoreTest {
   }
 
   @Test
+  void aStepReadsOneSnapshotOfTheRingAndTheNextStepSeesTheNewRecord() {
+    Ring ring = RING.freshRing();
+    List<Long> seen = new ArrayList<>();
+    AgentCore changing =
+        core(
+            ring,
+            verified -> {
+              RING.take(ring, RingChange.of(ring).deleteKey(TestRing.MAIN));
+              seen.add(verified.ring().sequence());
+              return new ApprovalPolicy.Defer();
+            });
+    Input input = new Input.Asked(COORDINATOR, ask(Asking.request(1)), NOW);
+
+    assertThat(changing.step(memory, input).effects()).isEmpty();
+    assertThat(seen).containsExactly(ring.sequence() - 1);
+    assertThat(refused(changing.step(memory, input).effects()).check()).isEqualTo("request:key");
+  }
+
+  @Test
   void approvesADigestWhoseSizeIsUnknown() {
     Draft digest = new Draft();
     digest.form = "digest";
@@ -324,7 +343,10 @@ class AgentCoreTest {
     assertThat(refused(expired, request).check()).isEqualTo("agent:expired");
   }
 
-  /** The card signs nothing for a key that the agent is not registered for, whoever asks. */
+  /**
+   * The card signs nothing for a key that the agent is not registered for, regardless of the
+   * sender.
+   */
   @Test
   void approvesNothingForAKeyThatTheAgentMayNotUse() {
     RingForge forge = new RingForge(Asking.RING);
@@ -356,7 +378,7 @@ class AgentCoreTest {
     assertThat(memory).isEqualTo(AgentMemory.of(Map.of()));
   }
 
-  private static AgentCore core(Ring ring, AgentPolicy policy) {
+  private static AgentCore core(Ring ring, ApprovalPolicy policy) {
     return new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, LIMITS);
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CardTest {
   private static final KeyPair PAIR = RsaKeys.generate(2048);
   private static final char[] PIN = "correct horse".toCharArray();
-  private static final byte[] OCTETS = "octets".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] MESSAGE = "message".getBytes(StandardCharsets.US_ASCII);
 
   private final Path folder;
 
@@ -33,8 +33,8 @@ class CardTest {
     try (Card card = made("legal-1")) {
       Signature verifier = Signature.getInstance("SHA256withRSA");
       verifier.initVerify(PAIR.getPublic());
-      verifier.update(OCTETS);
-      assertThat(verifier.verify(card.sign(OCTETS))).isTrue();
+      verifier.update(MESSAGE);
+      assertThat(verifier.verify(card.sign(MESSAGE))).isTrue();
       assertThat(card.publicKey()).isEqualTo(PAIR.getPublic());
       assertThat(card.serial()).matches("[0-9a-f]{32}");
     }
@@ -99,7 +99,7 @@ class CardTest {
       Files.write(file, altered);
       int offset = at;
       assertThatThrownBy(() -> Card.open(file, "legal-1", PIN))
-          .as("octet " + offset)
+          .as("byte " + offset)
           .isInstanceOf(CardException.class);
     }
   }
@@ -124,7 +124,7 @@ class CardTest {
     Card card = made("legal-1");
     assertThat(card).hasToString("Card[legal-1]");
     card.close();
-    assertThatThrownBy(() -> card.sign(OCTETS))
+    assertThatThrownBy(() -> card.sign(MESSAGE))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("closed");
   }

@@ -70,11 +70,11 @@ class OwnHandTest {
     SignedRequest request = Asking.request(1);
 
     try (Card card = Card.open(file, AGENT, PIN)) {
-      OwnHand his = new OwnHand(ring, card, () -> NOW);
+      OwnHand person = new OwnHand(ring, card, () -> NOW);
       EvidenceException refused =
           catchThrowableOfType(
               EvidenceException.class,
-              () -> his.approve(request.id(), request.jws().text(), Octets.of(DOCUMENT)));
+              () -> person.approve(request.id(), request.jws().text(), Octets.of(DOCUMENT)));
       assertThat(refused).hasMessageContaining("was deleted");
     }
   }
