@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether a request may be accepted: everything that the coordinator can know before it asks
- * anybody. The devices check it all again (I2).
+ * Admission checks for a new request: everything that the coordinator can verify before it contacts
+ * an approver or device. The devices repeat all of these checks (I2).
  */
 public final class Admission {
   private Admission() {}
 
   /**
-   * Reads a request that a client sent.
+   * Parses and verifies a request from a client.
    *
    * @return the request, verified
    * @throws EvidenceException with the name of the failed check: {@code jws}, {@code request},
@@ -41,16 +41,19 @@ public final class Admission {
     request.requireValidAt(now);
     ResolvedRequest.admitted(request, content, ring);
     if (SigningRule.isRingRecord(request.request()) && content.isPresent()) {
-      AdminDocument.read(request.request(), content.get().toByteArray(), ring); // I3
+      AdminDocument.read(
+          request.request(),
+          content.get().toByteArray(),
+          ring); // Must be the next configuration record (I3).
     }
     ExpiryCheck.check(request.request(), content, ring, now);
     return request;
   }
 
   /**
-   * Reads approvals that came with a request: its people agreed before it was handed in (M6).
+   * Verifies the approvals that were collected in advance and submitted with a request.
    *
-   * @param texts compact JWS, of different agents
+   * @param texts compact JWS, each from a different agent
    * @throws EvidenceException as {@link SignedApproval#verified}; {@code approval:twice}, {@code
    *     approval:clock}
    */
@@ -72,7 +75,10 @@ public final class Admission {
     return List.copyOf(byAgent.values());
   }
 
-  /** The id of what a client sent, verified or not: what a record of its refusal is about. */
+  /**
+   * Returns the id of a request without verifying it, so that its rejection can be logged under
+   * that id. Empty if the text does not parse.
+   */
   public static Optional<Octets> idOf(String text) {
     try {
       Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);

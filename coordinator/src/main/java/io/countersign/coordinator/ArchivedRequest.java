@@ -14,14 +14,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A request in a journal's file that no coordinator has open: an archive, or a copy (M18). */
+/**
+ * Offline reader of requests in a journal file that no coordinator has open, such as an archive or
+ * a copy.
+ */
 public final class ArchivedRequest {
   private ArchivedRequest() {}
 
   /**
-   * The ids of the requests in a file that start with a prefix of lower-case hex digits.
+   * Returns the ids of the requests in a file that start with a prefix of lower-case hex digits.
    *
-   * @throws IOException if the file is no journal, damaged or cannot be read
+   * @throws IOException if the file is not a journal, is damaged or cannot be read
    */
   public static List<String> ids(Path journal, String prefix) throws IOException {
     return JournalArchive.persistenceIds(journal, RequestDirectory.PREFIX + prefix).stream()
@@ -30,12 +33,12 @@ public final class ArchivedRequest {
   }
 
   /**
-   * How it came to be signed. Nothing is checked here.
+   * Builds the evidence file of a signed request, without verifying it.
    *
-   * @param ring with all its records in force
-   * @param records has them, number 0 included
-   * @return empty if it is not there, or was not signed
-   * @throws IOException if the file is no journal, damaged or cannot be read
+   * @param ring the ring with all its configuration records applied
+   * @param records source of those records, including record 0
+   * @return empty if the request is absent or was not signed
+   * @throws IOException if the file is not a journal, is damaged or cannot be read
    */
   public static Optional<EvidenceFile> evidence(
       Path journal, Octets id, Ring ring, RecordTaker.Keeper records) throws IOException {

@@ -46,16 +46,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The guardian of a coordinator: one actor per request ({@link RequestActors}), all unfinished ones
- * resumed when it begins to serve (I6), a {@link SecureChannel} for what crosses the network, a
- * {@link HealthMonitor} for who is there, a {@link AuditWriter} for what was refused. If its log
- * cannot be written, nothing that waited for a record is done, nor anything else until it can: see
+ * The guardian (top-level) actor of a coordinator. It runs one actor per request ({@link
+ * RequestActors}) and resumes the unfinished ones when it starts to serve (I6). Its other children
+ * are {@link SecureChannel} for network traffic, {@link HealthMonitor}, {@link ConfigDistributor},
+ * {@link AuditWriter} and {@link TokenStore}.
+ *
+ * <p>If the audit log cannot be written, pending actions are dropped and the coordinator halts: see
  * {@link HaltedCoordinator} (I7).
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
 
-  /** What the guardian reads. */
+  /** Marker for all messages that the guardian receives. */
   sealed interface Message permits CoordinatorCommand, InternalMessage {}
 
   private final TimerScheduler<Message> timers;
@@ -115,7 +117,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
                         setup, ownLog, monotonicClock, board, channel, fromMonitor))
                 .onFailure(SupervisorStrategy.restart()),
             "liveness");
-    // A request waits for one record at a time, so that a slow disk never finds this queue full.
+    // A request has at most one write pending, so even a slow disk cannot fill this queue.
     CoordinatorLimits limits = setup.limits();
     int most =
         limits.openRequests()
@@ -146,7 +148,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             combining,
             log,
             attempts,
-            // What is approved is signed before people are asked for more of the same.
+            // Sign approved requests before asking for more approvals for the same requester.
             new FairLimiter(
                 limits.copiesBytes(), claim -> !attempts.isBehind(claim, limits.attemptsAtOnce())),
             channel,
@@ -171,14 +173,14 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     }
   }
 
-  /** A coordinator that resumes every unfinished request that the journal holds. */
+  /** Creates a coordinator that resumes every unfinished request in the journal. */
   public static Behavior<CoordinatorCommand> create(CoordinatorSetup setup) {
     return Behaviors.<Message>setup(
             context -> Behaviors.withTimers(timers -> new Coordinator(context, timers, setup)))
         .narrow();
   }
 
-  /** An address for {@link SealedEnvelope}s that belong to a coordinator. */
+  /** Creates an actor that forwards incoming {@link SealedEnvelope}s to a coordinator. */
   public static Behavior<SealedEnvelope> mailbox(ActorRef<CoordinatorCommand> coordinator) {
     return Behaviors.receiveMessage(
         envelope -> {
@@ -324,13 +326,13 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     return Behaviors.same();
   }
 
-  /** How the ring is, with the requests of one requester. */
+  /** Returns the ring's status together with one requester's requests. */
   private StatusView status(String requester) {
     return statusViews.of(
         board.latest(), index.open(), index.views(requester, StatusViews.REQUESTS_MAX));
   }
 
-  /** Ends what acts; it knows the ring's health still. */
+  /** Stops all children except the two that keep track of the ring's health. */
   private void stopActing() {
     Set<String> kept = Set.of(channel.path().name(), monitor.path().name());
     for (ActorRef<Void> child : getContext().getChildren()) {

@@ -12,30 +12,30 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What may be said to a {@link Coordinator} from outside. Never crosses a process. */
+/** The public protocol of a {@link Coordinator}. These messages never leave the process. */
 public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /**
-   * This coordinator answers for its ring from now on, and resumes what another left. One without
-   * standbys does so from its start.
+   * Makes this coordinator the active one and resumes the requests that its predecessor left. A
+   * coordinator without standbys serves from the start.
    *
-   * @param directory which requests the journal holds
+   * @param directory lists the requests in the journal
    */
   record Serve(RequestDirectory directory) implements CoordinatorCommand {}
 
   /**
-   * A coordinator that stands by reads requests that ended: so it can show them, and has done
-   * before what it will do in a hurry.
+   * Has a standby load ended requests, so that it can list them and its recovery code is warmed up
+   * before a takeover.
    */
   record Remember(RequestDirectory directory) implements CoordinatorCommand {}
 
-  /** An envelope that arrived for this coordinator, unopened. */
+  /** A sealed envelope that arrived for this coordinator. */
   record FromNetwork(SealedEnvelope envelope) implements CoordinatorCommand {}
 
   /**
-   * A request whose signature, client and content were checked.
+   * Submits a request whose signature, client and content were already checked.
    *
-   * @param content the document, where the request's form is {@code content}
+   * @param content the document, if the request's form is {@code content}
    */
   record Submit(
       SignedRequest request,
@@ -47,34 +47,35 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
       approvals = List.copyOf(approvals);
     }
 
-    /** One that nobody has approved yet. */
+    /** Submits a request without enclosed approvals. */
     public Submit(SignedRequest request, @Nullable Octets content, ActorRef<Reply> replyTo) {
       this(request, content, List.of(), replyTo);
     }
   }
 
   /**
-   * Asks for a request.
+   * Looks up a request for its requester.
    *
-   * @param requester who asks; another's request is not found
-   * @param waitFor how long to wait for its end; zero for what is known now
+   * @param requester the caller; another requester's request yields {@link NotFound}
+   * @param waitFor how long to wait for the request to end; zero for its current state
    */
   record Show(Octets id, String requester, Duration waitFor, ActorRef<Reply> replyTo)
       implements CoordinatorCommand {}
 
   /**
-   * An agent asks for a request; one that no device of his could sign is not found.
+   * Looks up a request for an approver. Yields {@link NotFound} unless they may approve for its
+   * key.
    *
-   * @param agent who asks, known by his card
-   * @param waitFor how long to wait for its end; zero for what is known now
+   * @param agent the caller, authenticated by their card
+   * @param waitFor how long to wait for the request to end; zero for its current state
    */
   record ShowToAgent(Octets id, String agent, Duration waitFor, ActorRef<Reply> replyTo)
       implements CoordinatorCommand {}
 
   /**
-   * A requester does not want his request any more. What has ended stays as it is.
+   * Cancels an open request. A request that has ended is unchanged.
    *
-   * @param requester who asks; another's request is not found
+   * @param requester the caller; another requester's request yields {@link NotFound}
    */
   record Cancel(Octets id, String requester, ActorRef<Reply> replyTo)
       implements CoordinatorCommand {}
@@ -96,21 +97,21 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
     }
   }
 
-  /** Asks which version of the ring's records each node reads; unknown nodes are left out. */
+  /** Asks which configuration record format each node can read. Unknown nodes are omitted. */
   record GetFormatVersions(ActorRef<Map<String, Integer>> replyTo) implements CoordinatorCommand {}
 
-  /** Asks what this life of the coordinator counted. */
+  /** Asks for the metrics counted since this coordinator started. */
   record GetTally(ActorRef<CountsView> replyTo) implements CoordinatorCommand {}
 
-  /** An agent asks for the requests that his device could sign, newest first. */
+  /** Asks for the requests that an approver may decide on, newest first. */
   record ListForAgent(String agent, ActorRef<RequestList> replyTo) implements CoordinatorCommand {}
 
   /**
-   * An agent decides himself.
+   * An approver's own decision on a request.
    *
-   * @param agent who he is, known by his card
+   * @param agent the caller, authenticated by their card
    * @param type {@code typ} of the evidence: an approval or a dissent
-   * @param evidence compact JWS; nothing of it was checked
+   * @param evidence compact JWS, not yet verified
    */
   record Decide(Octets id, String agent, String type, String evidence, ActorRef<Reply> replyTo)
       implements CoordinatorCommand {}
@@ -119,23 +120,24 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   record ListRequests(String requester, ActorRef<RequestList> replyTo)
       implements CoordinatorCommand {}
 
-  /** Asks how the ring is. */
+  /** Asks for the status of the ring. */
   record GetStatus(String requester, ActorRef<StatusView> replyTo) implements CoordinatorCommand {}
 
   /**
-   * A client was refused before he reached this far: to be recorded, and changes nothing else (I8).
+   * Reports that a client was rejected before reaching the coordinator. It is logged and changes
+   * nothing else (I8).
    *
-   * @param check which check failed
-   * @param requester by his certificate, or {@code unknown}
-   * @param request id of what he sent, if it has one
+   * @param check the failed check
+   * @param requester the name from the client's certificate, or {@code unknown}
+   * @param request id of the rejected request, if it has one
    */
   record Refused(String check, String requester, Optional<Octets> request, String detail)
       implements CoordinatorCommand {}
 
   /**
-   * Brings the ring's next record.
+   * Offers the ring's next configuration record.
    *
-   * @param record compact JWS; nothing of it was checked
+   * @param record compact JWS, not yet verified
    */
   record TakeRecord(String record, ActorRef<RecordReply> replyTo) implements CoordinatorCommand {}
 
@@ -143,23 +145,23 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   sealed interface RecordReply {}
 
   /**
-   * The record is in force here, and is told to all nodes.
+   * The configuration record is active here and has been sent to all nodes.
    *
    * @param hash SHA-256 of its payload
    */
   record RecordTaken(long sequence, Octets hash) implements RecordReply {}
 
-  /** It is not the next record, or a decision does not count; nothing changed. */
+  /** The configuration record, decision or token change was rejected. Nothing changed. */
   record NotTaken(EvidenceException why) implements Reply, RecordReply, TokenReply {}
 
-  /** Asks for access tokens, or about them. */
+  /** Creates, revokes or looks up access tokens. */
   record AskTokens(TokenQuestion question, ActorRef<TokenReply> replyTo)
       implements CoordinatorCommand {}
 
   /** Answers {@link AskTokens}. */
   sealed interface TokenReply {}
 
-  /** The tokens that were meant; none if there is none. */
+  /** The matching tokens; empty if there are none. */
   record TokenList(List<TokenView> tokens) implements TokenReply {
     /** Copies the list. */
     public TokenList {
@@ -174,7 +176,7 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
   record Accepted(RequestView view) implements Reply {}
 
   /**
-   * The request as it is.
+   * The current state of a request.
    *
    * @param signature present exactly when the state is {@code signed}
    * @param request as its requester signed it
@@ -187,15 +189,15 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
       Optional<Octets> content)
       implements Reply {}
 
-  /** No such request of this requester. */
+  /** The request does not exist, or the caller may not see it. */
   record NotFound(Octets id) implements Reply {}
 
-  /** Too much is open. */
+  /** The coordinator is at one of its limits. The caller should retry later. */
   record Busy(String detail, Duration retryAfter) implements Reply, RecordReply, TokenReply {}
 
   /**
-   * The request could not be stored or recorded, and is not accepted; sending it again is safe
-   * (I7).
+   * The journal or audit log could not be written, so the request is not accepted (I7). Sending it
+   * again is safe.
    */
   record Unwritable(String detail, Duration retryAfter) implements Reply, RecordReply, TokenReply {}
 

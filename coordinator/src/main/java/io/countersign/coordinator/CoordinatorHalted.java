@@ -1,18 +1,18 @@
 package io.countersign.coordinator;
 
 /**
- * The coordinator ends because its log could not be written (I7); its next life begins with what
- * log and journal say. Fails {@link Coordinator}; who watches it ends the process.
+ * Fails the {@link Coordinator} actor after its audit log could not be written (I7). The actor's
+ * watcher ends the process, and the next incarnation recovers from the audit log and the journal.
  */
 public final class CoordinatorHalted extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Its log can be written again. */
+  /** Signals that the audit log is writable again, so a restart will succeed. */
   CoordinatorHalted() {
     super("the coordinator begins anew: its log can be written again");
   }
 
-  /** Waiting does not mend its log. */
+  /** Signals a failure of the audit log that the coordinator does not wait out. */
   CoordinatorHalted(Throwable cause) {
     super("the coordinator's log cannot be written, so it stops: " + cause.getMessage(), cause);
   }

@@ -3,30 +3,30 @@ package io.countersign.coordinator;
 import java.time.Duration;
 
 /**
- * Every bound and deadline of a coordinator. {@link #defaults()} are what node.conf gets when it
- * says nothing.
+ * The limits and deadlines of a coordinator. {@link #defaults()} apply where node.conf sets
+ * nothing.
  *
  * @param voteDeadline a signer that has not voted by then is unresponsive
  * @param partialDeadline a signer that has not given its partial signature or proof by then is
  *     unresponsive
  * @param hopDeadline a signer that has not given its hop by then is unresponsive
- * @param probeInterval how often devices and agents' nodes are asked how they are
+ * @param probeInterval how often devices and agents' nodes are probed
  * @param reachableFor a party that answered within this time is reachable
  * @param askAgainMin first pause before an agent is asked again
  * @param askAgainMax longest pause before an agent is asked again
  * @param retryMin first pause before a device that failed is used again
  * @param retryMax longest pause before a device that failed is used again, and between attempts
  * @param approvalFlush how long a complete quorum may wait for others before it is stored
- * @param attemptsBeforeLongPauses failed attempts of a request after which the pauses between them
- *     grow beyond retryMax, up to ten minutes; it is never given up
- * @param attemptsAtOnce attempts that run at the same time, over all requests; a serial one and one
- *     of a long document count twice
- * @param openRequests open requests after which new ones are refused
- * @param openContentOctets octets of documents held for open requests
+ * @param attemptsBeforeLongPauses number of failed attempts after which a request's pauses grow
+ *     beyond retryMax, up to ten minutes; the request is never abandoned
+ * @param attemptsAtOnce concurrent attempts over all requests; a serial attempt or one with a long
+ *     document counts twice
+ * @param openRequests most open requests; new ones are refused beyond this
+ * @param openContentOctets most bytes of documents held for open requests
  * @param endedKept ended requests kept in memory for quick answers
  * @param waitersPerRequest clients that may wait for one request at the same time
- * @param recoveries requests read from the journal at the same time at start
- * @param scheduling which requests and devices come first
+ * @param recoveries requests recovered from the journal concurrently at startup
+ * @param scheduling priorities of requests and devices
  */
 public record CoordinatorLimits(
     Duration voteDeadline,
@@ -75,7 +75,7 @@ public record CoordinatorLimits(
     positive("recoveries", recoveries);
   }
 
-  /** What a coordinator uses when nothing is configured. */
+  /** Returns the limits that apply when nothing is configured. */
   public static CoordinatorLimits defaults() {
     return new CoordinatorLimits(
         Duration.ofSeconds(2),
@@ -98,12 +98,12 @@ public record CoordinatorLimits(
         Scheduling.PLAIN);
   }
 
-  /** These limits with another order of requests and devices. */
+  /** Returns a copy with different scheduling preferences. */
   public CoordinatorLimits withScheduling(Scheduling other) {
     return with(voteDeadline, other);
   }
 
-  /** These limits with another vote deadline. */
+  /** Returns a copy with a different vote deadline. */
   public CoordinatorLimits withVoteDeadline(Duration deadline) {
     return with(deadline, scheduling);
   }
@@ -130,7 +130,7 @@ public record CoordinatorLimits(
         order);
   }
 
-  /** Octets of copies of documents that are on their way to agents at the same time. */
+  /** Returns the most bytes of documents that may be in transit to approvers at once. */
   long copiesBytes() {
     return Math.max(1, openContentOctets / COPIES_PART);
   }

@@ -26,14 +26,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A coordinator's log (I7), opened, and what it says of other nodes' logs. What requests are and
- * how far they came is in the journal; this is what others may check. Its kinds of records are in
- * {@code deploy/docs/node-log.md}.
+ * A coordinator's open audit log (I7), with the heads of other nodes' logs that it has witnessed.
+ * Request state lives in the journal; the audit log is the part that others can verify. Its entry
+ * kinds are listed in {@code docs/reference/audit-log.md}.
  *
  * <p>Secrets: the identity key, behind its signer.
  */
 public final class CoordinatorLog implements Closeable {
-  /** Kind of record: a life of this node began. */
+  /** Entry kind: this node started. */
   static final String NODE_STARTED = "node-started";
 
   private final NodeLog log;
@@ -51,11 +51,11 @@ public final class CoordinatorLog implements Closeable {
   }
 
   /**
-   * Opens the log of a coordinator, verifies it, and records that this life began.
+   * Opens and verifies a coordinator's audit log, and appends a {@code node-started} entry.
    *
-   * @param store is closed if that fails
-   * @param name of the coordinator in the ring's record
-   * @param identity signs with the key that the record names
+   * @param store closed if opening fails
+   * @param name the coordinator's name in the configuration record
+   * @param identity signs with the key that the configuration record names
    * @throws io.countersign.protocol.log.LogDamaged if it is missing, altered or another node's
    */
   public static CoordinatorLog open(
@@ -83,12 +83,15 @@ public final class CoordinatorLog implements Closeable {
     return new CoordinatorLog(log, owner, witnessed, unwritable);
   }
 
-  /** Why it could not be recorded that this life began; its coordinator must not act then. */
+  /**
+   * Returns the failure, if the start could not be logged. The coordinator must not act in that
+   * case.
+   */
   public Optional<LogUnwritable> unwritable() {
     return unwritable;
   }
 
-  /** Whether nothing was recorded before this life. */
+  /** Returns true if the log had no entries before this start. */
   public boolean isFirstLife() {
     return !before.any;
   }
@@ -100,22 +103,22 @@ public final class CoordinatorLog implements Closeable {
     return new LogOwner(new NodeIdentity(name, party.serial()), identity, party::verify);
   }
 
-  /** Where it stands. Any thread; never waits for the disk. */
+  /** Returns the current log head. Thread-safe; never waits for the disk. */
   LogHead head() {
     return log.head();
   }
 
-  /** Who says where it stands. */
+  /** Returns a signer of statements about this log's head. */
   HeadSpeaker speaker() {
     return new HeadSpeaker(owner.identity(), owner.signer());
   }
 
-  /** What it held of other nodes' heads when it was opened. */
+  /** Returns the heads of other nodes that the log held when it was opened. */
   HeadWitness heads() {
     return before.heads;
   }
 
-  /** The log itself; one committer writes it. */
+  /** Returns the underlying log, which only one committer may write. */
   NodeLog log() {
     return log;
   }

@@ -9,22 +9,22 @@ import java.time.Clock;
 import java.util.random.RandomGenerator;
 
 /**
- * All that a coordinator is given. It holds no secret but the identity and agreement keys behind
- * its envelopes, which give no authority to sign documents.
+ * The dependencies of a coordinator. The only secrets are the identity and agreement keys for its
+ * envelopes, which give no authority to sign documents.
  *
- * @param name its name in the ring's record
- * @param ring the ring's record
+ * @param name its name in the configuration record
+ * @param ring the ring's configuration
  * @param identity signs the openings of its channels with the coordinator's identity key
- * @param agreement the agreement key of the ring's record; stays its owner's
- * @param outbox where sealed messages leave
+ * @param agreement the agreement key named in the configuration record; the caller keeps ownership
+ * @param outbox sends sealed messages
  * @param clock wall clock
- * @param random names this life's channel
- * @param directory which requests the journal holds
- * @param log its log, which it writes alone from now on and closes at its end
+ * @param random source of this incarnation's channel id
+ * @param directory lists the requests in the journal
+ * @param log its audit log; the coordinator becomes the only writer and closes it when it stops
  * @param limits every bound and deadline
- * @param records where it keeps the ring's records after number 0
- * @param standbys whether others can take its place: then it stands by until {@link
- *     CoordinatorCommand.Serve}, and ends where a single one would wait for its disk
+ * @param records stores the configuration records after record 0
+ * @param standbys true if other coordinators can take over. This one then stands by until {@link
+ *     CoordinatorCommand.Serve}, and stops instead of waiting when its disk fails
  */
 public record CoordinatorSetup(
     String name,

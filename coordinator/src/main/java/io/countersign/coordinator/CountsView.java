@@ -4,22 +4,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a coordinator counted in this life, and what waits in it now.
+ * Metrics of a coordinator: counters since it started, and current queue lengths.
  *
- * @param accepted requests
- * @param ended requests by how they ended
- * @param attempts that were planned
- * @param failedAttempts those of them that came to nothing
- * @param partials partial signatures and hops in signatures that were given out
- * @param refusals of clients and people, by the check that failed
+ * @param accepted accepted requests
+ * @param ended ended requests, by final state
+ * @param attempts planned attempts
+ * @param failedAttempts failed attempts
+ * @param partials partial signatures and hops in released signatures
+ * @param refusals rejections of clients and approvers, by failed check
  * @param culprits devices that gave wrong values
- * @param signedWithin signed requests by {@link #BOUNDS}, each counted once
- * @param signedSeconds from acceptance to signature, of all together
- * @param attemptsWaiting requests that could be signed and wait for their turn
+ * @param signedWithin signed requests per bucket of {@link #BOUNDS}; not cumulative
+ * @param signedSeconds total time from acceptance to signature
+ * @param attemptsWaiting approved requests that wait for an attempt slot
  * @param copiesWaiting requests whose documents wait to be sent to agents
- * @param nodes how fresh is what is known of devices and agents' nodes
- * @param certificates party to when its TLS certificate ends, seconds since 1970
- * @param cards agent to when his card ends, seconds since 1970
+ * @param nodes age of the latest information from each device and agents' node
+ * @param certificates TLS certificate expiry by party, in seconds since 1970
+ * @param cards card expiry by agent, in seconds since 1970
  */
 public record CountsView(
     long accepted,
@@ -36,7 +36,10 @@ public record CountsView(
     List<NodeAges> nodes,
     Map<String, Long> certificates,
     Map<String, Long> cards) {
-  /** Seconds up to which a signed request counts, from its acceptance; the last has no bound. */
+  /**
+   * Upper bounds, in seconds, of the histogram of time from acceptance to signature. One more
+   * bucket is unbounded.
+   */
   public static final List<Double> BOUNDS =
       List.of(0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 600.0, 3600.0, 86400.0);
 
@@ -44,13 +47,13 @@ public record CountsView(
   public record Culprit(String device, String check, long times) {}
 
   /**
-   * How long ago, in milliseconds.
+   * Ages of the latest information from one node, in milliseconds.
    *
    * @param role {@code device} or {@code agents}
-   * @param answer since the node answered last; -1 if it never did
-   * @param logHead since it last said where its log stands; -1 if it never did
-   * @param beats since the guard of a device last heard as many of its sources as it needs; -1 of
-   *     others, and while it is not known
+   * @param answer since its last reply; -1 if it never replied
+   * @param logHead since it last reported its log head; -1 if it never did
+   * @param beats since a device's guard last had heartbeats from enough sources; -1 for other nodes
+   *     or if unknown
    */
   public record NodeAges(String node, String role, long answer, long logHead, long beats) {}
 

@@ -26,16 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the embedded journal holds: of requests that ended only the last are looked into at a
- * coordinator's start, however many there are. Of very many the oldest are left to an archive
- * beside the journal, but for those that are valid still: what was refused, cancelled or signed
- * must not be accepted again. A revoked requester's may always leave, and one requester of several
- * leaves a quarter of the journal to the others. Thread: safe for concurrent use.
+ * The {@link RequestDirectory} of the embedded journal, which also keeps that journal bounded.
+ * Thread-safe.
+ *
+ * <p>Only the most recent ended requests are loaded at startup. When there are very many, the
+ * oldest move to an archive beside the journal. Those still within their validity stay, because a
+ * refused, cancelled or signed request must not be accepted again; a revoked requester's can always
+ * be archived. If there are several requesters, each leaves a quarter of the journal to the others.
  */
 public final class EmbeddedDirectory implements RequestDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedDirectory.class);
 
-  /** How often a full journal is looked through for what may leave it. */
+  /** Minimum interval between archiving scans of a full journal. */
   private static final Duration AGAIN = Duration.ofMinutes(1);
 
   private static final Duration HOUR = Duration.ofHours(1);
@@ -43,7 +45,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
       " ended but valid still: let new ones be valid for less time, revoke a requester who"
           + " floods it, or have PostgreSQL";
 
-  /** Admin requests that are taken in an hour from a requester who has no room in the journal. */
+  /** Admin requests accepted per hour from a requester who has no room in the journal. */
   private static final int ADMIN_PER_HOUR = 60;
 
   private final JournalFile journal;
@@ -54,35 +56,37 @@ public final class EmbeddedDirectory implements RequestDirectory {
   private final AtomicInteger uncounted;
   private final AtomicBoolean archiving = new AtomicBoolean();
 
-  /** When it looked last for what may leave a full journal, in seconds since 1970. */
+  /** Time of the last archiving scan of a full journal, in seconds since 1970. */
   private final AtomicLong looked = new AtomicLong();
 
-  /** By requester, the older ended requests that may not leave; as of the last count. */
+  /** Number of old ended requests that cannot be archived, by requester, as of the last scan. */
   private volatile Map<String, Integer> held = Map.of();
 
   private final Map<String, Integer> adminThisHour = new HashMap<>();
   private Instant hourEnds = Instant.MIN;
 
   /**
-   * How many requests that ended stay in a journal.
+   * Limits on the ended requests in a journal.
    *
-   * @param most with so many the oldest may leave
-   * @param kept so many of the last always stay
-   * @param step they are counted at the first end, and after so many more
-   * @param full with so many no more are taken: each needs some 300 octets of memory, and a start
-   *     reads them all
+   * @param most archiving starts at this many
+   * @param kept this many of the newest always stay
+   * @param step a scan runs after the first request ends, and again after every this many
+   * @param full new requests are refused at this many: each takes about 300 bytes of memory, and
+   *     startup reads them all
    */
   record Bounds(int most, int kept, int step, int full) {
     static final Bounds DEFAULT = new Bounds(50_000, 10_000, 5_000, 400_000);
   }
 
-  /** A directory that knows no ring: no requester has a share of its own or counts as revoked. */
+  /** Creates a directory without a ring, so with no quota per requester and no revocations. */
   public EmbeddedDirectory(JournalFile journal, Clock clock) {
     this(journal, clock, Optional.empty(), Bounds.DEFAULT);
   }
 
   /**
-   * @param ring says who the requesters are, and who is revoked
+   * Creates a directory with a quota per requester.
+   *
+   * @param ring lists the requesters and their revocations
    */
   public EmbeddedDirectory(JournalFile journal, Clock clock, Ring ring) {
     this(journal, clock, Optional.of(ring), Bounds.DEFAULT);
@@ -140,7 +144,10 @@ public final class EmbeddedDirectory implements RequestDirectory {
     return adminThisHour.merge(requester, 1, Integer::sum) <= ADMIN_PER_HOUR;
   }
 
-  /** Some may have expired or been revoked, and none ends while none is taken. */
+  /**
+   * Rescans a full journal. No request ends to trigger a scan, but some may have expired or been
+   * revoked.
+   */
   private void lookAgain() {
     long now = clock.instant().getEpochSecond();
     long last = looked.get();
@@ -201,7 +208,10 @@ public final class EmbeddedDirectory implements RequestDirectory {
     }
   }
 
-  /** The requests that may be archived; empty while there are few. Counts the rest by requester. */
+  /**
+   * Returns the requests that can be archived, or none while there are few. Counts the rest by
+   * requester.
+   */
   private Set<String> over() throws IOException {
     List<String> ended = allEnded();
     Set<String> over = new HashSet<>();
@@ -220,7 +230,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
     return over;
   }
 
-  /** True if it would be refused if it were submitted again. Revocation is permanent. */
+  /** Returns true if resubmitting the request would be refused. Revocation is permanent. */
   private boolean cannotReturn(SigningRequest request) {
     return request.notAfter() < clock.instant().getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS
         || ring.filter(r -> r.revokes(request.requester())).isPresent();

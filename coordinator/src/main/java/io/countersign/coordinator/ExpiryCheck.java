@@ -17,7 +17,8 @@ final class ExpiryCheck {
   private ExpiryCheck() {}
 
   /**
-   * Refuses a request that has to wait for a renewal, and a record that no device would vote for.
+   * Rejects a request that needs a renewal first, and a configuration record that no device would
+   * vote for.
    *
    * @throws EvidenceException {@code request:certificate-expired}, {@code request:cards-expired},
    *     or as {@link ProposedRecord#check}
@@ -39,7 +40,9 @@ final class ExpiryCheck {
     }
   }
 
-  /** Only where expiry is the cause: the request's own view explains every other shortage. */
+  /**
+   * Rejects only if expired cards are the cause. The request's view explains any other shortage.
+   */
   private static void requireCards(Ring.KeySet key, Ring ring, Instant now) {
     if (!hasQuorums(key, ring, agent -> agent.notAfter() >= now.getEpochSecond())
         && hasQuorums(key, ring, agent -> true)) {

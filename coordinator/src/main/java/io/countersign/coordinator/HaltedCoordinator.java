@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A coordinator whose log could not be written (I7): it accepts nothing and carries out nothing. It
- * still knows how the ring is and says so, and why it is halted; it tries its log until that takes
- * a record, and then fails with {@link CoordinatorHalted}, to begin anew with what log and journal
- * say.
+ * The behavior of a coordinator whose audit log cannot be written (I7). It accepts and carries out
+ * nothing, but still reports the ring's status and why it is halted. It retries the log every
+ * second. Once a write succeeds it fails with {@link CoordinatorHalted}, so that it restarts from
+ * the audit log and the journal.
  */
 final class HaltedCoordinator extends AbstractBehavior<Message> {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -45,8 +45,10 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
   private Halt halt;
 
   /**
-   * @param failure of the log
-   * @throws CoordinatorHalted if waiting does not mend it
+   * Enters the halted state.
+   *
+   * @param failure the audit log's failure
+   * @throws CoordinatorHalted if the failure is not one that waiting can fix
    */
   HaltedCoordinator(
       Remains remains,
@@ -128,7 +130,9 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
     return this;
   }
 
-  /** Whoever waited for a record has heard by now that there is none. */
+  /**
+   * Stops the children, which have seen their writes fail by now, and tries the audit log again.
+   */
   private Behavior<Message> onTry() {
     remains.stopActing().run();
     getContext()

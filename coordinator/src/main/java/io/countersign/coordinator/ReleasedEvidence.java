@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a request came to be signed, as far as a coordinator's journal has it.
+ * The part of a signed request's evidence that the journal holds.
  *
- * @param file without the ring's records
- * @param ringRecord number of the last of them that belongs to it
+ * @param file the evidence without configuration records
+ * @param ringRecord sequence number of the last configuration record that it needs
  */
 public record ReleasedEvidence(EvidenceFile file, long ringRecord) {
 
   /**
-   * With the ring's records.
+   * Returns the evidence with the configuration records added.
    *
-   * @param records has them, number 0 included
-   * @throws IllegalStateException if one of them is gone
+   * @param records source of those records, including record 0
+   * @throws IllegalStateException if one of them is missing
    */
   public EvidenceFile complete(RecordTaker.Keeper records) throws IOException {
     List<String> texts = new ArrayList<>();

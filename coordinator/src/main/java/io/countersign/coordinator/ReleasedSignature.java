@@ -8,8 +8,8 @@ import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.util.function.Supplier;
 
 /**
- * A signature that may leave the coordinator. There is no way to get an instance but by verifying
- * the stored octets again (I4).
+ * A signature that may leave the coordinator. The only way to get an instance is to verify the
+ * stored bytes again (I4).
  */
 public final class ReleasedSignature {
   private final Octets octets;
@@ -21,11 +21,11 @@ public final class ReleasedSignature {
   }
 
   /**
-   * Verifies octets that were read from the journal.
+   * Verifies a signature that was read from the journal.
    *
-   * @param evidence makes its evidence when somebody wants it, on his thread
-   * @throws IllegalStateException if they are no signature of the request's document under its key:
-   *     the journal was altered
+   * @param evidence builds the evidence on demand, on the caller's thread
+   * @throws IllegalStateException if the signature does not verify, which means that the journal
+   *     was altered
    */
   static ReleasedSignature stored(
       Ring.KeySet key, SigningRequest request, Octets octets, Supplier<ReleasedEvidence> evidence) {
@@ -41,12 +41,12 @@ public final class ReleasedSignature {
     return new ReleasedSignature(octets, evidence);
   }
 
-  /** As many octets as the modulus has, as RFC 8017 has it. */
+  /** Returns the signature, which is as long as the modulus (RFC 8017). */
   public Octets octets() {
     return octets;
   }
 
-  /** How it came to be. Any thread. */
+  /** Returns the evidence of how the signature was produced. Thread-safe. */
   public ReleasedEvidence evidence() {
     return evidence.get();
   }

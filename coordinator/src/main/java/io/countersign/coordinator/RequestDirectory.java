@@ -6,43 +6,40 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which requests the journal holds, so that a coordinator resumes them at its start (I6). The
- * embedded journal and a database each bring one.
+ * Lists the requests in a journal, so that a coordinator can resume them at startup (I6). The
+ * embedded journal and the shared database each have an implementation.
  */
 @FunctionalInterface
 public interface RequestDirectory {
-  /** Begins every persistence id of a request; its hex id follows. */
+  /** Prefix of every request's persistence id; the request id follows in hex. */
   String PREFIX = "request|";
 
   /**
-   * Persistence ids of those that may be open: a coordinator resumes them at once, in that order.
+   * Returns the persistence ids of requests that may be open, in the order in which to resume them.
    */
   Collection<String> open();
 
   /**
-   * Those that ended lately, as many as a coordinator shows: it looks into them when nothing else
-   * is to be done. Empty where the journal does not know.
+   * Returns the persistence ids of recently ended requests, as many as a coordinator lists. They
+   * are loaded after the open ones. Empty if the journal cannot tell.
    */
   default Collection<String> ended() {
     return List.of();
   }
 
   /**
-   * Another request ended, or was found to have. A journal that keeps those in memory or on disk
-   * may leave out the oldest now.
+   * Reports that a request ended or was found to have ended, so the journal may archive its oldest.
    */
   default void oneMoreEnded() {}
 
-  /**
-   * Why the journal takes no further request but for the ring's administration; empty if it does.
-   */
+  /** Returns why the journal accepts only admin requests, or empty if it has room. */
   default Optional<String> whyFull() {
     return Optional.empty();
   }
 
   /**
-   * Why the journal takes no further request of this requester; empty if it takes one, which the
-   * caller then submits.
+   * Returns why the journal accepts no further request from this requester. If the result is empty,
+   * the caller submits one.
    *
    * @param admin true for a change of the ring
    */
@@ -50,13 +47,16 @@ public interface RequestDirectory {
     return admin ? Optional.empty() : whyFull();
   }
 
-  /** Whether the journal has a request; false where that takes long, and it has to be asked. */
+  /**
+   * Returns true if the journal is known to hold the request. Returns false if finding out would be
+   * slow; the caller must then query the journal.
+   */
   default boolean holds(String persistenceId) {
     return false;
   }
 
   /**
-   * The persistence ids, of open and of ended requests, that begin with a text. May block.
+   * Returns the persistence ids, of open and ended requests, that start with a prefix. May block.
    *
    * @param start {@link #PREFIX} and lower-case hex digits
    * @param limit the largest number to return

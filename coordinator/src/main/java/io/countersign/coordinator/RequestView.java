@@ -12,13 +12,12 @@ import java.util.List;
  * @param name the document's name
  * @param mode the mode that is used: {@code parallel} or {@code serial}
  * @param digest hash of the document, hex
- * @param size octets of the document
+ * @param size document size in bytes
  * @param state one of the six
- * @param missing one sentence: what keeps it from being signed now; empty when nothing does
- * @param canSucceed whether it would be signed if nothing changed but the answers of those who are
- *     there; true when signed, false when refused or expired
- * @param attempts number of the last attempt planned, 0 before the first; numbers may be passed
- *     over
+ * @param missing one sentence on what prevents signing now; empty if nothing does
+ * @param canSucceed true if the reachable approvers and devices are enough to sign it; true when
+ *     signed, false when refused or expired
+ * @param attempts number of the last planned attempt, 0 before the first; numbers may be skipped
  * @param signers names of the devices of the attempt that runs or succeeded
  * @param culprits devices that gave wrong values, with the failed check
  * @param reason why it is refused or expired; empty otherwise
@@ -50,10 +49,10 @@ public record RequestView(
     long ended,
     String signature) {
 
-  /** State of a request whose people have not yet agreed at enough devices. */
+  /** State of a request that has a quorum of approvals at too few devices. */
   public static final String COLLECTING = "collecting";
 
-  /** State of a request that enough people agreed to, but too few devices are there. */
+  /** State of a request that has enough approvals but too few reachable devices. */
   public static final String WAITING = "waiting-for-devices";
 
   /** State of a request that devices are signing. */
@@ -75,13 +74,13 @@ public record RequestView(
   }
 
   /**
-   * The approvals at the t devices that are closest to their quorum.
+   * Approval progress at the t devices that are closest to their quorum.
    *
    * @param have approvals that count
    * @param need approvals needed
    * @param text such as {@code people 2 of 3 (needs: agent-1-2)}
    * @param approved names of all agents who approved, at any device
-   * @param declined agents who said no, or could not be asked, and why
+   * @param declined agents who declined or could not be asked, with the reason
    */
   public record People(
       int have, int need, String text, List<String> approved, List<DeclinedView> declined) {
@@ -93,13 +92,13 @@ public record RequestView(
   }
 
   /**
-   * The devices that could sign now, with or without their people.
+   * Availability of the key's devices, regardless of approvals.
    *
    * @param have devices that could sign
-   * @param need t
-   * @param of n
+   * @param need the threshold t
+   * @param of the number of devices n
    * @param text such as {@code devices 3 of 5 (down: cobalt)}
-   * @param down names of those that could not
+   * @param down names of the devices that cannot sign
    */
   public record Devices(int have, int need, int of, String text, List<String> down) {
     /** Copies the list. */
@@ -108,13 +107,15 @@ public record RequestView(
     }
   }
 
-  /** An agent's no. */
+  /** An agent's refusal; {@code lasting} is true if it is final. */
   public record DeclinedView(String agent, String device, boolean lasting, String reason) {}
 
   /** A device that gave a wrong value. */
   public record CulpritView(String device, String check) {}
 
-  /** The same with its signature, which gets in no other way (I4). */
+  /**
+   * Returns a copy with the signature. This is the only way that a signature enters a view (I4).
+   */
   public RequestView with(ReleasedSignature released) {
     return new RequestView(
         id,
@@ -141,7 +142,8 @@ public record RequestView(
   }
 
   /**
-   * Whether the state will not change any more. Not named as a property: {@code ended} is a time.
+   * Returns true if the state is final. It is not named like a getter, because the JSON property
+   * {@code ended} is a time.
    */
   public boolean over() {
     return state.equals(SIGNED) || state.equals(REFUSED) || state.equals(EXPIRED);

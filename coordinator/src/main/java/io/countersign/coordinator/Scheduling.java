@@ -5,21 +5,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which requests and devices come first (issue 5, scheduling).
+ * Preferences for the order of requests and the choice of devices.
  *
- * @param priorities of keys, 0 to 9, the higher the sooner; a key that is not named has 0
- * @param voteDeadlines of keys that have another than the rest: a signer that has not voted by then
- *     is unresponsive
- * @param near devices at this coordinator's place, which sign rather than others
+ * @param priorities priority by key, 0 (the default) to 9 (served first)
+ * @param voteDeadlines vote deadline by key, overriding the general one
+ * @param near devices at this coordinator's site, which are preferred as signers
  */
 public record Scheduling(
     Map<String, Integer> priorities, Map<String, Duration> voteDeadlines, Set<String> near) {
-  /** Everything alike. */
+  /** No priorities and no preferred devices. */
   public static final Scheduling PLAIN = new Scheduling(Map.of(), Map.of(), Set.of());
 
   private static final int MOST = 9;
 
   /**
+   * Validates and copies the arguments.
+   *
    * @throws IllegalArgumentException if a priority is out of range or a deadline not positive
    */
   public Scheduling {

@@ -3,15 +3,15 @@ package io.countersign.coordinator;
 import java.util.List;
 
 /**
- * How the ring is, as this coordinator sees it; the JSON of {@code GET /v1/status}.
+ * The ring's status as this coordinator sees it; the JSON of {@code GET /v1/status}.
  *
  * @param ring name of the ring
- * @param record sequence of the ring's record
+ * @param record sequence number of the current configuration record
  * @param coordinator name of the answering coordinator
- * @param halted why it does nothing, such as {@code its log cannot be written (No space left on
- *     device)}; empty while it works
+ * @param halted why the coordinator is halted, such as {@code its log cannot be written (No space
+ *     left on device)}; empty otherwise
  * @param time seconds since 1970
- * @param open requests that are not ended
+ * @param open number of open requests
  * @param requests the caller's requests, newest first, at most 100
  */
 public record StatusView(
@@ -25,7 +25,7 @@ public record StatusView(
     List<KeyView> keys,
     int open,
     List<RequestView> requests) {
-  /** The same of a coordinator that does nothing. */
+  /** Returns a copy that reports the coordinator as halted. */
   public StatusView halted(String reason) {
     return new StatusView(
         ring, record, coordinator, reason, time, devices, agents, keys, open, requests);
@@ -40,6 +40,8 @@ public record StatusView(
   }
 
   /**
+   * The status of a signing device.
+   *
    * @param state {@code up}, {@code down}, {@code halted}, {@code no-shares}, {@code
    *     record-differs} or {@code revoked}
    * @param reason why it is halted, such as {@code its log cannot be written (No space left on
@@ -47,8 +49,8 @@ public record StatusView(
    * @param keys {@code name/family} of each share it could use now
    * @param eraseGuarantee false is shown as "no erase guarantee"
    * @param lastAnswerMillis milliseconds since its last answer, -1 when it never answered
-   * @param lockedOut senders whom it has locked out (M8)
-   * @param alarms those that it raised since its process began (M29)
+   * @param lockedOut senders that it has locked out
+   * @param alarms alarms raised since its process started
    */
   public record DeviceView(
       String name,
@@ -74,6 +76,8 @@ public record StatusView(
   }
 
   /**
+   * An alarm that a device raised.
+   *
    * @param event what happened
    * @param severity {@code notice}, {@code warning} or {@code critical}
    * @param count how often since the device's process began
@@ -81,17 +85,22 @@ public record StatusView(
   public record AlarmView(String event, String severity, long count) {}
 
   /**
-   * @param times how often by now
-   * @param leftMillis how long it lasts yet
+   * A sender that a device or its message server has locked out.
+   *
+   * @param times number of lock-outs so far
+   * @param leftMillis remaining duration of this lock-out
    */
   public record LockedOutView(String sender, int times, long leftMillis) {}
 
   /**
-   * @param state {@code up}, {@code down}, {@code halted} (his node is), {@code locked} (his node
-   *     is up, his card is not unlocked), {@code revoked} or {@code expired}
-   * @param reason why his node is halted; else empty
-   * @param policy what his node says of him, such as {@code auto}; empty when not known
-   * @param keys for which he may approve
+   * The status of an approver.
+   *
+   * @param state {@code up}, {@code down}, {@code halted} (their node is halted), {@code locked}
+   *     (their node is up, but their card is locked), {@code revoked} or {@code expired}
+   * @param reason why their node is halted; otherwise empty
+   * @param policy the approval policy that their node reports, such as {@code auto}; empty if
+   *     unknown
+   * @param keys the keys that they may approve for
    */
   public record AgentView(
       String name,
@@ -108,6 +117,8 @@ public record StatusView(
   }
 
   /**
+   * The status of a key.
+   *
    * @param usable devices that could sign with this key now
    * @param imported whether the key existed whole before it was dealt
    * @param text such as {@code devices 3 of 5 (down: cobalt)}

@@ -3,28 +3,28 @@ package io.countersign.coordinator;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 
-/** What is asked about access tokens. */
+/** A command or query about access tokens. */
 public sealed interface TokenQuestion {
-  /** Whether it asks for a change, which is recorded and stored first. */
+  /** Returns true for a command, which is logged and stored before it is answered. */
   default boolean changes() {
     return true;
   }
 
   /**
-   * A requester wants a token; the same again changes nothing.
+   * Creates a token. Repeating the same command changes nothing.
    *
    * @param hash SHA-256 of the token
-   * @param certificate SHA-256 of the TLS certificate that he shows
+   * @param certificate SHA-256 of the TLS certificate that the requester presented
    * @param may {@link TokenView#READ} or {@link TokenView#SUBMIT}
    */
   record Make(
       String requester, String name, Octets hash, Octets certificate, String may, Duration life)
       implements TokenQuestion {}
 
-  /** A requester ends one of his tokens. */
+  /** Revokes one of a requester's tokens. */
   record End(String requester, String name) implements TokenQuestion {}
 
-  /** Which tokens a requester has. */
+  /** Lists a requester's tokens. */
   record All(String requester) implements TokenQuestion {
     @Override
     public boolean changes() {
@@ -32,7 +32,7 @@ public sealed interface TokenQuestion {
     }
   }
 
-  /** For whom a token speaks that somebody showed. */
+  /** Looks up a presented token by its hash, to authenticate the caller. */
   record Shown(Octets hash) implements TokenQuestion {
     @Override
     public boolean changes() {

@@ -1,21 +1,21 @@
 package io.countersign.coordinator;
 
 /**
- * An access token as its requester sees it, without what opens the door.
+ * The metadata of an access token, without its secret.
  *
- * @param name of the token, one of its requester's
- * @param requester for whom it speaks
- * @param certificate SHA-256 of the TLS certificate that it was made with, in hex; it counts while
- *     that does
+ * @param name unique among its requester's tokens
+ * @param requester the requester that it authenticates
+ * @param certificate SHA-256, in hex, of the TLS certificate that created it; the token is valid
+ *     only while that certificate is
  * @param may {@link #READ} or {@link #SUBMIT}
- * @param made seconds since 1970
- * @param until seconds since 1970
+ * @param made creation time in seconds since 1970
+ * @param until expiry in seconds since 1970
  */
 public record TokenView(
     String name, String requester, String certificate, String may, long made, long until) {
-  /** Sees what its requester sees. */
+  /** Scope that can read whatever the requester can. */
   public static final String READ = "read";
 
-  /** Hands in requests besides, each of which its requester signed. */
+  /** Scope that can also submit requests, each still signed by the requester. */
   public static final String SUBMIT = "submit";
 }

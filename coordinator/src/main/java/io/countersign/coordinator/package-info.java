@@ -1,10 +1,14 @@
 /**
- * The coordinator: takes requests, asks people and devices, combines what they give, and releases
- * nothing that it did not verify (I4).
+ * The coordinator: accepts requests, collects approvals, has devices sign, combines their values,
+ * and releases only signatures that it has verified (I4). It holds no share and has no authority:
+ * every device repeats all checks.
  *
- * <p>It holds no secret and has no authority: every device checks everything again. Start reading
- * at {@link io.countersign.coordinator.Coordinator}; the life of one request is the table in {@code
- * RequestCore}.
+ * <p>This package holds the public types and the guardian actor; start at {@link
+ * io.countersign.coordinator.Coordinator}. {@code http} is the API, and {@code journal} and {@code
+ * shared} are the embedded and PostgreSQL journals. The {@code internal} packages carry no
+ * compatibility promise, and each uses only those listed before it: {@code support}, {@code
+ * health}, {@code event}, {@code combine}, {@code request} (the state machine, with its transition
+ * table in {@code RequestCore}), {@code status}, {@code token}, {@code node} and {@code entity}.
  */
 @NullMarked
 package io.countersign.coordinator;

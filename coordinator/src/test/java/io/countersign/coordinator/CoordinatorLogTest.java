@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a coordinator does is in its log before it takes effect (I7). */
+/** Tests that the coordinator logs each action before it takes effect (I7). */
 class CoordinatorLogTest {
   private static final byte[] DOCUMENT = "A deed of gift.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -82,7 +82,9 @@ class CoordinatorLogTest {
     assertThat(records.get(2).text("signature")).isEqualTo(signature.sha256().hex());
   }
 
-  /** A later life that founded a cluster without looking would split the ring. */
+  /**
+   * A restarted coordinator that founded a cluster without looking for one would split the ring.
+   */
   @Test
   void onlyOneLifeIsTheFirst() throws IOException {
     for (int life = 1; life <= 2; life++) {
@@ -203,7 +205,7 @@ class CoordinatorLogTest {
       CoordinatorCommand.Found found = second.found(request.id(), PATIENCE);
       signature = Octets.of(found.signature().orElseThrow().octets().toByteArray());
     }
-    // What the failed sync left may count after all; it names the same signature.
+    // The entry from the failed sync may have survived; it names the same signature.
     assertThat(records(r -> r.kind().equals("signature-released")).stream())
         .extracting(record -> record.text("signature"))
         .isNotEmpty()
@@ -290,7 +292,7 @@ class CoordinatorLogTest {
     }
   }
 
-  /** Starts one, which ends with the test at the latest. */
+  /** Starts a coordinator that is stopped after the test. */
   private TestCoordinator start() {
     return start(CoordinatorLimits.defaults());
   }

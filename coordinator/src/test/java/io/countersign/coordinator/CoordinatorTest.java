@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A coordinator among devices and agents that may be slow, silent or wrong. */
+/** Tests a coordinator against fake devices and agents that may be slow, silent or wrong. */
 class CoordinatorTest {
   private static final byte[] DOCUMENT = "A bill of lading.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(50);
@@ -137,7 +137,7 @@ class CoordinatorTest {
         .containsExactlyInAnyOrder("device-1", "device-2");
   }
 
-  /** Each place in the chain is checked in another way, and the request's id decides the order. */
+  /** Each position in the chain is checked differently, and the request id determines the order. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
   void namesTheDeviceThatGaveAWrongHopAndWorksAroundIt(int place) {
@@ -251,7 +251,7 @@ class CoordinatorTest {
     }
   }
 
-  /** Copies for agents go out for one request at a time, and none is lost. */
+  /** Documents go to agents one request at a time, and no request is lost. */
   @Test
   void signsAllWhenFewCopiesMayBeOnTheirWay() {
     coordinator.close();

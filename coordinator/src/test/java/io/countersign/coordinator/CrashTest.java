@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A coordinator dies after each of its syncs, before anything of that step leaves it (I6). */
+/**
+ * Crashes a coordinator after each of its syncs, before that step has any effect, and tests that
+ * the request survives (I6).
+ */
 class CrashTest {
   private static final byte[] DOCUMENT = "Twelve barrels.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -72,7 +75,8 @@ class CrashTest {
                 .ask(r -> new CoordinatorCommand.Submit(request, Octets.of(DOCUMENT), r))
                 .thenCompose(accepted -> first.ask(r -> shown(request, r)))
                 .toCompletableFuture();
-        // Chance chooses who signs: without the liar there is no second attempt, and a sync less.
+        // Signers vary by request. Without the liar there is no second attempt, and one sync
+        // fewer.
         CompletableFuture.anyOf(crashed, ended)
             .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
             .join();
@@ -99,7 +103,7 @@ class CrashTest {
     return new CoordinatorCommand.Show(request.id(), TestRing.REQUESTER, PATIENCE, replyTo);
   }
 
-  /** Lets one sync through and then says that the process died. */
+  /** A store that simulates a crash right after the given sync. */
   private record CrashingDisk(JournalStore disk, int at, AtomicInteger count, Runnable crash)
       implements JournalStore {
     CrashingDisk(JournalStore disk, int at, Runnable crash) {

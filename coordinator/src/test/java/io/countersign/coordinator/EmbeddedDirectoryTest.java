@@ -28,7 +28,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A journal of very many requests that ended. */
+/** Tests archiving and quotas in a journal with many ended requests. */
 class EmbeddedDirectoryTest {
   private static final byte[] DOCUMENT = "A manifest.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -85,7 +85,7 @@ class EmbeddedDirectoryTest {
       }
     }
     Ring ring = RING.freshRing();
-    // In 1970 no look is due and nothing has expired, so only this thread archives.
+    // In 1970 no scan is due and nothing has expired, so only this thread archives.
     Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
     try (JournalFile journal = JournalFile.open(folder, Clock.systemUTC())) {
       EmbeddedDirectory directory =

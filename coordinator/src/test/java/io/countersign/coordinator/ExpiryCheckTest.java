@@ -15,7 +15,10 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Admission and dates. The test ring's certificates last a day, its cards a year. */
+/**
+ * Tests admission with expired credentials. The test ring's certificates last a day, its cards a
+ * year.
+ */
 class ExpiryCheckTest {
   private static final TestRing MADE = Rings.SMALL;
   private static final Ring RING = MADE.ring();

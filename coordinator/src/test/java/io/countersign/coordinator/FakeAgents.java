@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An agents' node whose agents say yes, unless told otherwise. */
+/** A fake agents' node whose agents approve by default. */
 public final class FakeAgents {
   private final TestRing ring;
   private final String node;
@@ -38,7 +38,7 @@ public final class FakeAgents {
     silent = value;
   }
 
-  /** Its agents decide themselves from now on. */
+  /** Switches its agents to manual decisions. */
   void decideThemselves() {
     people = true;
   }

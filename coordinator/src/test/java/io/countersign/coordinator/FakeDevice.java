@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A device that signs with its real shares and checks little. It can lie: its partial signatures
- * and hops are then wrong, and properly signed.
+ * A fake device that signs with real shares but checks little. It can be told to lie: its partial
+ * signatures and hops are then wrong, but properly signed.
  */
 public final class FakeDevice {
   private final TestRing ring;
@@ -55,12 +55,12 @@ public final class FakeDevice {
     lies = true;
   }
 
-  /** What it says of the computations that it has to do. */
+  /** Sets the load that it reports. */
   public void claimLoad(int inFlight) {
     load = inFlight;
   }
 
-  /** All it was sent, oldest first. */
+  /** Returns all messages received, oldest first. */
   List<DeviceProtocol> received() {
     return received;
   }
@@ -110,7 +110,7 @@ public final class FakeDevice {
         List.of());
   }
 
-  /** All shares, as devices call them. */
+  /** Returns the names of all its shares. */
   private List<String> usable() {
     return ring.ring().keys().stream()
         .flatMap(key -> key.families().keySet().stream().map(f -> key.name() + "/" + f.label()))
@@ -230,7 +230,7 @@ public final class FakeDevice {
     return hops;
   }
 
-  /** Another element of the same group, when it lies. */
+  /** Returns the value, or a different element of the same group if the device lies. */
   private BigInteger bent(PublicRecord record, BigInteger y) {
     if (!lies) {
       return y;

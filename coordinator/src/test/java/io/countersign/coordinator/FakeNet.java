@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring's devices and agents' nodes, reached by real envelopes over a network in memory that can
- * be cut. Each party has a thread of its own.
+ * An in-memory network of fake devices and agents' nodes that uses real envelopes and can be cut.
+ * Each party has its own thread.
  */
 public final class FakeNet implements Outbox, AutoCloseable {
   final Parties<FakeDevice> devices = new Parties<>();
@@ -75,13 +75,13 @@ public final class FakeNet implements Outbox, AutoCloseable {
             new SecureRandom()));
   }
 
-  /** Where answers go. */
+  /** Sets the coordinator that receives the replies. */
   public void connect(ActorRef<CoordinatorCommand> to) {
     coordinator = to;
     cut = false;
   }
 
-  /** Nothing passes any more, in either direction. */
+  /** Drops all further traffic in both directions. */
   void cut() {
     cut = true;
   }
@@ -98,17 +98,17 @@ public final class FakeNet implements Outbox, AutoCloseable {
     delays.put(party, delay);
   }
 
-  /** The agents of a node decide themselves from now on. */
+  /** Switches a node's agents to manual decisions. */
   public void decideThemselves(String node) {
     agents.get(node).decideThemselves();
   }
 
-  /** Whether every agent keeps silent. */
+  /** Silences all agents, or lets them reply again. */
   public void agentsSilent(boolean silent) {
     agents.values().forEach(node -> node.silenceAll(silent));
   }
 
-  /** Sees every message that reaches a device or agents' node, before it is answered. */
+  /** Registers an observer that sees each message to a node before the node replies. */
   void watch(Consumer<WireMessage> consumer) {
     watcher = consumer;
   }
@@ -137,7 +137,10 @@ public final class FakeNet implements Outbox, AutoCloseable {
     }
   }
 
-  /** All parties share one ring, so that each obeys what the coordinator obeys. */
+  /**
+   * Recognizes configuration records, which the fakes need not apply: they share the coordinator's
+   * ring object.
+   */
   private static boolean isRecord(WireMessage question) {
     return question instanceof DeviceProtocol.NextRecord
         || question instanceof AgentProtocol.AgentNextRecord;

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A coordinator whose journal cannot be written for a while (I6, I7). */
+/** Tests a coordinator whose journal is temporarily unwritable (I6, I7). */
 class FullDiskTest {
   private static final byte[] DOCUMENT = "A cargo of tin.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(40);

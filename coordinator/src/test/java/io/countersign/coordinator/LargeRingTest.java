@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** More devices than there are rows for: their keys are shared by polynomials (M2). */
+/** Tests rings too large for a perfect hash family, whose keys use polynomial sharing. */
 class LargeRingTest {
   private static final byte[] DOCUMENT = "Sixty-three barrels.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(60);

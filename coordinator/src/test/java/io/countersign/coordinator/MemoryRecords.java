@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Keeps the ring's records in memory, and none while it is full. */
+/** An in-memory store of configuration records that can simulate a full disk. */
 public final class MemoryRecords implements RecordTaker.Keeper {
   private final Map<Long, String> texts = new ConcurrentHashMap<>();
   private volatile boolean full;
 
-  /** With record number 0, as a node has it. */
+  /** Returns a store that holds record 0, as a real node's does. */
   public static MemoryRecords from(String first) {
     MemoryRecords records = new MemoryRecords();
     records.texts.put(0L, first);

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Things by name, of which none asked for is missing. */
+/** A map by party name that fails on a missing name. */
 public final class Parties<T> {
   private final Map<String, T> all = new TreeMap<>();
 
@@ -14,6 +14,8 @@ public final class Parties<T> {
   }
 
   /**
+   * Returns the value for a name.
+   *
    * @throws IllegalArgumentException if there is none of that name
    */
   public T get(String name) {
@@ -24,7 +26,7 @@ public final class Parties<T> {
     return value;
   }
 
-  /** In the order of their names. */
+  /** Returns the values sorted by name. */
   public Collection<T> values() {
     return all.values();
   }

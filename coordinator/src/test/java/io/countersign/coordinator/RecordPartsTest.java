@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A change that is spread over several records of version 2, as a coordinator carries it out. */
+/** Tests a configuration change that spans several version 2 records. */
 class RecordPartsTest {
   private static final byte[] DOCUMENT = "After the change.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(60);

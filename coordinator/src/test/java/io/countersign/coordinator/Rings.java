@@ -2,12 +2,12 @@ package io.countersign.coordinator;
 
 import io.countersign.protocol.testing.TestRing;
 
-/** Rings that several tests share, made once. */
+/** Test rings that are generated once and shared. */
 public final class Rings {
-  /** Two of three devices; both of two agents at each. */
+  /** 2-of-3 devices, each needing both of its two agents. */
   public static final TestRing SMALL = TestRing.of(2, 3, 2, 2);
 
-  /** Three of five devices; both of two agents at each. */
+  /** 3-of-5 devices, each needing both of its two agents. */
   public static final TestRing LARGE = TestRing.of(3, 5, 2, 2);
 
   private Rings() {}

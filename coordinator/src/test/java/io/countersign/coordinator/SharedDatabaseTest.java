@@ -33,7 +33,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several coordinators on one PostgreSQL (I6): who answers, and that nobody else writes. */
+/**
+ * Tests several coordinators on one PostgreSQL database: one is active, and no other can write
+ * (I6).
+ */
 class SharedDatabaseTest {
   private static final byte[] DOCUMENT = "Nine crates.".getBytes(StandardCharsets.UTF_8);
   private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -110,7 +113,7 @@ class SharedDatabaseTest {
     }
   }
 
-  /** Whoever serves decides what has expired. */
+  /** The active coordinator decides what has expired. */
   @Test
   void tellsHowFarAClockIsOff() throws SQLException {
     Database database = prepared();
@@ -247,7 +250,7 @@ class SharedDatabaseTest {
     return found.signature().orElseThrow().evidence().complete(MemoryRecords.from(ring.text()));
   }
 
-  /** The persistence ids that have the document's bytes in any event. */
+  /** Returns the persistence ids that have the document's bytes in any event. */
   private static List<String> withDocument(Database database) throws SQLException {
     try (Connection connection =
             DriverManager.getConnection(database.url(), database.user(), database.password());
@@ -264,7 +267,7 @@ class SharedDatabaseTest {
     }
   }
 
-  /** The database sees the end of a session a moment after it. */
+  /** Retries the lease, because the database notices the end of a session with a delay. */
   private static boolean takes(Lease lease) throws SQLException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     boolean taken = lease.take();

@@ -12,7 +12,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A record of the ring that was signed, and then not taken into force (I3, I6). */
+/** Tests recovery of a configuration record that was signed but not applied (I3, I6). */
 class SignedRecordTest {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A coordinator with its journal in a folder, in an ActorSystem of its own. */
+/** A coordinator for tests, with its own ActorSystem and a journal in a directory. */
 public final class TestCoordinator implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -45,7 +45,9 @@ public final class TestCoordinator implements AutoCloseable {
   }
 
   /**
-   * @param disk what stands between the journal and the disk
+   * Starts a coordinator.
+   *
+   * @param disk wraps the journal's store, to inject faults
    */
   public static TestCoordinator start(
       TestRing ring,
@@ -57,7 +59,9 @@ public final class TestCoordinator implements AutoCloseable {
   }
 
   /**
-   * @param records where it keeps the ring's records
+   * Starts a coordinator.
+   *
+   * @param records stores the configuration records
    */
   public static TestCoordinator start(
       TestRing ring, FakeNet net, Path folder, RecordTaker.Keeper records) {
@@ -95,7 +99,7 @@ public final class TestCoordinator implements AutoCloseable {
     return start(ring, net, limits, disk, log, records, journal, false);
   }
 
-  /** One of several, on a database that they share; it stands by. */
+  /** Starts a standby on a shared database. */
   static TestCoordinator standby(TestRing ring, FakeNet net, Path folder, Database database) {
     return start(
         ring,
@@ -165,7 +169,7 @@ public final class TestCoordinator implements AutoCloseable {
         ask(replyTo -> new CoordinatorCommand.Submit(request, Octets.of(content), replyTo)));
   }
 
-  /** The request as it is when it ended, or when the wait is over. */
+  /** Returns the request's state when it ends or the wait times out. */
   CoordinatorCommand.Reply show(Octets id, Duration waitFor) {
     return await(
         ask(replyTo -> new CoordinatorCommand.Show(id, TestRing.REQUESTER, waitFor, replyTo)));
@@ -201,7 +205,7 @@ public final class TestCoordinator implements AutoCloseable {
     }
   }
 
-  /** Ends it as a crash does: nobody is told. */
+  /** Stops the coordinator without notifying anyone, as a crash would. */
   @Override
   public void close() {
     system.terminate();

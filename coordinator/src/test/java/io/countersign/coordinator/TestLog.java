@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The log of a coordinator under test: a folder, and a disk whose syncs a test holds or fails. */
+/** An audit log for tests, whose syncs can be held or made to fail. */
 public final class TestLog {
   private final Path folder;
   private final CountDownLatch held = new CountDownLatch(1);
@@ -30,13 +30,15 @@ public final class TestLog {
   private volatile boolean broken;
 
   /**
+   * Uses a directory that holds the log or will hold it.
+   *
    * @param folder where the log is, or will be
    */
   public TestLog(Path folder) {
     this.folder = folder;
   }
 
-  /** Opens it, and creates it before if there is none. */
+  /** Opens the log, creating it if necessary. */
   public CoordinatorLog open(TestRing ring) {
     String name = TestRing.COORDINATOR;
     IdentitySigner identity = ring.identity(name);
@@ -53,19 +55,19 @@ public final class TestLog {
     }
   }
 
-  /** Opens it as a coordinator's process does. */
+  /** Opens an existing log, as a real coordinator does. */
   CoordinatorLog openWithoutCreating(TestRing ring) throws IOException {
     String name = TestRing.COORDINATOR;
     IdentitySigner identity = ring.identity(name);
     return CoordinatorLog.open(gated(), name, ring.ring(), identity::sign, Clock.systemUTC());
   }
 
-  /** Syncs wait from now on. */
+  /** Blocks further syncs. */
   void hold() {
     gate = new CountDownLatch(1);
   }
 
-  /** Returns once a sync waits. */
+  /** Waits until a sync is blocked. */
   void awaitHeld() throws InterruptedException {
     assertThat(held.await(20, TimeUnit.SECONDS)).as("a sync waits").isTrue();
   }
@@ -74,12 +76,12 @@ public final class TestLog {
     gate.countDown();
   }
 
-  /** Syncs fail from now on, or do no longer. */
+  /** Makes syncs fail, or succeed again. */
   public void breakDown(boolean fails) {
     broken = fails;
   }
 
-  /** What it holds but genesis and seals; nobody may have it open. */
+  /** Returns all entries except genesis and seals. The log must be closed. */
   public List<LogRecord> records(TestRing ring) throws IOException {
     List<LogRecord> records = new ArrayList<>();
     var owner =

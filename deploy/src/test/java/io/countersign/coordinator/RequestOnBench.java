@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The product's {@link RequestCore} and {@link CombineRunner} without an actor, on time that the
- * caller tells. Thread: one.
+ * Runs the real {@link RequestCore} and {@link CombineRunner} without an actor, on a clock that the
+ * caller controls. Not thread-safe.
  */
 public final class RequestOnBench {
   private final RequestCore core;
@@ -42,15 +42,15 @@ public final class RequestOnBench {
   private TransientState progress = TransientState.NONE;
   private Optional<Instant> wake = Optional.empty();
 
-  /** A message on its way. */
+  /** An outgoing message. */
   public record Sent(String to, WireMessage message) {}
 
   /**
-   * An attempt that came to nothing, and who suffers from it.
+   * A failed attempt and its consequences for devices.
    *
-   * @param accused devices of which the request says that they gave a wrong value
-   * @param leftOut other devices that it does without from now on
-   * @param resting devices that are not used for a while
+   * @param accused devices blamed for a wrong value
+   * @param leftOut other devices that are now excluded
+   * @param resting devices that are now in backoff
    */
   public record Failure(
       int attempt, String reason, Set<String> accused, Set<String> leftOut, Set<String> resting) {}
@@ -70,17 +70,17 @@ public final class RequestOnBench {
     this.wake = other.wake;
   }
 
-  /** The same request, which goes its own way from here. */
+  /** Returns an independent copy of the request. */
   public RequestOnBench copy() {
     return new RequestOnBench(this);
   }
 
-  /** The device answered a probe, or stopped to. */
+  /** Sets a device's probe result. */
   public void probed(DeviceProtocol.DeviceState state, boolean reachable, Instant since) {
     devices.put(state.device(), new Health.Device(reachable, false, since, since, state));
   }
 
-  /** The agents' node answered a probe. */
+  /** Sets the probe result of an agents' node. */
   public void probed(AgentProtocol.AgentState state, Instant since) {
     nodes.put(state.node(), new Health.Node(true, since, since, state));
   }
@@ -89,7 +89,7 @@ public final class RequestOnBench {
     return step(new RequestInput.Submitted(request, Optional.of(content)), now);
   }
 
-  /** An authentic message came. */
+  /** Delivers an authenticated message. */
   public List<Sent> hear(String from, WireMessage message, Instant now) {
     return step(RequestInput.from(from, message), now);
   }
@@ -98,18 +98,18 @@ public final class RequestOnBench {
     return step(new RequestInput.Tick(), now);
   }
 
-  /** Whether something waits to be computed. */
+  /** Returns true if a combining job is queued. */
   public boolean hasWork() {
     return !work.isEmpty();
   }
 
-  /** Computes what has waited longest. */
+  /** Runs the oldest queued job. */
   public List<Sent> compute(Instant now) {
     RequestEffect.Compute next = work.remove();
     return step(new RequestInput.Computed(next.attempt(), CombineRunner.run(next.job())), now);
   }
 
-  /** When it wants to be told the time at the latest. */
+  /** Returns the latest time for the next tick. */
   public Optional<Instant> wake() {
     return wake;
   }
@@ -118,12 +118,12 @@ public final class RequestOnBench {
     return stored.isOpen();
   }
 
-  /** How often an attempt was begun. */
+  /** Returns the number of the last attempt. */
   public int attempts() {
     return stored.attempts();
   }
 
-  /** The signature, once it is released. */
+  /** Returns the signature, once it is released. */
   public Optional<Octets> signature() {
     return stored.signature();
   }
@@ -162,7 +162,7 @@ public final class RequestOnBench {
     return sent;
   }
 
-  /** Devices answer a probe in every interval for it. */
+  /** Returns the devices' health as if the reachable ones had answered every probe. */
   private Map<String, Health.Device> answering(Instant now) {
     long interval = core.limits().probeInterval().toMillis();
     Map<String, Health.Device> all = new HashMap<>();

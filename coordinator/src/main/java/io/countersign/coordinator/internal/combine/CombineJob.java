@@ -8,13 +8,13 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import java.util.List;
 import java.util.Map;
 
-/** A computation over what the devices of one attempt gave; needs no secret. */
+/** A computation over the values that the devices returned in one attempt. Needs no secret. */
 public sealed interface CombineJob {
   /** Combines partial signatures. */
   record Combine(ResolvedRequest resolved, SessionHeader header, List<PartialSignature> partials)
       implements CombineJob {}
 
-  /** Names who gave a wrong partial signature. */
+  /** Finds the devices that gave a wrong partial signature. */
   record Blame(
       ResolvedRequest resolved,
       SessionHeader header,
@@ -26,7 +26,7 @@ public sealed interface CombineJob {
   record Finish(ResolvedRequest resolved, SessionHeader header, List<Hop> hops)
       implements CombineJob {}
 
-  /** Names who gave a wrong hop. */
+  /** Finds the devices that gave a wrong hop. */
   record BlameHops(ResolvedRequest resolved, SessionHeader header, List<Hop> hops)
       implements CombineJob {}
 }

@@ -4,19 +4,19 @@ import io.countersign.protocol.thresholdrsa.Culprit;
 import io.countersign.protocol.thresholdrsa.Signature;
 import java.util.List;
 
-/** What came of a {@link CombineJob}. */
+/** The result of a {@link CombineJob}. */
 public sealed interface CombineOutcome {
-  /** A signature, which verified: there are no others of that type (I4). */
+  /** A verified signature; the type {@link Signature} has no unverified instances (I4). */
   record Combined(Signature signature) implements CombineOutcome {}
 
-  /** Some value is wrong: every signer is to prove its own. */
+  /** Some value is wrong, so every signer must prove its own correct. */
   record NeedsProofs() implements CombineOutcome {}
 
   /**
-   * Who is to blame.
+   * The devices found at fault.
    *
    * @param culprits devices that gave wrong values
-   * @param unproven devices that gave no proof: unresponsive, not to blame
+   * @param unproven devices that gave no proof; they count as unresponsive, not as culprits
    */
   record Blamed(List<Culprit> culprits, List<Integer> unproven) implements CombineOutcome {
     public Blamed {
@@ -25,6 +25,6 @@ public sealed interface CombineOutcome {
     }
   }
 
-  /** Our own fault: values that were checked before do not fit the header. */
+  /** An internal error: values that were already checked do not match the header. */
   record Broken(String detail) implements CombineOutcome {}
 }

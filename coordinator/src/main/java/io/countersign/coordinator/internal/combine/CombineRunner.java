@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Runs {@link CombineJob}s on their own bounded threads: modular exponentiations take long. */
+/**
+ * Runs {@link CombineJob}s on a bounded pool of their own, because modular exponentiations are
+ * slow.
+ */
 public final class CombineRunner {
   private final Executor executor;
 
@@ -24,7 +27,7 @@ public final class CombineRunner {
     return CompletableFuture.supplyAsync(() -> run(job), executor);
   }
 
-  /** The job's outcome, computed by the caller's thread. */
+  /** Runs a job on the caller's thread. */
   public static CombineOutcome run(CombineJob job) {
     try {
       if (job instanceof CombineJob.Combine j) {

@@ -6,14 +6,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Wakes the open requests when who is there changed: those whose attempts run at once, then all, a
- * few at a time, for thousands would keep everything else waiting for seconds, the answers of
- * devices too. Thread: the guardian's.
+ * Wakes the open requests after a change in the ring's health. Those with a running attempt are
+ * woken at once, and then all in small batches, because waking thousands together would delay
+ * device replies for seconds. Runs on the guardian's thread.
  */
 final class BatchWaker {
   /**
-   * Between two groups; by a timer, for what a dispatcher's thread gives itself comes before what
-   * the network brings.
+   * Pause between batches. It needs a timer, because a dispatcher thread runs its own tasks before
+   * those from the network.
    */
   static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -23,11 +23,13 @@ final class BatchWaker {
   private final Runnable scheduleNextBatch;
   private final Deque<Octets> next = new ArrayDeque<>();
 
-  /** Whether it changed again since the first of them was woken. */
+  /** True if health changed again during the current pass. */
   private boolean again;
 
   /**
-   * @param scheduleNextBatch has {@link #wakeNextBatch} called after {@link #PAUSE}
+   * Creates an idle waker.
+   *
+   * @param scheduleNextBatch arranges a call to {@link #wakeNextBatch} after {@link #PAUSE}
    */
   BatchWaker(RequestIndex index, Runnable scheduleNextBatch) {
     this.index = index;

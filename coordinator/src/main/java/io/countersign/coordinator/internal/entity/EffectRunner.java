@@ -8,7 +8,7 @@ import io.countersign.coordinator.internal.request.RequestEffect;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
-/** Carries out what a step of a request wants done. Thread: its actor's. */
+/** Carries out the effects of a request's step. Runs on the request actor's thread. */
 final class EffectRunner {
   private final Octets id;
   private final RequestServices parts;
@@ -37,8 +37,9 @@ final class EffectRunner {
   }
 
   /**
-   * An attempt that is resumed after a restart may name a device that has not yet checked its log
-   * for a rollback (see {@code HealthMonitor}). The attempt asks it again before its deadline.
+   * Sends only to a reachable device. An attempt resumed after a restart may name a device that has
+   * not yet checked its log for a rollback (see {@code HealthMonitor}); the attempt resends before
+   * its deadline.
    */
   private void toDevice(RequestEffect.ToDevice effect) {
     if (parts

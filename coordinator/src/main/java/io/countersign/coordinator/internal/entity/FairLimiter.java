@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Bounds how much requests do at the same time, each by its weight: when thousands are approved at
- * once, devices that were asked by all of them would miss every deadline, and when many large
- * documents are accepted at once, their copies for agents would fill the heap. Keys of a higher
- * priority go first; among equals whichever requester has the least at work, and of his requests
- * the one that came first. One alone may weigh more than the bound. Thread: safe for concurrent
- * use.
+ * A weighted, fair semaphore for requests. One instance limits concurrent attempts, so that a burst
+ * of approved requests does not make devices miss every deadline. Another limits document copies in
+ * transit to approvers, so that they do not fill the heap. Thread-safe.
+ *
+ * <p>Higher key priority goes first, then the requester with the least weight in use, then that
+ * requester's oldest waiting request. A single claim may exceed the limit if it is the only holder.
  */
 public final class FairLimiter {
   private final long most;
@@ -26,7 +26,7 @@ public final class FairLimiter {
   private final Map<ActorRef<RequestCommand>, Claim> holders = new HashMap<>();
   private final Map<ActorRef<RequestCommand>, Claim> waiting = new HashMap<>();
 
-  /** Who waits, by priority, highest first, and requester. */
+  /** Waiting requests by priority, highest first, and then by requester. */
   private final TreeMap<Integer, Map<String, Set<ActorRef<RequestCommand>>>> queues =
       new TreeMap<>(Comparator.reverseOrder());
 
@@ -35,10 +35,10 @@ public final class FairLimiter {
   private volatile int queued;
 
   /**
-   * For whom a slot is wanted.
+   * A request's claim to a slot.
    *
-   * @param priority of its key
-   * @param weight how much of the bound it takes
+   * @param priority the priority of its key
+   * @param weight how much of the limit it uses
    */
   public record Claim(String requester, int priority, long weight) {
     Claim weighing(long other) {
@@ -51,8 +51,10 @@ public final class FairLimiter {
   }
 
   /**
-   * @param open whether a claim may get a slot now, by its requester and priority; who makes that
-   *     true calls {@link #grantWaiting}. Must not wait for these slots
+   * Creates a limiter with an extra condition for granting a slot.
+   *
+   * @param open tests a claim's requester and priority, and must not wait for this limiter. Call
+   *     {@link #grantWaiting} after it may have become true
    */
   public FairLimiter(long most, Predicate<Claim> open) {
     this.most = most;
@@ -63,13 +65,14 @@ public final class FairLimiter {
     return holders.containsKey(request);
   }
 
-  /** How many wait. Never blocks. */
+  /** Returns the number of waiting requests. Never blocks. */
   public int waiting() {
     return queued;
   }
 
   /**
-   * Whether this many wait, and one of them for the same requester and no less urgent than a claim.
+   * Returns true if at least {@code many} requests wait, including one from the claim's requester
+   * with the same or a higher priority.
    */
   public boolean isBehind(Claim claim, int many) {
     if (queued < many) {
@@ -81,7 +84,7 @@ public final class FairLimiter {
     }
   }
 
-  /** Gives slots to those who wait, if they may have them now. */
+  /** Grants slots to waiting requests that are now eligible. */
   void grantWaiting() {
     if (queued > 0) {
       synchronized (this) {
@@ -102,7 +105,7 @@ public final class FairLimiter {
     }
   }
 
-  /** Takes a slot at once if there is one and nobody waits; the request is not woken. */
+  /** Takes a slot if one is free and no request is waiting. The request is not woken. */
   synchronized void takeIfFree(ActorRef<RequestCommand> request, Claim claim) {
     if (waiting.isEmpty()
         && !holders.containsKey(request)
@@ -112,7 +115,7 @@ public final class FairLimiter {
     }
   }
 
-  /** Gives a slot back, or no longer waits for one. */
+  /** Releases the request's slot, or removes it from the queue. */
   synchronized void leave(ActorRef<RequestCommand> request) {
     Claim waited = waiting.get(request);
     if (waited != null) {

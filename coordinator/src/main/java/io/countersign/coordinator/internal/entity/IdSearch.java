@@ -8,8 +8,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Searches of the journal by id prefix. They may wait for a database, so they run on threads of
- * their own and only a bounded number may queue. Thread: safe for concurrent use.
+ * Searches the journal by id prefix. A search may wait for a database, so searches run on their own
+ * threads with a bounded queue. Thread-safe.
  */
 public final class IdSearch {
   public static final String DISPATCHER = "countersign.coordinator.search-dispatcher";

@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * Where what nodes say goes: to the request that it is about, to who watches over their health, to
- * the log. Thread: its coordinator's.
+ * Routes messages from other nodes to the request that they concern, the health monitor, the audit
+ * writer or the configuration distributor. Runs on the guardian's thread.
  */
 public record InboundRouter(
     Ring ring,
@@ -27,7 +27,7 @@ public record InboundRouter(
     ActorRef<ConfigDistributor.Message> distributor,
     Logger log) {
 
-  /** Gives a message that was opened to those whom it concerns. */
+  /** Routes one decrypted, authenticated message. */
   public void pass(String from, WireMessage message) {
     if (message instanceof DeviceProtocol.DeviceState state) {
       monitor.tell(new HealthMonitor.Answered(from, state));
@@ -52,14 +52,17 @@ public record InboundRouter(
     }
   }
 
-  /** A node that obeys an earlier record is told the one after that, until it obeys this one. */
+  /** Has the next configuration record sent to a node that reports an older one. */
   private void catchUpIfBehind(String party, Role role, long sequence) {
     if (sequence < ring.sequence()) {
       distributor.tell(new ConfigDistributor.Behind(party, role, sequence));
     }
   }
 
-  /** A message server speaks for itself alone; that it is busy says nothing of its device (M8). */
+  /**
+   * Handles a message server's own messages. A busy server does not imply that its device is at
+   * fault.
+   */
   private void onServer(String from, ServerProtocol message) {
     Optional<Ring.Party> server =
         ring.party(from).filter(party -> party.role() == Role.MESSAGE_SERVER);

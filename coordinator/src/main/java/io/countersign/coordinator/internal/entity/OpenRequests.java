@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Counts open requests and their documents, together and by requester: no requester can take the
- * whole coordinator for himself, unless he is the only one. A few places beyond these limits are
- * kept for each requester's changes of the ring. Used by the guardian's thread alone.
+ * Quotas on open requests and the size of their documents, in total and per requester, so that one
+ * of several requesters cannot monopolize the coordinator. A few extra places are reserved for each
+ * requester's admin requests. Runs on the guardian's thread.
  */
 public final class OpenRequests {
-  /** A requester gets one part of so many. */
+  /** Each requester's quota is the total limit divided by this. */
   private static final int PARTS = 4;
 
   /** Admin requests that one requester may have open however many other requests are. */
@@ -48,14 +48,16 @@ public final class OpenRequests {
   }
 
   /**
-   * @param shared whether there is more than one requester who is not revoked
+   * Creates empty quotas.
+   *
+   * @param shared returns true if there is more than one unrevoked requester
    */
   OpenRequests(CoordinatorLimits limits, BooleanSupplier shared) {
     this.limits = limits;
     this.shared = shared;
   }
 
-  /** Why no other request of this requester can be taken; empty if one can. */
+  /** Returns why this requester cannot open another request, or empty if they can. */
   Optional<String> whyFull(String requester, long bytes) {
     Optional<String> full =
         whyFull("", all, bytes, limits.openRequests(), limits.openContentOctets());
@@ -88,7 +90,7 @@ public final class OpenRequests {
     return Optional.empty();
   }
 
-  /** True if one of the places kept for this requester's admin requests is free. */
+  /** Returns true if one of the places reserved for this requester's admin requests is free. */
   boolean hasAdminPlace(String requester) {
     return size() - ADMIN_PLACES_IN_ALL < limits.openRequests()
         && Collections.frequency(adminRequesters.values(), requester) < ADMIN_PLACES;

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The actors of a coordinator's requests, one for each. They are resumed while the journal holds
- * them unfinished (I6), given what clients ask of them, woken when who is there changed, and retire
- * once they have ended. Thread: the guardian's, for whom it handles all messages about requests.
+ * Manages one actor per request on behalf of the guardian, on whose thread it runs. It resumes
+ * unfinished requests from the journal (I6), forwards client commands, wakes the actors when the
+ * ring's health changes, and stops those of ended requests.
  */
 public final class RequestActors<M> {
   /** A timer or termination message that the hosting actor hands back to {@link #onSignal}. */
@@ -52,8 +52,11 @@ public final class RequestActors<M> {
   private long spawned;
 
   /**
-   * @param context the guardian's
-   * @param asksJournal whether the journal is asked for requests that are not known here
+   * Creates the manager.
+   *
+   * @param context the guardian's context
+   * @param asksJournal true to query the journal for requests that are not in the index
+   * @param wrap turns a signal into a message of the guardian
    */
   public RequestActors(
       ActorContext<M> context,
@@ -73,7 +76,7 @@ public final class RequestActors<M> {
             index, () -> timers.startSingleTimer(wrap.apply(new WakeMore()), BatchWaker.PAUSE));
   }
 
-  /** Resumes what the journal holds, a few at a time. */
+  /** Resumes the requests in the journal, a few at a time. */
   public void recover(RequestDirectory directory) {
     index.toRecover(directory);
     recoverNext();
@@ -183,7 +186,7 @@ public final class RequestActors<M> {
     index.nextToRecover().forEach(this::child);
   }
 
-  /** The request's actor, woken if it sleeps. */
+  /** Returns the request's actor, starting it if necessary. */
   private ActorRef<RequestCommand> child(Octets id) {
     return index
         .running(id)

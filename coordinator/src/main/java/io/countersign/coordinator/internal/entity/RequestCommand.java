@@ -11,19 +11,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What others may say to a {@link RequestEntity}. */
+/** The messages that a {@link RequestEntity} receives. */
 sealed interface RequestCommand {
   record Submit(RequestInput.Submitted submitted, ActorRef<CoordinatorCommand.Reply> replyTo)
       implements RequestCommand {}
 
-  /** To whom the request is another's it is not found. */
+  /**
+   * Asks for the request's state. Replies NotFound unless {@code may} allows the caller to see it.
+   */
   record Show(
       Predicate<ResolvedRequest> may, Duration waitFor, ActorRef<CoordinatorCommand.Reply> replyTo)
       implements RequestCommand {}
 
   record Decide(CoordinatorCommand.Decide decision) implements RequestCommand {}
 
-  /** Its requester does not want it any more. */
+  /** The requester cancels the request. */
   record Cancel(CoordinatorCommand.Cancel asked) implements RequestCommand {}
 
   record Arrived(String from, WireMessage message) implements RequestCommand {}
@@ -31,7 +33,7 @@ sealed interface RequestCommand {
   /** Time passed or health changed. */
   record Wake() implements RequestCommand {}
 
-  /** Everything sent before this is done; then it stops. */
+  /** Stops the actor after all earlier messages are processed. */
   record Retire() implements RequestCommand {}
 
   /** Sent to itself after an open request was recovered from the journal. */

@@ -35,9 +35,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor around {@link RequestCore}: one per request, the only writer of {@code request|id}. It
- * records a step's acts in the coordinator's log (I7), then stores its events (I6), then carries
- * out its effects, and answers who waits.
+ * The event-sourced actor around {@link RequestCore}: one per request, and the only writer of the
+ * persistence id {@code request|id}. For each step it writes the audit entries (I7), then persists
+ * the events (I6), then carries out the effects and answers waiting clients.
  */
 final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEvent, RequestState> {
   private static final Duration RESTART_MIN = Duration.ofMillis(200);
@@ -45,7 +45,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private static final double RESTART_SPREAD = 0.2;
   private static final int RESTARTS_MAX = 8;
 
-  /** A step whose acts are not in the log yet. */
+  /** A step whose audit entries are not synced yet. */
   private record Unrecorded(long number, RequestCore.Step step, Consumer<RequestState> then) {}
 
   private final Octets id;
@@ -59,7 +59,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private @Nullable Unrecorded unrecorded;
   private long recordings;
 
-  /** By the steady time, once something of it was stored in this life. */
+  /** Acceptance time on the monotonic clock; set when this actor first persists an event. */
   private @Nullable Instant acceptedAt;
 
   private RequestEntity(
@@ -148,7 +148,10 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     answerSubmitting(stored);
   }
 
-  /** A coordinator may have ended, or its disk been full, between a record's signature and this. */
+  /**
+   * Offers a signed configuration record again: a crash or a full disk may have kept it from being
+   * applied.
+   */
   private void applyRecord(RequestState stored) {
     stored
         .signature()
@@ -156,7 +159,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .ifPresent(record -> effects.run(List.of(new RequestEffect.ApplyRecord(record))));
   }
 
-  /** Whoever was waiting for the request to be stored when that failed. */
+  /** Answers the clients whose submission was being persisted when the journal failed. */
   private void answerSubmitting(RequestState stored) {
     List<ActorRef<CoordinatorCommand.Reply>> clients = List.copyOf(submitting);
     submitting.clear();
@@ -232,8 +235,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   /**
-   * One step: its acts are recorded, its events stored, both synced, and only then its effects
-   * carried out. While a record is on its way, everything else waits.
+   * Runs one step: syncs its audit entries, then its events, and only then carries out its effects.
+   * Other messages are stashed while the audit write is pending.
    */
   private Effect<RequestEvent, RequestState> take(
       RequestState stored, RequestInput input, Consumer<RequestState> then) {
@@ -263,7 +266,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private Effect<RequestEvent, RequestState> onRecorded(RequestCommand.Recorded message) {
     Unrecorded waited = unrecorded;
     if (waited == null || waited.number() != message.number()) {
-      return Effect().none(); // Of a life before the journal failed.
+      return Effect().none(); // Left over from before a restart.
     }
     unrecorded = null;
     List<RequestEvent> logged =
@@ -271,7 +274,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return store(waited.step(), logged, waited.then());
   }
 
-  /** Nothing of the step is done; the coordinator stops, and this actor with it (I7). */
+  /** Drops the step. The coordinator halts and stops this actor (I7). */
   private Effect<RequestEvent, RequestState> onLogLost(RequestCommand.LogLost lost) {
     parts.parent().tell(new RequestNotice.LogFailed(lost.cause(), List.copyOf(submitting)));
     return Effect().none();

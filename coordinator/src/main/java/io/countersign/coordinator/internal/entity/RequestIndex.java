@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Which requests there are, which are open, and whose actors run. Used by the guardian's thread
- * alone.
+ * The in-memory index of requests: which exist, which are open and which have a running actor. Runs
+ * on the guardian's thread.
  */
 public final class RequestIndex {
 
@@ -49,17 +49,20 @@ public final class RequestIndex {
   private final Deque<Octets> toRemember = new ArrayDeque<>();
   private final Set<Octets> recovering = new HashSet<>();
 
-  /** Open requests that nobody has read since the start: what they weigh is not known yet. */
+  /** Open requests that are not recovered yet, so their share of the quotas is unknown. */
   private final Set<Octets> unread = new HashSet<>();
 
-  /** Whether the journal is asked for requests that are not known here. */
+  /** True if the journal is queried for requests that are not in this index. */
   private final boolean asksJournal;
 
   private RequestDirectory journal = List::of;
 
   /**
-   * @param shared whether there is more than one requester who is not revoked
-   * @param asksJournal whether requests that ended long ago need not be known
+   * Creates an empty index.
+   *
+   * @param shared returns true if there is more than one unrevoked requester
+   * @param asksJournal true if old ended requests can be forgotten, because the journal is queried
+   *     for them
    */
   public RequestIndex(CoordinatorLimits limits, BooleanSupplier shared, boolean asksJournal) {
     this.limits = limits;
@@ -67,7 +70,7 @@ public final class RequestIndex {
     this.open = new OpenRequests(limits, shared);
   }
 
-  /** Takes what the journal holds. */
+  /** Queues the journal's requests for recovery. */
   void toRecover(RequestDirectory directory) {
     journal = directory;
     List<Octets> ended = requests(directory.ended());
@@ -88,7 +91,7 @@ public final class RequestIndex {
     return journal;
   }
 
-  /** The request ids among persistence ids. */
+  /** Extracts the request ids from persistence ids, skipping those of other entities. */
   public static List<Octets> requests(Collection<String> persistenceIds) {
     return persistenceIds.stream()
         .filter(id -> id.matches("request\\|[0-9a-f]{64}"))
@@ -97,8 +100,8 @@ public final class RequestIndex {
   }
 
   /**
-   * Requests to be woken now, so that no more than the bound are read at the same time; those that
-   * are known to have ended come last and one by one.
+   * Returns the next requests to recover, within the limit on concurrent recoveries. Ended requests
+   * come last, one at a time.
    */
   List<Octets> nextToRecover() {
     List<Octets> next = new ArrayList<>();
@@ -116,9 +119,9 @@ public final class RequestIndex {
   }
 
   /**
-   * The journal has nothing of a request.
+   * Notes that the journal has no events for a request.
    *
-   * @return its actor, if nobody hands it in now
+   * @return its actor, to be stopped, unless the request is being submitted right now
    */
   Optional<ActorRef<RequestCommand>> nothing(Octets id) {
     recovering.remove(id);
@@ -126,7 +129,7 @@ public final class RequestIndex {
     if (admitted.contains(id) || isInJournal(id)) {
       return Optional.empty();
     }
-    known.remove(id); // It may have left the journal.
+    known.remove(id); // It may have been archived.
     endedViews.remove(id);
     return Optional.ofNullable(running.remove(id));
   }
@@ -140,8 +143,8 @@ public final class RequestIndex {
   }
 
   /**
-   * Why no other request of this requester can be taken; empty if one can. Whoever fills the
-   * journal or the places for open requests can be revoked yet.
+   * Returns why a request cannot be admitted, or empty if it can. Admin requests have reserved
+   * places, so that a requester who exhausts the limits can still be revoked.
    */
   Optional<String> whyFull(SigningRequest request, long bytes) {
     boolean admin = isAdmin(request.key());
@@ -160,7 +163,7 @@ public final class RequestIndex {
         : Optional.of(unread.size() + " open requests are being read from the journal");
   }
 
-  /** Counts a request as open from before it is stored. */
+  /** Counts a request as open even before it is stored. */
   void admit(Octets id, String requester, String key, long bytes) {
     known.add(id);
     admitted.add(id);
@@ -179,7 +182,7 @@ public final class RequestIndex {
     return open.ids();
   }
 
-  /** Those whose attempts run: they wait for devices. */
+  /** Returns the actors of requests with a running attempt. */
   List<ActorRef<RequestCommand>> attempting() {
     return openViews.entrySet().stream()
         .filter(entry -> !entry.getValue().signers().isEmpty())
@@ -192,7 +195,7 @@ public final class RequestIndex {
   }
 
   /**
-   * Remembers how a request is.
+   * Updates the view of a request.
    *
    * @return actors of ended requests that are no longer kept in memory
    */
@@ -242,7 +245,7 @@ public final class RequestIndex {
     }
   }
 
-  /** Forgets a request that could not be stored: its client is told to send it again. */
+  /** Forgets a request that could not be stored. Its client is told to send it again. */
   void notStored(Octets id, ActorRef<RequestCommand> actor) {
     running.remove(id, actor);
     if (admitted.remove(id)) {
@@ -252,9 +255,10 @@ public final class RequestIndex {
   }
 
   /**
-   * Takes an actor that stopped out.
+   * Removes an actor that stopped.
    *
-   * @return whether it must run again: it was not told to stop, and the journal has it
+   * @return true if it must be restarted: it was not told to stop, and the journal holds its
+   *     request
    */
   boolean stopped(Octets id, ActorRef<RequestCommand> actor) {
     boolean current = actor.equals(running.get(id));
@@ -265,17 +269,18 @@ public final class RequestIndex {
     recovering.remove(id);
     unread.remove(id);
     if (current && admitted.remove(id)) {
-      // It was never stored and nobody was told that it was: its client sends it again.
+      // It was never stored or acknowledged, so its client will send it again.
       setClosed(id);
       known.remove(id);
       return false;
     }
-    // The second: it was sent again, and stored after all, before it was told to stop.
+    // Second case: it was resubmitted and stored before its old actor was told to stop.
     return current || (open.contains(id) && !running.containsKey(id));
   }
 
   /**
-   * The requests of a requester, newest first; if there are more, ended ones are left out first.
+   * Returns up to {@code max} of a requester's requests, newest first. Ended ones are dropped
+   * first.
    */
   public List<RequestView> views(String requester, int max) {
     Predicate<RequestView> own = view -> view.requester().equals(requester);
@@ -283,9 +288,9 @@ public final class RequestIndex {
   }
 
   /**
-   * The requests that concern an agent, newest first. If there are more, those that wait longest
-   * stay: they would end before he sees them. Requesters and keys take turns, so that a flood of
-   * requests hides no other.
+   * Returns up to {@code max} requests that concern an approver, newest first. If there are more,
+   * the longest-waiting are kept, since they could expire unseen. Requesters and keys take turns,
+   * so that a flood from one hides no other.
    */
   public List<RequestView> inbox(String agent, Ring ring, int max) {
     Predicate<RequestView> concerns = view -> ResolvedRequest.concerns(agent, view.key(), ring);

@@ -13,7 +13,8 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
 
 /**
- * What others see of one request: its clients, and the guardian who keeps the list. Thread: one.
+ * Publishes the state of one request, as replies to clients and as updates to the guardian's index.
+ * Not thread-safe.
  */
 final class RequestPublisher {
   private final Octets id;
@@ -31,15 +32,15 @@ final class RequestPublisher {
     this.views = new RequestViews(parts.core().ring());
   }
 
-  /** The guardian is told again, whatever he was told before. */
+  /** Forgets the last update, so that the next one is sent even if nothing changed. */
   void forget() {
     shown = Optional.empty();
   }
 
   /**
-   * Tells the guardian if anything changed. While an attempt runs only its beginning and end do,
-   * and both are stored, so the answers of devices in between need no view. Nor do those of agents
-   * while more are due, which is for a second at most.
+   * Sends the guardian an update if the view changed. To save work, no view is built for device
+   * replies during an attempt (only its start and end show, and both are events), or for approvals
+   * while more are expected, which lasts a second at most.
    */
   void tell(RequestState stored, TransientState progress, QuorumView quorumView) {
     if (stored.isEmpty()) {
@@ -64,13 +65,18 @@ final class RequestPublisher {
     }
   }
 
-  /** Whether no event came since: each makes another object, which costs less than to compare. */
+  /**
+   * Returns true if no event was applied since the last view. Every event creates a new state
+   * object, so identity is enough.
+   */
   @SuppressWarnings("ReferenceEquality")
   private boolean isShown(RequestState stored) {
     return stored == shownOf;
   }
 
-  /** Right after {@link #tell} of the step that accepted it. */
+  /**
+   * Returns the reply to a submission. Call it right after {@link #tell} for the accepting step.
+   */
   CoordinatorCommand.Accepted accepted() {
     return new CoordinatorCommand.Accepted(shown.orElseThrow());
   }

@@ -19,9 +19,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes the steps of one request: shows {@link RequestCore} the world, keeps from one step to the
- * next what is not in the journal, its {@link TransientState} and its {@link FairLimiter}, and has
- * the request woken when the next is due. Thread: its actor's.
+ * Drives {@link RequestCore} for one request. It builds each step's context, keeps the {@link
+ * TransientState} and the {@link FairLimiter} slots between steps, and sets the timer for the next
+ * step. Runs on the request actor's thread.
  */
 final class RequestSteps {
   private static final Duration WAKE_MIN = Duration.ofMillis(5);
@@ -34,7 +34,7 @@ final class RequestSteps {
   private TransientState progress = TransientState.NONE;
   private Optional<Instant> due = Optional.empty();
 
-  /** What the timer is set for, until it may have run out. */
+  /** The time that the timer is set for; empty once it may have fired. */
   private Optional<Instant> armed = Optional.empty();
 
   RequestSteps(
@@ -46,7 +46,7 @@ final class RequestSteps {
     this.timers = timers;
   }
 
-  /** Begins anew with what the journal holds. */
+  /** Discards all state that is not in the journal. */
   void forget() {
     leaveSlots();
     progress = TransientState.NONE;
@@ -59,10 +59,10 @@ final class RequestSteps {
     parts.copies().grantWaiting();
   }
 
-  /** Takes one step; what it wants stored and done is left to the caller. */
+  /** Runs one step. The caller persists its events and carries out its effects. */
   RequestCore.Step take(RequestState stored, RequestInput input) {
     if (input instanceof RequestInput.Submitted submitted && !submitted.approvals().isEmpty()) {
-      // With a slot its first attempt is stored together with it.
+      // With a slot, the first attempt is persisted in the same write as the request.
       parts.slots().takeIfFree(request, claim(submitted.request().request()));
     }
     RequestCore.Step step = parts.core().step(stored, progress, input, context());
@@ -77,7 +77,7 @@ final class RequestSteps {
     } else if (progress.phase() instanceof Phase.Idle) {
       parts.slots().leave(request);
     }
-    parts.copies().grantWaiting(); // Fewer may wait for a slot by now.
+    parts.copies().grantWaiting(); // The queue for attempt slots may have shrunk.
     if (step.wantsToAsk()) {
       ResolvedRequest resolved = step.stored().resolved();
       long bytes = ApprovalCollector.copiesBytes(resolved, parts.core().ring());
@@ -93,7 +93,10 @@ final class RequestSteps {
     return new FairLimiter.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
   }
 
-  /** Each signer gets a copy of the document, and a hop takes several exponentiations. */
+  /**
+   * Returns an attempt's weight. A long document counts double because each signer gets a copy, and
+   * so does serial mode because a hop takes several exponentiations.
+   */
   static int weight(SigningRequest asked, Ring ring) {
     boolean light =
         asked.size() <= LIGHT_BYTES
@@ -106,7 +109,7 @@ final class RequestSteps {
     return progress;
   }
 
-  /** What a state means now. */
+  /** Evaluates a state against the current time and health. */
   QuorumView quorumView(RequestState stored) {
     return new QuorumView(parts.core().ring(), stored, progress, context());
   }
@@ -123,9 +126,9 @@ final class RequestSteps {
   }
 
   /**
-   * Has the request woken when its next step is due.
+   * Sets the timer for the next step.
    *
-   * @param other when it has something else to do, by the {@code MonotonicClock}
+   * @param other another time to wake at, on the monotonic clock
    */
   void armTimer(Optional<Instant> other) {
     Optional<Instant> next =

@@ -6,11 +6,11 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.util.Optional;
 
-/** Which request an answer belongs to. */
+/** Finds the request that a reply from a device or agents' node belongs to. */
 final class Routing {
   private Routing() {}
 
-  /** Empty for what no device or agent answers. */
+  /** Returns the request id, or empty if the message is not a reply about a request. */
   static Optional<Octets> requestOf(WireMessage message) {
     if (message instanceof DeviceProtocol.Voted m) {
       return Optional.of(m.request());

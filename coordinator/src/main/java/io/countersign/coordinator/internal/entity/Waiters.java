@@ -11,7 +11,10 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Supplier;
 
-/** Clients who wait for one request to end, each until a moment of his own. Thread: one. */
+/**
+ * Clients that are long-polling for the end of one request, each with its own deadline. Not
+ * thread-safe.
+ */
 final class Waiters {
   private final int most;
   private final InstantSource monotonicClock;
@@ -20,15 +23,17 @@ final class Waiters {
   private record Waiter(Instant until, ActorRef<CoordinatorCommand.Reply> replyTo) {}
 
   /**
+   * Creates an empty queue.
+   *
    * @param most how many may wait at once
-   * @param monotonicClock a clock that nobody sets
+   * @param monotonicClock measures the deadlines
    */
   Waiters(int most, InstantSource monotonicClock) {
     this.most = most;
     this.monotonicClock = monotonicClock;
   }
 
-  /** If too many wait already, the client is told so at once. */
+  /** Adds a client, or replies Busy at once if too many are waiting. */
   void add(ActorRef<CoordinatorCommand.Reply> client, Duration waitFor) {
     if (waiting.size() >= most) {
       String reason = most + " clients wait for this request already";
@@ -39,9 +44,9 @@ final class Waiters {
   }
 
   /**
-   * Answers those whose time has come; they wait no more.
+   * Answers and removes the clients whose deadline has passed.
    *
-   * @param all whether everybody's has
+   * @param all true to answer every client regardless of its deadline
    */
   void answer(boolean all, Supplier<? extends CoordinatorCommand.Reply> answer) {
     Instant now = monotonicClock.instant();
@@ -50,7 +55,7 @@ final class Waiters {
     }
   }
 
-  /** When the first of them is due. */
+  /** Returns the earliest deadline. */
   Optional<Instant> next() {
     return Optional.ofNullable(waiting.peek()).map(Waiter::until);
   }

@@ -12,38 +12,40 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * What the log keeps of a request's events (I7): the acts of the coordinator. Approvals and
- * failures that nobody is blamed for are in the journal alone. A request that is signed at once
- * makes three records, in as many batches at most. Pure.
+ * Maps a request's events to audit log entries (I7). Approvals, and failed attempts without a
+ * culprit, are kept only in the journal. A request that is signed at the first attempt produces
+ * three entries, in at most three batches. Pure.
  */
 public final class AuditEntries {
-  /** Kind of record: a request is ours. */
+  /** Entry kind: a request was accepted. */
   static final String ACCEPTED = "request-accepted";
 
-  /** Kind of record: devices are about to be asked to sign. */
+  /** Entry kind: devices are about to be asked to sign. */
   static final String PLANNED = "attempt-planned";
 
-  /** Kind of record: a device gave a value that the coordinator found wrong. */
+  /** Entry kind: the coordinator found a device's value to be wrong. */
   static final String CULPRIT = "culprit-found";
 
-  /** Kind of record: a verified signature is about to be given out. */
+  /** Entry kind: a verified signature is about to be released. */
   static final String RELEASED = Release.KIND;
 
-  /** Kind of record: a request will not be signed. */
+  /** Entry kind: a request will not be signed. */
   static final String REFUSED = "request-refused";
 
-  /** Kind of record: a request was not signed within its validity. */
+  /** Entry kind: a request expired unsigned. */
   static final String EXPIRED = "request-expired";
 
-  /** Kind of record: a person refused, or took his approval back. */
+  /** Entry kind: an approver refused, or withdrew their approval. */
   static final String DISSENTED = "agent-dissented";
 
   private AuditEntries() {}
 
   /**
-   * @param events of one step, none of them stored yet
+   * Returns the audit entries for one step.
+   *
+   * @param events the step's events, not yet persisted
    * @param after the state after them
-   * @param ringRecord number of the ring's record in force
+   * @param ringRecord sequence number of the current configuration record
    */
   public static List<LogEntry> of(List<RequestEvent> events, RequestState after, long ringRecord) {
     List<LogEntry> entries = new ArrayList<>();
@@ -58,9 +60,10 @@ public final class AuditEntries {
   }
 
   /**
-   * The events with what the log says of them, where that is evidence for others.
+   * Returns the events with the audit log's release line added to the {@code Signed} event, as
+   * evidence.
    *
-   * @param statement signs that a line is in the log
+   * @param statement signs a statement that a line is in the log
    */
   public static List<RequestEvent> logged(
       List<RequestEvent> events, List<LogRecord> records, UnaryOperator<String> statement) {

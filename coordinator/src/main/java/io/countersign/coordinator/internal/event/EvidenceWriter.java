@@ -18,9 +18,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Evidence of signed requests from what the journal holds (M18): nothing is made anew, so that any
- * coordinator gives the same. Thread: safe for concurrent use. Secrets: the identity key, behind
- * its signer.
+ * Builds the evidence of a signed request from its journaled events alone, so that every
+ * coordinator returns the same file. Thread-safe. Secrets: the identity key, behind its signer.
  */
 public final class EvidenceWriter {
   private final String node;
@@ -33,13 +32,15 @@ public final class EvidenceWriter {
     this.identity = setup.identity();
   }
 
-  /** Of a request that is signed. */
+  /** Returns the evidence of a signed request. */
   public ReleasedEvidence of(RequestState stored) {
     return of(stored, ring, this::statement);
   }
 
   /**
-   * @param statement signs for a line of the log where the journal does not have that
+   * Returns the evidence of a signed request.
+   *
+   * @param statement signs the statement about the log line, for old events that lack one
    */
   public static ReleasedEvidence of(
       RequestState stored, Ring ring, UnaryOperator<String> statement) {
@@ -63,7 +64,7 @@ public final class EvidenceWriter {
         file, logged ? LogRecord.ofLine(signed.line()).number("record") : ring.sequence());
   }
 
-  /** This coordinator's word that a line is in its log. */
+  /** Signs a statement that a line is in this coordinator's audit log. */
   public String statement(String line) {
     String serial = ring.party(node).orElseThrow().serial();
     return LineStatement.sign(node, line, serial, identity::sign);
@@ -102,8 +103,8 @@ public final class EvidenceWriter {
   }
 
   /**
-   * All that a device's agents gave and did not take back: who reads it counts those that were
-   * valid then.
+   * Returns every approval for a device that was not withdrawn. The verifier counts those that were
+   * valid at the time.
    */
   private static List<String> approvals(RequestState stored, int device) {
     return stored

@@ -7,19 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to a request, as the journal keeps it for ever. {@link EventSerializer} names each
- * with a version; one sample of each version is frozen among the test resources. Times ({@code at})
- * are seconds since 1970.
+ * A journal event of a request. Stored events must stay readable in every later release, so the
+ * test resources hold a frozen sample of each version. Times ({@code at}) are seconds since 1970.
  */
 public sealed interface RequestEvent {
-  /** Longest reason, which may name every device and agent, in characters. */
+  /** Maximum length of a reason in characters; a reason may name every device and agent. */
   int MAX_REASON = 8192;
 
   /**
-   * The request is ours (I6).
+   * The request was accepted and must not be lost (I6).
    *
    * @param signedRequest the requester's JWS
-   * @param content the document, where the request's form is {@code content}
+   * @param content the document, if the request's form is {@code content}
    */
   record Accepted(String signedRequest, @Nullable Octets content, long at)
       implements RequestEvent {}
@@ -36,10 +35,10 @@ public sealed interface RequestEvent {
   }
 
   /**
-   * All approvals that count at a device: its quorum, or as many as there were when a person gave
-   * his.
+   * All valid approvals at one device, stored when its quorum is complete or when a person
+   * approves.
    *
-   * @param approvals JWS of agents of that device
+   * @param approvals JWS from that device's agents
    */
   record ApprovalsGathered(String device, List<String> approvals, long at) implements RequestEvent {
     public ApprovalsGathered {
@@ -47,10 +46,10 @@ public sealed interface RequestEvent {
     }
   }
 
-  /** An agent said no and will not change his mind. */
+  /** An agent declined permanently. */
   record AgentDeclined(String agent, String device, String reason, long at)
       implements RequestEvent {
-    /** Cuts what an old journal may hold at full length. */
+    /** Truncates texts that an old journal may hold at full length. */
     public AgentDeclined {
       agent = Refusal.shown(agent, Refusal.MAX_CHECK);
       device = Refusal.shown(device, Refusal.MAX_CHECK);
@@ -59,26 +58,26 @@ public sealed interface RequestEvent {
   }
 
   /**
-   * A person refused, or took his approval back.
+   * An approver refused, or withdrew their approval.
    *
    * @param act {@code refuse} or {@code withdraw}
-   * @param until approvals of his that were issued until then count no more, seconds since 1970; 0
-   *     if he had given none
-   * @param evidence JWS that his card signed
+   * @param until their approvals issued up to this time are void, in seconds since 1970; 0 if they
+   *     had given none
+   * @param evidence the JWS that their card signed
    */
   record Dissented(
       String agent, String device, String act, String reason, long until, String evidence, long at)
       implements RequestEvent {}
 
   /**
-   * An attempt is about to begin. Stored before its number is used, so that no number names two
-   * attempts (A1).
+   * An attempt is about to start. It is stored before its number is used, so that no two attempts
+   * share a number.
    *
    * @param attempt counts from 1
    * @param mode {@code parallel} or {@code serial}
    * @param signers device indices, ascending
-   * @param order the same in the order of the serial chain
-   * @param header H
+   * @param order the signers in the order of the serial chain
+   * @param header hash of the session header
    */
   record AttemptPlanned(
       int attempt,
@@ -98,10 +97,10 @@ public sealed interface RequestEvent {
   }
 
   /**
-   * An attempt came to nothing.
+   * An attempt failed.
    *
-   * @param reason one sentence, devices by name
-   * @param excluded devices that this request does without from now on
+   * @param reason one sentence that names the devices
+   * @param excluded devices that this request never uses again
    */
   record AttemptFailed(int attempt, String reason, List<Exclusion> excluded, long at)
       implements RequestEvent {
@@ -112,15 +111,15 @@ public sealed interface RequestEvent {
   }
 
   /**
-   * The request is signed. Made only from a {@link io.countersign.protocol.thresholdrsa.Signature},
-   * which verified (I4).
+   * The request is signed. Created only from a verified {@link
+   * io.countersign.protocol.thresholdrsa.Signature} (I4).
    *
-   * @param partials of a parallel attempt; else empty
-   * @param hops of a serial attempt, in order; else empty
-   * @param line of the coordinator's log that says so, without line feed; empty before it is
-   *     written, and of what version 1 of this event kept
-   * @param statement {@link io.countersign.protocol.offline.LineStatement} of the coordinator whose
-   *     log has the line; empty of what versions 1 and 2 kept, when there was but one coordinator
+   * @param partials the values of a parallel attempt; otherwise empty
+   * @param hops the values of a serial attempt, in order; otherwise empty
+   * @param line the audit log line of the release, without line feed; empty until it is written,
+   *     and in version 1
+   * @param statement the {@link io.countersign.protocol.offline.LineStatement} of the coordinator
+   *     that logged the line; empty in versions 1 and 2, when a ring had only one coordinator
    */
   record Signed(
       int attempt,
@@ -139,19 +138,19 @@ public sealed interface RequestEvent {
       hops = List.copyOf(hops);
     }
 
-    /** The same with its line. */
+    /** Returns a copy with the audit log line and the statement about it. */
     public Signed logged(String written, String said) {
       return new Signed(attempt, header, signature, votes, partials, hops, written, said, at);
     }
   }
 
-  /** A stored form of an event that is read as another one. */
+  /** A stored form that is converted to another event when it is read. */
   sealed interface Old extends RequestEvent {
-    /** The same as this version has it. */
+    /** Returns the equivalent current event. */
     RequestEvent today();
   }
 
-  /** {@link Signed} as version 1 kept it. */
+  /** Version 1 of {@link Signed}. */
   record SignedFirst(
       int attempt,
       Octets header,
@@ -167,7 +166,7 @@ public sealed interface RequestEvent {
     }
   }
 
-  /** {@link Signed} as version 2 kept it. */
+  /** Version 2 of {@link Signed}. */
   record SignedSecond(
       int attempt,
       Octets header,
@@ -186,7 +185,7 @@ public sealed interface RequestEvent {
 
   /** The request will not be signed. */
   record Failed(String reason, long at) implements RequestEvent {
-    /** Cuts what an old journal may hold at full length. */
+    /** Truncates a reason that an old journal may hold at full length. */
     public Failed {
       reason = Refusal.shown(reason, MAX_REASON);
     }
@@ -196,14 +195,14 @@ public sealed interface RequestEvent {
   record Expired(long at) implements RequestEvent {}
 
   /**
-   * A device's signed partial signature (A3).
+   * A partial signature, signed with the device's identity key.
    *
    * @param device index in the key
    */
   record Partial(int device, Octets y, Octets signature) {}
 
   /**
-   * A device that a request does without.
+   * A device that is permanently excluded from a request.
    *
    * @param device index in the key
    * @param check the failed check
@@ -211,7 +210,7 @@ public sealed interface RequestEvent {
    *     refuses the request
    */
   record Exclusion(int device, String check, boolean culprit) {
-    /** Cuts what an old journal may hold at full length. */
+    /** Truncates a check that an old journal may hold at full length. */
     public Exclusion {
       check = Refusal.shown(check, Refusal.MAX_CHECK);
     }

@@ -12,19 +12,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the journal knows of a request: the fold over its events, the same after every restart.
+ * The persistent state of a request: the fold over its events, identical after every restart.
  * Immutable.
  *
- * @param request what it is about; empty before it is accepted, without its document after the end
+ * @param request empty before acceptance; without its document after the end
  * @param accepted seconds since 1970
- * @param approvals device to agent to approval, of devices that had their quorum or people who gave
- *     theirs themselves
- * @param declined agent to reason, of those who will not change their mind
- * @param withdrawn agent to when he took his approval back, seconds since 1970
+ * @param approvals stored approvals by device and agent: complete quorums, and those that people
+ *     gave by hand
+ * @param declined reason by agent, for those who declined permanently
+ * @param withdrawn time of withdrawal by agent, in seconds since 1970
  * @param attempts number of the last attempt planned; 0 before the first
  * @param last the last attempt planned
  * @param running whether the last attempt is still running
- * @param excluded device index to why this request does without it
+ * @param excluded reason by device index, for devices that this request never uses again
  * @param ending the event that ended it
  */
 public record RequestState(
@@ -71,12 +71,15 @@ public record RequestState(
     return request.isPresent() && ending.isEmpty();
   }
 
-  /** Of a request that was accepted. */
+  /** Returns the request, which must have been accepted. */
   public ResolvedRequest resolved() {
     return request.orElseThrow();
   }
 
-  /** An open request under the latest revision of its key; this object if there is no newer one. */
+  /**
+   * Returns the state under the latest revision of its key, or this object if the request has ended
+   * or the key is unchanged.
+   */
   public RequestState revised(Ring ring) {
     Optional<ResolvedRequest> latest =
         isOpen() ? request.map(resolved -> resolved.revised(ring)) : request;
@@ -87,7 +90,7 @@ public record RequestState(
             ending);
   }
 
-  /** The state after one more event. */
+  /** Returns the state after one more event. */
   public RequestState apply(RequestEvent event, Ring ring) {
     if (event instanceof RequestEvent.Accepted e) {
       SignedRequest signedRequest = SignedRequest.verified(e.signedRequest(), ring);
@@ -153,7 +156,7 @@ public record RequestState(
         Optional.of(event));
   }
 
-  /** The signature's octets, if it is signed. */
+  /** Returns the signature, if the request is signed. */
   public Optional<Octets> signature() {
     return ending
         .filter(RequestEvent.Signed.class::isInstance)
@@ -186,7 +189,7 @@ public record RequestState(
         ending);
   }
 
-  /** Names of the devices of the last attempt. */
+  /** Returns the names of the last attempt's signers. */
   public List<String> signerNames() {
     return last.map(plan -> plan.signers().stream().map(resolved()::nameOf).toList())
         .orElse(List.of());

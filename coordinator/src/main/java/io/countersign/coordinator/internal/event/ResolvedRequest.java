@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is about: the request, its document, and the key, mode and public record that it
- * will be signed with. Immutable; it remembers the header that it was asked for last, which every
- * answer of a device is checked against, and which record of the ring it is, if it is one.
+ * A signing request resolved against the ring: its document and the key, signing mode and public
+ * sharing data that will sign it. Logically immutable. It caches the latest session header, against
+ * which every device reply is checked, and the parsed document if that is a configuration record.
  */
 public final class ResolvedRequest {
   private final SignedRequest request;
@@ -32,7 +32,7 @@ public final class ResolvedRequest {
   private volatile @Nullable ResolvedRequest revised;
   private volatile boolean allowedByRevision;
 
-  /** A header and what it was made for. */
+  /** A cached header with the arguments that it was derived from. */
   private record Known(int attempt, int row, List<Integer> signers, SessionHeader header) {}
 
   private ResolvedRequest(
@@ -58,7 +58,7 @@ public final class ResolvedRequest {
   }
 
   /**
-   * As {@link #of}, for a new request, which {@link SigningRule} must allow.
+   * Like {@link #of}, but for a new request, which {@link SigningRule} must allow.
    *
    * @throws EvidenceException also {@code request:purpose}; {@code request:form} if content is
    *     missing, unexpected or too long, or a digest alone is not allowed; {@code request:digest}
@@ -85,7 +85,8 @@ public final class ResolvedRequest {
   }
 
   /**
-   * The same request under the latest revision of its key; this object if there is no newer one.
+   * Returns the request under the latest revision of its key, or this object if there is no newer
+   * one.
    */
   public ResolvedRequest revised(Ring ring) {
     Ring.KeySet latest = ring.key(key.name()).orElse(key);
@@ -101,8 +102,8 @@ public final class ResolvedRequest {
   }
 
   /**
-   * The key of that name; for a ring's record that was signed by a former swa key, that one: its
-   * successor has the same name (M26).
+   * Returns the request's key. A configuration record that was signed by a former admin key
+   * resolves to that key, although its successor has the same name.
    */
   private static Ring.KeySet keyOf(SigningRequest request, Optional<Octets> content, Ring ring) {
     if (SigningRule.isRingRecord(request) && content.isPresent()) {
@@ -118,22 +119,25 @@ public final class ResolvedRequest {
             () -> new EvidenceException("request:key", "no key named '" + request.key() + "'"));
   }
 
-  /** Whether an agent may approve it: he may use its key at his device. */
+  /** Returns true if the agent may approve this request. */
   public boolean concerns(String agent, Ring ring) {
     return concerns(agent, key.name(), ring);
   }
 
-  /** Whether an agent may approve for a key; others do not even see its requests (M31). */
+  /** Returns true if the agent may approve for a key. Other agents do not even see its requests. */
   public static boolean concerns(String agent, String key, Ring ring) {
     return ring.agent(agent).filter(a -> a.keys().contains(key)).isPresent();
   }
 
-  /** Differs from request to request, so that equal devices and people share the work. */
+  /**
+   * Returns a number that varies between requests, to spread work over equivalent devices and
+   * approvers.
+   */
   public int spread() {
     return id().hashCode();
   }
 
-  /** Parallel where it is allowed and asked or left open; else serial. */
+  /** Chooses parallel mode if both request and key allow it, otherwise serial. */
   private static SigningMode modeOf(SigningRequest request, Ring.KeySet key) {
     for (SigningMode mode : List.of(SigningMode.PARALLEL, SigningMode.SERIAL)) {
       boolean asked =
@@ -161,8 +165,9 @@ public final class ResolvedRequest {
   }
 
   /**
-   * Why nobody will sign this any more, though it is valid: the requester was revoked, the key was
-   * deleted or no longer has the purpose, or it is a record of the ring whose turn is over (I3).
+   * Returns why the request can never be signed although it has not expired: its requester is
+   * revoked, its key is deleted or lost the purpose, or it is a configuration record that is no
+   * longer the next (I3).
    */
   public Optional<String> whyOver(Ring ring) {
     SigningRequest asked = request.request();
@@ -170,7 +175,7 @@ public final class ResolvedRequest {
       return Optional.of("the requester " + asked.requester() + " is revoked");
     }
     if (ring.key(key.name()).filter(Ring.KeySet::deleted).isPresent()) {
-      return Optional.of("key " + key.name() + " was deleted"); // M26
+      return Optional.of("key " + key.name() + " was deleted");
     }
     if (key.record().version() > 1 && !allowedByRevision) {
       Optional<SigningRule.Violation> violation = violation();
@@ -201,7 +206,7 @@ public final class ResolvedRequest {
     }
   }
 
-  /** The ring's next record with its signature, if it is one (I3). */
+  /** Returns the signed configuration record, if the document is one (I3). */
   public Optional<String> ringRecord(Octets signature) {
     return content
         .filter(document -> SigningRule.isRingRecord(request()))
@@ -209,8 +214,8 @@ public final class ResolvedRequest {
   }
 
   /**
-   * As it is kept after the event that ended the request: without the document, unless that is a
-   * ring's record that was signed, which may have to be brought again.
+   * Returns the form that is kept after the request ends. The document is dropped, unless it is a
+   * signed configuration record, which may have to be applied again.
    */
   public ResolvedRequest after(RequestEvent ending) {
     boolean record = ending instanceof RequestEvent.Signed && SigningRule.isRingRecord(request());
@@ -225,7 +230,7 @@ public final class ResolvedRequest {
     return request.request();
   }
 
-  /** 32 octets. */
+  /** Returns the 32-byte request id. */
   public Octets id() {
     return request.id();
   }
@@ -250,7 +255,7 @@ public final class ResolvedRequest {
     return key.record().threshold();
   }
 
-  /** {@code name/family}: what a device says that it holds. */
+  /** Returns {@code name/family}, the name under which devices report the share. */
   public String shareName() {
     return key.name() + "/" + record.family().label();
   }
@@ -259,7 +264,10 @@ public final class ResolvedRequest {
     return key.device(device).name();
   }
 
-  /** The header of an attempt, its session id and salt derived (A1, A7). */
+  /**
+   * Returns an attempt's session header. Its session id and salt are derived, so it is the same
+   * after a restart.
+   */
   public SessionHeader header(int attempt, int row, List<Integer> signers) {
     Known last = known;
     if (last == null
@@ -277,7 +285,7 @@ public final class ResolvedRequest {
         .header(key, request(), id());
   }
 
-  /** The padded document hash that all devices make for themselves. */
+  /** Returns the padded document hash, which each device also computes for itself. */
   public EncodedMessage encoded(SessionHeader header) {
     return record.encode(header);
   }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who answered probes, and what they said. Only parties that answered in this life of the
- * coordinator are in it. It decides whom to ask, and never who is to blame. Times are those of the
- * {@code MonotonicClock}. Immutable.
+ * An immutable snapshot of probe results, covering the parties that have replied since this
+ * coordinator started. It decides whom to ask, never whom to blame. Times are on the monotonic
+ * clock.
  */
 public record Health(
     Map<String, Device> devices,
@@ -31,15 +31,15 @@ public record Health(
   }
 
   /**
-   * A device or agents' node that does nothing and said lately why: its log cannot be written (I7).
-   * It is not reachable for anything else.
+   * A device or agents' node that recently reported being halted because its audit log cannot be
+   * written (I7). It counts as unreachable.
    */
   public record Halted(Instant lastAnswer, String reason) {}
 
-  /** The message server of a device, by the device's name; only those that answered lately. */
+  /** The recent report of a message server. The map is keyed by its device's name. */
   record Server(Instant lastAnswer, ServerProtocol.ServerState state) {}
 
-  /** Whom the device or its message server has locked out. */
+  /** Returns the senders that the device or its message server has locked out. */
   public List<DeviceProtocol.LockedOut> lockedOut(String device) {
     List<DeviceProtocol.LockedOut> all = new ArrayList<>();
     device(device).ifPresent(d -> all.addAll(d.state().lockedOut()));
@@ -53,10 +53,10 @@ public record Health(
   /**
    * A device that answered at least once.
    *
-   * @param reachable it answered lately
-   * @param late it is reachable, and its latest answer is overdue
-   * @param lastAnswer when it answered last
-   * @param upSince since when it has been reachable without a break
+   * @param reachable it replied recently
+   * @param late it is reachable, but its latest reply is overdue
+   * @param lastAnswer time of its last reply
+   * @param upSince start of its current period of reachability
    */
   public record Device(
       boolean reachable,
@@ -64,7 +64,10 @@ public record Health(
       Instant lastAnswer,
       Instant upSince,
       DeviceProtocol.DeviceState state) {
-    /** Computations running or queued there, as it says: never less than none. */
+    /**
+     * Returns the reported number of running and queued computations, clamped to between 0 and its
+     * capacity.
+     */
     public int load() {
       return Math.max(0, Math.min(state.inFlight(), Math.max(0, state.capacity())));
     }
@@ -73,7 +76,7 @@ public record Health(
   /**
    * An agents' node that answered at least once.
    *
-   * @param policies agent to policy, such as {@code auto}, as its state says
+   * @param policies reported approval policy by agent, such as {@code auto}
    */
   public record Node(
       boolean reachable,
@@ -90,7 +93,7 @@ public record Health(
       this(reachable, lastAnswer, upSince, state, policies(state));
     }
 
-    /** The same state at another time. */
+    /** Returns a copy with different reachability and reply time. */
     public Node at(boolean nowReachable, Instant nowAnswered) {
       return new Node(nowReachable, nowAnswered, upSince, state, policies);
     }
@@ -105,7 +108,7 @@ public record Health(
     }
   }
 
-  /** Why a device or agents' node does nothing, if it says so. */
+  /** Returns the reason, if the device or agents' node reports being halted. */
   public Optional<String> whyHalted(String party) {
     return Optional.ofNullable(halted.get(party)).map(Halted::reason);
   }
@@ -118,58 +121,64 @@ public record Health(
     return Optional.ofNullable(nodes.get(name));
   }
 
-  /** Whether the device is there and could use its share of that name. */
+  /** Returns true if the device is reachable and can use the named share. */
   public boolean couldUse(String device, String shareName) {
     return device(device)
         .filter(d -> d.reachable() && d.state().keys().contains(shareName))
         .isPresent();
   }
 
-  /** Whether the device was there and no longer answers. */
+  /** Returns true if the device was reachable and no longer is. */
   public boolean lost(String device) {
     return device(device).filter(d -> !d.reachable()).isPresent();
   }
 
-  /** Whether the agents' node was there and no longer answers. */
+  /** Returns true if the agents' node was reachable and no longer is. */
   public boolean nodeLost(String node) {
     return node(node).filter(n -> !n.reachable()).isPresent();
   }
 
-  /** Whether the device said last that it obeys an earlier record of the ring than this. */
+  /** Returns true if the device last reported a configuration record older than the given one. */
   public boolean isBehind(String device, long record) {
     return device(device).filter(d -> d.state().ring() < record).isPresent();
   }
 
-  /** Whether the device answered a probe after that moment. */
+  /** Returns true if the device answered a probe after the given time. */
   public boolean answeredAfter(String device, Instant moment) {
     return device(device).filter(d -> d.lastAnswer().isAfter(moment)).isPresent();
   }
 
-  /** Whether an agent's card can be asked now, or he decides himself. */
+  /** Returns true if the agent's card is reachable now, or the agent decides manually. */
   public boolean canAsk(String agent, String node) {
     Node there = nodes.get(node);
     return decidesManually(agent, node)
         || (there != null && there.reachable() && there.policies().containsKey(agent));
   }
 
-  /** Whether his node said of the agent that he decides himself; it need not be there for that. */
+  /**
+   * Returns true if the agent's node last reported that they decide manually. The node need not be
+   * reachable.
+   */
   public boolean decidesManually(String agent, String node) {
     Node there = nodes.get(node);
     return there != null && there.policies().getOrDefault(agent, "").equals(AgentState.ASK);
   }
 
-  /** Whether the node came back after that moment. */
+  /** Returns true if the node became reachable after the given time. */
   public boolean returnedAfter(String node, Instant moment) {
     return node(node).filter(n -> n.reachable() && n.upSince().isAfter(moment)).isPresent();
   }
 
-  /** What a reachable node says of an agent, such as {@code auto}; empty when not known. */
+  /**
+   * Returns the agent's policy, such as {@code auto}, or an empty string if it is unknown or the
+   * node is unreachable.
+   */
   public String policyOf(String agent, String node) {
     Node there = nodes.get(node);
     return there != null && there.reachable() ? there.policies().getOrDefault(agent, "") : "";
   }
 
-  /** The agent's name in {@code name policy}. */
+  /** Extracts the agent's name from {@code name policy}. */
   public static String nameIn(String agent) {
     int space = agent.indexOf(' ');
     return space < 0 ? agent : agent.substring(0, space);

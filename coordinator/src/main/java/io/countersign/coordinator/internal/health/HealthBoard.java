@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where {@code HealthMonitor}, alone, writes the latest {@link Health} and requests read it, and
- * where requests write down for each other how long devices take.
+ * Thread-safe holder of the latest {@link Health}, which only {@code HealthMonitor} writes, and of
+ * the device latencies, which all requests update.
  */
 public final class HealthBoard {
   private volatile boolean serving;
@@ -27,7 +27,7 @@ public final class HealthBoard {
     return latencies;
   }
 
-  /** A request saw how long devices took. */
+  /** Adds latency samples from one request. */
   public void saw(List<LatencyEstimator.Sample> seen) {
     if (!seen.isEmpty()) {
       synchronized (this) {
@@ -36,22 +36,22 @@ public final class HealthBoard {
     }
   }
 
-  /** When each node last said where its log stands, by the {@code MonotonicClock}. */
+  /** Returns when each node last reported its log head, on the monotonic clock. */
   public Map<String, Instant> headsReported() {
     return headsReported;
   }
 
-  /** Of {@code HealthMonitor} alone. */
+  /** Notes that a node reported its log head. Only {@code HealthMonitor} calls this. */
   public void headReported(String node, Instant now) {
     headsReported = With.entry(headsReported, node, now);
   }
 
-  /** Requests hang on it from now on. */
+  /** Marks this coordinator as the active one. */
   public void serve() {
     serving = true;
   }
 
-  /** Whether requests hang on it, or this coordinator stands by. */
+  /** Returns true if this coordinator is active, false if it is a standby. */
   public boolean isServing() {
     return serving;
   }

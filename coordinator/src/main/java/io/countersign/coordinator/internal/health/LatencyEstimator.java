@@ -8,37 +8,36 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How long devices usually take to answer, as requests before found out: the mean and the mean
- * deviation of their times, smoothed as a sender's timer is (RFC 6298, 2). From it follows when a
- * device is so slow that a request does better without it, and how many requests may do that: a
- * ring that is slow as a whole must not get more to do. Times are those of the {@code
- * MonotonicClock}. Immutable.
+ * An immutable estimate of device reply times: their smoothed mean and mean deviation, as for TCP's
+ * retransmission timer (RFC 6298, section 2). It decides when a device is slow enough for a request
+ * to hedge with other devices. A credit limits hedging, so that a ring that is slow as a whole gets
+ * no extra work. Times are on the monotonic clock.
  *
- * @param usual what is known of each kind of answer
- * @param avoided devices that others are taken before, and until when
- * @param credit how many requests may do without a slow device now
+ * @param usual the estimate for each kind of reply
+ * @param avoided slow devices, with the time until which others are preferred
+ * @param credit number of requests that may hedge now
  */
 public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoided, double credit) {
   public static final LatencyEstimator UNKNOWN = new LatencyEstimator(Map.of(), Map.of(), 1);
 
-  /** Fewer answers say nothing about the next. */
+  /** Samples needed before an estimate is used. */
   public static final int ENOUGH = 8;
 
-  /** Who is slower by less than this is not slow. */
+  /** A reply faster than this never counts as slow. */
   public static final Duration LEAST = Duration.ofMillis(300);
 
-  /** For so long a device that was slow is taken only where there is no other. */
+  /** How long other devices are preferred after one slow reply. */
   static final Duration AVOIDED = Duration.ofSeconds(5);
 
-  /** So long one is that is always much slower than the others; then it is tried again. */
+  /** How long other devices are preferred to one that is consistently slower than its peers. */
   static final Duration LAGGING = Duration.ofMinutes(1);
 
-  /** As many times the usual time of the others is much slower. */
+  /** A device lags if its mean exceeds the median of its peers by this factor. */
   private static final int TIMES_OTHERS = 4;
 
   private static final double CREDIT_MOST = 4;
 
-  /** A signature takes some six answers: one request in ten or so may begin again. */
+  /** A signature takes about six replies, so about one request in ten may hedge. */
   private static final double CREDIT_PER_ANSWER = 1.0 / 64;
 
   private static final int DEVIATIONS = 4;
@@ -52,18 +51,21 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   }
 
   /**
-   * What takes a device a time of its own.
+   * The key of an estimate: reply times differ by device, key and phase.
    *
-   * @param phase of an attempt, such as {@code Voting}
+   * @param phase the attempt's phase, such as {@code Voting}
    */
   public record Kind(String device, String key, String phase) {
-    /** Whether it is the same of another device. */
+    /** Returns true for the same key and phase on a different device. */
     private boolean isAlike(Kind other) {
       return !device.equals(other.device) && key.equals(other.key) && phase.equals(other.phase);
     }
   }
 
-  /** The mean of so many answers, and their mean deviation from it, in milliseconds. */
+  /**
+   * Smoothed mean and mean deviation in milliseconds, with the number of samples up to {@link
+   * #ENOUGH}.
+   */
   record Pace(int answers, double mean, double deviation) {
     private Pace with(double millis) {
       double off = Math.abs(mean - millis);
@@ -75,14 +77,16 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   }
 
   /**
-   * What one request saw of a device.
+   * One observed reply time.
    *
-   * @param took how long it waited
-   * @param late whether it waits no longer, if others are ready
+   * @param took how long the request waited
+   * @param late true if the reply is still missing and the request starts to hedge
    */
   public record Sample(Kind kind, Duration took, boolean late, Instant at) {}
 
-  /** After which a device is much slower than it usually is; empty while that is not known. */
+  /**
+   * Returns the time after which a reply is unusually slow, or empty if there are too few samples.
+   */
   public Optional<Duration> slowThreshold(Kind kind) {
     Pace pace = usual.get(kind);
     if (pace == null || pace.answers() < ENOUGH) {
@@ -92,18 +96,18 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
     return Optional.of(millis < LEAST.toMillis() ? LEAST : Duration.ofMillis(millis));
   }
 
-  /** Whether one more request may do without a device because it is slow. */
+  /** Returns true if there is credit for one more request to hedge. */
   public boolean mayHedge() {
     return credit >= 1;
   }
 
-  /** Whether others are to be taken before this device. */
+  /** Returns true if other devices are currently preferred to this one. */
   public boolean isAvoided(String device, Instant now) {
     Instant until = avoided.get(device);
     return until != null && now.isBefore(until);
   }
 
-  /** The same with what a request saw. */
+  /** Returns the estimate updated with new samples. */
   public LatencyEstimator with(List<Sample> seen) {
     Map<Kind, Pace> known = new HashMap<>(usual);
     Map<String, Instant> slow = new HashMap<>(avoided);
@@ -121,7 +125,7 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
             && pace.mean() > LEAST.toMillis()
             && pace.mean() > muchFor(one.kind(), known)) {
           slow.put(one.kind().device(), one.at().plus(LAGGING));
-          known.remove(one.kind()); // Then it begins anew.
+          known.remove(one.kind()); // Measure it afresh afterwards.
         }
         left = Math.min(CREDIT_MOST, left + CREDIT_PER_ANSWER);
       }
@@ -130,8 +134,8 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   }
 
   /**
-   * How many milliseconds are much for an answer, by what most other devices take: whoever answers
-   * just before each deadline must not slow every request.
+   * Returns the mean, in milliseconds, above which a device lags behind its peers. A device that
+   * always replies just before the deadline must not slow down every request.
    */
   private static double muchFor(Kind kind, Map<Kind, Pace> known) {
     double[] others =

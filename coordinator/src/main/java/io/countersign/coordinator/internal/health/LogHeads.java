@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Where the nodes' logs, this coordinator's among them, stand as they last said, to be passed on to
- * the others, who record it (I7). A smaller number than before is passed on as well: it is the
- * others who judge. What a node did not sign is not passed on. Thread: one.
+ * The latest signed audit log head of each node, including this coordinator, to be relayed to the
+ * other nodes as witnesses (I7). A head that moved backwards is relayed too, for the witnesses to
+ * judge. A head without its node's signature is not. Not thread-safe.
  */
 public final class LogHeads {
   private final Ring ring;
@@ -21,14 +21,16 @@ public final class LogHeads {
   private final Map<String, HeadStatement> greatest = new TreeMap<>();
 
   /**
-   * @param known heads that this coordinator recorded before
+   * Starts from earlier heads.
+   *
+   * @param known the heads in this coordinator's audit log
    */
   public LogHeads(Ring ring, Collection<HeadStatement> known) {
     this.ring = ring;
     known.forEach(head -> greatest.put(head.node(), head));
   }
 
-  /** A node said this of its own log. */
+  /** Stores a node's own head if its signature verifies. */
   public void reported(String from, HeadStatement head) {
     HeadStatement before = heads.get(from);
     boolean same = before != null && before.sameHead(head);
@@ -38,17 +40,17 @@ public final class LogHeads {
     }
   }
 
-  /** The greatest head that the node ever told, if it told one. */
+  /** Returns the highest head that the node ever reported, if any. */
   public List<HeadStatement> greatestOf(String node) {
     return Stream.ofNullable(greatest.get(node)).toList();
   }
 
   /**
-   * The greatest head that the node itself ever told, if it told one, by which it finds out whether
-   * it was rolled back ({@link io.countersign.protocol.wire.OwnHead}), and the heads of all others;
-   * of more than {@link HeadStatement#MOST}, others in each turn.
+   * Returns the heads to send to a node: first its own highest, with which it detects a rollback
+   * ({@link io.countersign.protocol.wire.OwnHead}), then those of the others. If there are more
+   * than {@link HeadStatement#MOST}, the selection rotates.
    *
-   * @param turn a number that grows by one
+   * @param turn a counter that drives the rotation
    */
   public List<HeadStatement> forNode(String node, long turn) {
     List<HeadStatement> others = new ArrayList<>(heads.values());

@@ -13,11 +13,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What every party said last of how it is, and when: from that follows its {@link Health}. Who is
- * silent for too long is not there, unless this process itself was late. Thread: one.
+ * A failure detector that derives {@link Health} from each party's latest report. A party that is
+ * silent for too long is unreachable; time during which this process itself was stalled does not
+ * count. Not thread-safe.
  */
 public final class ProbeTracker {
-  /** A shorter one of its own is no matter. */
+  /** Stalls of this process that are shorter than this are ignored. */
   private static final Duration DELAY = Duration.ofMillis(100);
 
   static final int ARMING_ANSWERS = 20;
@@ -31,17 +32,14 @@ public final class ProbeTracker {
   private final Map<String, Health.Halted> halted = new HashMap<>();
   private final Map<String, Long> answered = new HashMap<>();
 
-  /** By party: how much of its silence since its last answer was this process's own delay. */
+  /** By party: the part of its current silence that is due to stalls of this process. */
   private final Map<String, Duration> forgiven = new HashMap<>();
 
-  /** By device: answers in a row without a share. */
+  /** By device: consecutive replies without an open share. */
   private final Map<String, Long> unarmed = new HashMap<>();
 
   private Instant ticked;
 
-  /**
-   * @param monotonicClock the {@code MonotonicClock}
-   */
   public ProbeTracker(Ring ring, CoordinatorLimits limits, InstantSource monotonicClock) {
     this.ring = ring;
     this.limits = limits;
@@ -50,9 +48,8 @@ public final class ProbeTracker {
   }
 
   /**
-   * What this process itself was late by is nobody's silence: it was stopped or had too much to do,
-   * and their answers wait for it as the probe did. Who was silent before that stays so. To be
-   * called once in each probe interval.
+   * Discounts time during which this process was paused or overloaded, since replies were queued
+   * meanwhile. A party that was already unreachable stays so. Call this once per probe interval.
    */
   public void forgiveOwnDelay() {
     Instant now = monotonicClock.instant();
@@ -72,7 +69,7 @@ public final class ProbeTracker {
     }
   }
 
-  /** True if the device or agents' node is reachable and has answered lately. */
+  /** Returns true if the device or agents' node is reachable and has replied recently. */
   public boolean isPresent(String party) {
     Health.Device device = devices.get(party);
     if (device != null) {
@@ -87,16 +84,16 @@ public final class ProbeTracker {
         limits.reachableFor(), silentSince(party, lastAnswer), monotonicClock.instant());
   }
 
-  /** Since when a party's silence counts. */
+  /** Returns the start of a party's silence, corrected for this process's stalls. */
   private Instant silentSince(String name, Instant lastAnswer) {
     return lastAnswer.plus(forgiven.getOrDefault(name, Duration.ZERO));
   }
 
   /**
-   * Takes an answer to a probe.
+   * Processes a reply to a probe.
    *
-   * @param probe the latest that was sent
-   * @return whether the answer counts
+   * @param probe id of the latest probe sent
+   * @return true if the reply was accepted
    */
   public boolean answered(String from, WireMessage answer, long probe) {
     Instant now = monotonicClock.instant();
@@ -132,8 +129,8 @@ public final class ProbeTracker {
   }
 
   /**
-   * Whether a device that has just answered has no shares open, and has said so only a few times.
-   * Then its next answer counts, too.
+   * Returns true if a device has replied without open shares only a few times, so it may still be
+   * arming. One more reply to the same probe is then accepted.
    */
   public boolean mayBeArming(String device) {
     Health.Device known = devices.get(device);
@@ -148,7 +145,10 @@ public final class ProbeTracker {
     return true;
   }
 
-  /** A device that obeys another record than this coordinator is used for nothing (I3). */
+  /**
+   * Hides the keys of a device whose configuration record differs from ours, so that it is not used
+   * (I3).
+   */
   private DeviceProtocol.DeviceState usable(DeviceProtocol.DeviceState state) {
     return state.ring() == ring.sequence() && state.ringHash().equals(ring.hash())
         ? state
@@ -156,8 +156,8 @@ public final class ProbeTracker {
   }
 
   /**
-   * Whether it answers a probe that the party did not answer before: who answers a thousand times
-   * is heard once. An answer that was long on its way says nothing of the present.
+   * Returns true for a party's first reply to a recent probe. Duplicates are ignored, and so are
+   * late replies, which say nothing about the present.
    */
   private boolean isFirst(String from, long id, long probe) {
     long probesInTime = limits.reachableFor().dividedBy(limits.probeInterval()) + 1;
@@ -168,7 +168,7 @@ public final class ProbeTracker {
     return true;
   }
 
-  /** It is used for nothing from now on, as if it had been silent for long. */
+  /** Marks a party as halted, and therefore unreachable. */
   public void halted(String party, String reason) {
     Instant now = monotonicClock.instant();
     Instant before = now.minus(limits.reachableFor()).minusMillis(1);
@@ -179,12 +179,12 @@ public final class ProbeTracker {
     nodes.computeIfPresent(party, (name, n) -> n.at(false, before));
   }
 
-  /** The message server of a device said how it is. */
+  /** Stores the report of a device's message server. */
   public void serverReported(String device, ServerProtocol.ServerState state) {
     servers.put(device, new Health.Server(monotonicClock.instant(), state));
   }
 
-  /** A party sent something else. */
+  /** Counts any other message from a reachable party as a sign of life. */
   public void heard(String from) {
     Instant now = monotonicClock.instant();
     forgiven.remove(from);
@@ -199,7 +199,7 @@ public final class ProbeTracker {
     }
   }
 
-  /** Looks who is there now. */
+  /** Applies the timeouts and returns the current snapshot. */
   public Health health() {
     Instant now = monotonicClock.instant();
     Duration lateAfter = limits.probeInterval().multipliedBy(2);

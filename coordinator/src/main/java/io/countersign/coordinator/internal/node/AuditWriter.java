@@ -23,20 +23,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Records what is no act of the coordinator and what nothing waits for: what it refused, what it
- * could not read (I8), and where other nodes' logs stand. Whatever comes in a flood becomes a few
- * records and a count, and no more of them wait for the disk than {@link #NOTES_WAITING}.
+ * Writes rate-limited audit entries for rejected requests, unreadable messages (I8) and other
+ * nodes' log heads. Callers do not wait for the write. A flood becomes a few entries and a count,
+ * and at most {@link #NOTES_WAITING} entries wait for the disk.
  */
 public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
-  /** Records that wait for the log at once; while a slow disk holds more, they are counted. */
+  /** Most entries that wait for the disk at once. Further ones are only counted. */
   public static final int NOTES_WAITING = 128;
 
-  /** How often at most a head of one other node's log is recorded. */
+  /** Minimum interval between entries for one node's log head. */
   static final Duration WITNESS_EVERY = Duration.ofMinutes(10);
 
   /**
-   * The same for devices and agents' nodes. They check their logs against these entries, so a
-   * rollback is found only as far as they reach.
+   * The same interval for devices and agents' nodes. They check their logs against these entries,
+   * so a rollback is detected only up to the last one.
    */
   static final Duration WITNESS_SIGNER_EVERY = Duration.ofSeconds(1);
 
@@ -46,10 +46,10 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   public sealed interface Message {}
 
   /**
-   * A client was refused.
+   * A client was rejected.
    *
-   * @param requester by his certificate, or {@code unknown}
-   * @param request id of what he sent, if it has one
+   * @param requester the name from its certificate, or {@code unknown}
+   * @param request id of the rejected request, if it has one
    */
   public record Refused(String check, String requester, Optional<Octets> request, String detail)
       implements Message {}
@@ -57,7 +57,7 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   /** A message could not be opened, or is not for a coordinator. */
   public record Unreadable(String check, String detail) implements Message {}
 
-  /** A node said where its log stands. */
+  /** A node reported its log head. */
   public record HeadReported(String from, HeadStatement head) implements Message {}
 
   /** Tells the parent that the audit log could not be written. */
@@ -138,7 +138,7 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
     return this;
   }
 
-  /** Where other nodes' logs stand is recorded, so that theirs cannot be cut off unseen (I7). */
+  /** Logs another node's head, so that truncating that node's log can be detected (I7). */
   private Behavior<Message> onHeadReported(HeadReported told) {
     HeadStatement head = told.head();
     if (head.equals(HeadStatement.NONE)) {

@@ -32,41 +32,41 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the ring's next record from whoever brings it, and sees to it that every node obeys it
- * (I3): at once when it comes into force here, and again to each node that says it obeys an earlier
- * one. It is believed for the swa key's signature alone.
+ * Applies the ring's next configuration record and distributes it (I3): to all nodes when it is
+ * applied, and again to any node that reports an older one. Anyone may offer a record; only the
+ * admin key's signature authorizes it.
  *
  * <pre>
- *   Bring      is the next one, signed       kept, recorded in the log, told to all, in force
- *   Bring      is in force                   the same answer, nothing else
- *   Bring      another is in work            Busy
- *   Bring      anything else                 NotTaken with the check
- *   Behind     a node obeys an earlier one   told the one after that
- *   the disk or the log cannot be written    not taken; the log's failure ends the coordinator
+ *   Offer   the next record, signed     saved, logged, sent to all nodes, then applied
+ *   Offer   the current record          the same reply, nothing else
+ *   Offer   another is being applied    Busy
+ *   Offer   anything else               NotTaken with the failed check
+ *   Behind  a node has an older record  it is sent the one that follows
+ *   the disk or audit log fails         not applied; a log failure halts the coordinator
  * </pre>
  */
 public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.Message> {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**
-   * Nodes are told so long before the record is in force here: also who is revoked by it, or has to
-   * show another certificate, hears of it over the connection that it ends.
+   * Delay between sending a record and applying it here. A node that the record revokes or gives a
+   * new certificate must receive it before its old connection is closed.
    */
   private static final Duration HEAD_START = Duration.ofMillis(250);
 
-  /** A node that says again and again that it is behind is told no more often than so. */
+  /** Minimum interval between records sent to one node that is behind. */
   private static final Duration TELL_AGAIN = Duration.ofMillis(400);
 
   public sealed interface Message {}
 
-  /** Somebody brings a record. */
+  /** Offers a configuration record that is not yet verified. */
   public record Offer(String record, ActorRef<CoordinatorCommand.RecordReply> replyTo)
       implements Message {}
 
   /**
-   * A node obeys an earlier record.
+   * A node reported an older configuration record.
    *
-   * @param sequence the one it obeys
+   * @param sequence that record's number
    */
   public record Behind(String party, Role role, long sequence) implements Message {}
 
@@ -179,7 +179,8 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
                 kept.replyTo()
                     .tell(
                         new CoordinatorCommand.Unwritable(
-                            "the record cannot be kept: free space or repair the disk and bring it again",
+                            "the record cannot be kept: free space or repair the disk and bring it"
+                                + " again",
                             RETRY)));
     return this;
   }

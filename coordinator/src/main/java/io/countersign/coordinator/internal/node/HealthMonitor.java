@@ -37,13 +37,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Asks every device and agents' node how it is, and writes down who answers. Who does not answer is
- * down, which is never blame. Now and then it tells each where the others' logs stand, as they last
- * said themselves, and where its own does.
+ * Probes every device and agents' node and publishes the results on the {@link HealthBoard}. A
+ * silent node counts as down, never as a culprit. It also relays the nodes' log heads, including
+ * this coordinator's, at intervals.
  *
- * <p>A node that was away may have been restored from an old copy. It counts as up only after it
- * has been shown the greatest head that it signed and has answered, which a rolled-back node does
- * not. A device that has worked is asked for its head at once, so that this head is recent.
+ * <p>A node that was away may have been restored from an old backup. It counts as up only after it
+ * has been shown the highest head that it signed and has replied, which a rolled-back node does not
+ * do. A device that has just worked is asked for its head at once, to keep that head recent.
  */
 public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message> {
   public sealed interface Message {}
@@ -62,29 +62,29 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
 
   private record Probe() implements Message {}
 
-  /** A device that has just started arms within moments, and requests may wait for it. */
+  /** Probes an arming device again early, because requests may be waiting for it. */
   private record ProbeAgain(String device) implements Message {}
 
-  /** Requests hang on it from now on: the board says so, and it is to look at once. */
+  /** This coordinator became active, so probe at once. */
   public record Serve() implements Message {}
 
-  /** A message of a device or agents' node that says how it is. */
+  /** A probe reply from a device or agents' node. */
   public record Answered(String from, WireMessage state) implements Message {}
 
-  /** A party sent something else: it is alive, however late its answers to probes are. */
+  /** A party sent some other message, so it is alive even if its probe replies are late. */
   public record Heard(String from) implements Message {}
 
-  /** A node said where its log stands. */
+  /** A node reported its log head. */
   public record HeadReported(String from, HeadStatement head) implements Message {}
 
-  /** The message server of a device hands nothing on, for its log cannot be written. */
+  /** A device's message server forwards nothing, because its audit log cannot be written. */
   public record ServerHalted(String device, String reason) implements Message {}
 
-  /** The message server of a device said how it is. */
+  /** The status report of a device's message server. */
   public record ServerReported(String device, ServerProtocol.ServerState state)
       implements Message {}
 
-  /** Heads are told with every so many probes: with the default interval every ten seconds. */
+  /** Heads are relayed once per this many probes: every ten seconds by default. */
   private static final int PROBES_PER_HEADS = 20;
 
   private static final int TICKS_PER_PROBE_OF_STANDBY = 20;
@@ -108,10 +108,12 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   private final LogHeads heads;
   private final OwnLog log;
 
-  /** The latest answer to a probe of each returning node, until it has checked its log. */
+  /**
+   * The latest probe reply of each returning node, held back until the node has checked its log.
+   */
   private final Map<String, Answered> returning = new HashMap<>();
 
-  /** The devices that have worked lately, each with the time at which its head has settled. */
+  /** Devices that worked recently, each with the time by which its head will have settled. */
   private final Map<String, Instant> working = new TreeMap<>();
 
   private Set<String> usable = Set.of();
@@ -171,7 +173,10 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
         .build();
   }
 
-  /** Who stands by asks now and then, so that every line to a party is open when it matters. */
+  /**
+   * Probes on every tick. A standby probes less often, just to keep its connections ready for a
+   * takeover.
+   */
   private Behavior<Message> onProbe() {
     answers.forgiveOwnDelay();
     if (board.isServing() || ticks++ % TICKS_PER_PROBE_OF_STANDBY == 0) {
@@ -282,8 +287,8 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
   }
 
   /**
-   * Writes down who is there, and wakes every open request if that matters to it: at once when a
-   * party came or went, else with the next probe.
+   * Publishes the current health and notifies the parent of relevant changes: at once if a party
+   * came or went, otherwise with the next probe.
    */
   private void publish(boolean withProbe) {
     if (!board.isServing()) {
@@ -299,7 +304,10 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     }
   }
 
-  /** Everything that decides what requests may do next. */
+  /**
+   * Returns the reachable parties with their keys and agents: all that affects what requests can
+   * do.
+   */
   private static Set<String> usable(Health health) {
     Set<String> all = new HashSet<>();
     health
@@ -323,7 +331,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
     return all;
   }
 
-  /** Those of them that are names of parties. */
+  /** Returns only the party names from the result of {@link #usable(Health)}. */
   private static Set<String> parties(Set<String> usable) {
     return usable.stream().filter(word -> word.indexOf(' ') < 0).collect(Collectors.toSet());
   }

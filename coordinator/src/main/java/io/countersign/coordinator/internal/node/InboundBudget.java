@@ -3,28 +3,28 @@ package io.countersign.coordinator.internal.node;
 import io.countersign.protocol.wire.SealedEnvelope;
 
 /**
- * Counts envelopes that arrived and are not opened yet. Opening costs more than sending, so that
- * without a bound any enrolled party could fill the heap; what is dropped is asked for again.
- * Thread: safe for concurrent use.
+ * Bounds the envelopes that have arrived but are not yet opened. Opening costs more than sending,
+ * so without a bound any enrolled party could fill the heap. A dropped reply is requested again.
+ * Thread-safe.
  */
 public final class InboundBudget {
-  /** Envelopes that may wait. */
+  /** Most envelopes that may wait. */
   static final int ENVELOPES_MAX = 8192;
 
-  /** Octets of envelopes that may wait. */
+  /** Most bytes of envelopes that may wait. */
   static final long BYTES_MAX = 16L * 1024 * 1024;
 
   private int envelopes;
   private long bytes;
   private boolean full;
 
-  /** What became of an envelope. */
+  /** The decision about one envelope. */
   public enum Taken {
-    /** It may be opened. */
+    /** Admitted. */
     YES,
-    /** It is dropped, the first after others were taken. */
+    /** Dropped, as the first of an overload. */
     FULL,
-    /** It is dropped, as others before. */
+    /** Dropped during a continuing overload. */
     STILL_FULL
   }
 

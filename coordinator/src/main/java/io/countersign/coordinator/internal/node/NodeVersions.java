@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The record format version that each node announced in its latest status report. A report of an
- * older version than this build's expires, because a silent node may be upgraded or gone for good.
- * Thread: one.
+ * The configuration record format that each node announced in its latest status report. A report of
+ * an older version than this build's expires, because a silent node may have been upgraded or
+ * removed. Not thread-safe.
  */
 final class NodeVersions {
   static final Duration OLDER_EXPIRES = Duration.ofSeconds(30);
@@ -18,6 +18,8 @@ final class NodeVersions {
   private final Map<String, Report> reports = new HashMap<>();
 
   /**
+   * Stores a node's announcement.
+   *
    * @param now monotonic time
    */
   void announced(String node, int version, Duration now) {
@@ -25,7 +27,8 @@ final class NodeVersions {
   }
 
   /**
-   * Tells whether a node may be sent a record: it would count one that it cannot read as an attack.
+   * Returns true if the node can read this format. It would treat an unreadable record as an
+   * attack.
    */
   boolean reads(String node, int version) {
     Report report = reports.get(node);
@@ -33,7 +36,7 @@ final class NodeVersions {
   }
 
   /**
-   * The versions by node; a node whose version is unknown is left out.
+   * Returns the versions by node, omitting nodes whose version is unknown.
    *
    * @param now monotonic time
    */

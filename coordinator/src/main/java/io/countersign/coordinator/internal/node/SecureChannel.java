@@ -27,23 +27,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The one place where envelopes are opened and sealed, so that sequences have no gaps and no
- * doubles (M7); what is for a device behind a message server is sealed for the device and, in that,
- * for the message server (M8). The session keys are erased when it stops. What does not open is
- * recorded and changes nothing else (I8).
+ * The only actor that opens and seals the coordinator's envelopes, so that sequence numbers have no
+ * gaps or duplicates. A message for a device behind a message server is sealed twice: for the
+ * device, and then for the server. An envelope that fails to open is logged and changes nothing
+ * else (I8). The session keys are erased when the actor stops.
  */
 public final class SecureChannel extends AbstractBehavior<SecureChannel.Message> {
   public sealed interface Message {}
 
-  /** An envelope from outside. */
+  /** Opens an incoming envelope. */
   public record Open(SealedEnvelope envelope) implements Message {}
 
-  /** A message to a party. */
+  /** Seals a message and sends it to a party. */
   public record Send(String to, WireMessage message) implements Message {}
 
   /**
-   * A record of the ring to a node, unless that node has not announced that it reads it. A node
-   * that lacks a record is sent it again after its next status report.
+   * Sends a configuration record, but only if the node has announced that it reads this format. A
+   * node that lacks a record is sent it again after its next status report.
    */
   record SendRecord(Send send, int formatVersion) implements Message {}
 

@@ -21,28 +21,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The part of a request that deals with agents: asks them, and counts what they say (M6, M16). */
+/** Asks a request's agents for approval and processes their replies. */
 public final class ApprovalCollector {
-  /** If anybody who was asked has not agreed by then, everybody is asked. */
+  /** If an agent has not approved within this time, all agents are asked. */
   private static final Duration ASK_MORE = Duration.ofSeconds(1);
 
-  /** A copy of a document that nobody answered by then is no longer in this process. */
+  /** An unanswered copy of a document is assumed to have left this process after this time. */
   private static final Duration COPY_TIME = Duration.ofSeconds(1);
 
   /**
-   * An envelope weighs at least so much, however short the document, in octets: few enough are on
-   * their way then that cards answer within {@link #ASK_MORE}, and a ring under load does not ask
-   * everybody.
+   * Minimum weight of one copy, in bytes. It keeps few enough in transit that cards reply within
+   * {@link #ASK_MORE}, so a ring under load does not end up asking every agent.
    */
   private static final long LEAST_COPY = 48 * 1024;
 
   private ApprovalCollector() {}
 
   /**
-   * Asks the agents whose device lacks its quorum and who have not been asked, whose pause is over,
-   * whose policy changed, or whose node came back after they were asked. Asking twice gets the same
-   * answer. At first only as many are asked as are needed; when one of them does not agree at once,
-   * or a device is slow, everybody is. Who decides himself is not asked: he looks into his inbox.
+   * Asks agents at devices that lack their quorum. An agent is due if they were never asked, their
+   * backoff is over, their policy changed or their node came back. Asking is idempotent. At first
+   * only the minimum number is asked; if one of them does not approve promptly or a device is slow,
+   * all are. Agents who decide manually are never asked: they use their inbox.
    */
   static void ask(TransitionBuilder step) {
     if (!step.progress().copies().isEmpty()
@@ -67,7 +66,7 @@ public final class ApprovalCollector {
     if (due.isEmpty()) {
       return;
     }
-    // Also without a document: whoever sends digests alone would keep all others waiting.
+    // Also applies without a document, or digest-only requests could starve all others.
     if (!step.context().mayAsk()) {
       step.wantToAsk();
       return;
@@ -78,9 +77,7 @@ public final class ApprovalCollector {
     due.forEach(agent -> ask(step, agent));
   }
 
-  /**
-   * Whether this was a yes from which nothing follows yet: more are needed, and are on their way.
-   */
+  /** Returns true if the input is an approval that enables nothing yet, and more are expected. */
   static boolean awaitsMore(TransitionBuilder step, RequestInput input) {
     return input instanceof RequestInput.FromAgents from
         && from.message() instanceof AgentProtocol.Approved
@@ -89,12 +86,12 @@ public final class ApprovalCollector {
         && QuorumView.of(step).quorums() < step.resolved().threshold();
   }
 
-  /** Whether an attempt runs or waits for its turn alone, and nobody is slow. */
+  /** Returns true if an attempt is running or only waits for a slot, and nothing is slow. */
   private static boolean needsNobody(TransitionBuilder step) {
     return (!step.isIdle() || step.wantsSlot()) && !isSlow(step);
   }
 
-  /** Whether somebody who was asked has not agreed in good time, or a device does not answer. */
+  /** Returns true if an agent did not approve in time, or a device is slow. */
   private static boolean isSlow(TransitionBuilder step) {
     if (Hedging.wantsOthers(step)) {
       return true;
@@ -117,7 +114,7 @@ public final class ApprovalCollector {
     return due;
   }
 
-  /** Agents whose nodes can be asked, at devices that lack their quorum. */
+  /** Returns the agents that can be asked, at devices that lack their quorum. */
   private static List<Ring.Agent> missed(TransitionBuilder step) {
     QuorumView quorumView = QuorumView.of(step);
     List<Ring.Agent> missed = new ArrayList<>();
@@ -129,7 +126,7 @@ public final class ApprovalCollector {
     return missed;
   }
 
-  /** Octets of all copies of the request's document that its agents may be sent at once. */
+  /** Returns the total weight, in bytes, of sending the document to all its agents at once. */
   public static long copiesBytes(ResolvedRequest resolved, Ring ring) {
     long agents =
         resolved.key().record().devices().stream()
@@ -154,14 +151,14 @@ public final class ApprovalCollector {
   }
 
   /**
-   * When an agent is asked again because his node says something else of him: at once the first
-   * time, and no more than once in the shortest pause after that.
+   * Returns when a policy change makes an agent due again: at once the first time, and after the
+   * minimum backoff from then on.
    */
   private static Instant policyCounts(TransientState.Ask ask, CoordinatorLimits limits) {
     return ask.tries() <= 1 ? ask.last() : ask.last().plus(limits.askAgainMin());
   }
 
-  /** When those who were asked are asked again, if they do not answer and nothing changes. */
+  /** Returns the times at which silent agents are due to be asked again. */
   static List<Instant> nextAsks(TransitionBuilder step) {
     if (step.progress().asks().isEmpty()) {
       return List.of();
@@ -222,7 +219,7 @@ public final class ApprovalCollector {
                 resolved.content().orElse(null))));
   }
 
-  /** An answer of an agents' node about one of its agents. */
+  /** Processes a reply from an agents' node. */
   static void on(TransitionBuilder step, String node, AgentProtocol message) {
     if (message instanceof AgentProtocol.Approved approved) {
       onApproved(step, node, approved);

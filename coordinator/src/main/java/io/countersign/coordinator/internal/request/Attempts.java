@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The part of a request that plans attempts, watches their deadlines and gives them up. */
+/** Plans a request's signing attempts, enforces their deadlines and handles their failure. */
 final class Attempts {
   private static final int FAILURES_WITHOUT_PAUSE = 2;
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
@@ -28,8 +28,8 @@ final class Attempts {
   private Attempts() {}
 
   /**
-   * Plans an attempt if t devices can be had, storing the approvals it rests on with it (one sync);
-   * ends the request if they never can.
+   * Plans an attempt if t devices are ready, storing its approvals in the same write. Fails the
+   * request if t devices can never be ready.
    */
   static void plan(TransitionBuilder step) {
     Planner planner = QuorumView.of(step).planner();
@@ -92,7 +92,10 @@ final class Attempts {
         + planner.people(List.of(), List.of()).text();
   }
 
-  /** Begins the attempt that the journal holds again; the devices answer as before. */
+  /**
+   * Restarts the attempt that was running according to the journal. Devices repeat their earlier
+   * replies.
+   */
   static void resume(TransitionBuilder step) {
     RequestEvent.AttemptPlanned plan = step.stored().last().orElseThrow();
     if (!header(step).hash().octets().equals(plan.header())) {
@@ -102,7 +105,9 @@ final class Attempts {
     begin(step);
   }
 
-  /** Ends an attempt whose header binds an earlier record of the key: no device signs under it. */
+  /**
+   * Fails an attempt whose header binds outdated key metadata, since no device would sign under it.
+   */
   static void failIfKeyRevised(TransitionBuilder step) {
     if (step.stored().running()
         && step.resolved().key().record().version() > 1
@@ -125,7 +130,7 @@ final class Attempts {
     return stored.last().orElseThrow();
   }
 
-  /** The running attempt's header. */
+  /** Returns the running attempt's header. */
   static SessionHeader header(TransitionBuilder step) {
     RequestEvent.AttemptPlanned plan = plan(step.stored());
     return step.resolved().header(plan.attempt(), plan.row(), plan.signers());
@@ -138,7 +143,7 @@ final class Attempts {
     return waiting;
   }
 
-  /** Enters a phase and asks everybody it waits for. */
+  /** Enters a phase and sends its message to every device that it waits for. */
   static void ask(TransitionBuilder step, Phase phase) {
     step.phase(phase);
     phase.waiting().keySet().stream().sorted().forEach(i -> send(step, i));
@@ -148,7 +153,7 @@ final class Attempts {
     step.effect(new RequestEffect.ToDevice(step.resolved().nameOf(device), question(step, device)));
   }
 
-  /** What a device is asked in the present phase; the same whenever it is asked again. */
+  /** Returns the current phase's message to a device. It is identical when resent. */
   private static DeviceProtocol question(TransitionBuilder step, int device) {
     RequestEvent.AttemptPlanned plan = plan(step.stored());
     Octets id = step.resolved().id();
@@ -187,8 +192,8 @@ final class Attempts {
   }
 
   /**
-   * Looks at the clock and at who is gone: asks once more half-way, gives the attempt up when a
-   * signer's deadline passed or it stopped answering probes. No answer is no blame (A3).
+   * Resends halfway to a deadline, and fails the attempt when a signer misses its deadline or stops
+   * answering probes. Silence never makes a device a culprit.
    */
   static void watch(TransitionBuilder step) {
     Phase phase = step.progress().phase();
@@ -231,11 +236,11 @@ final class Attempts {
   }
 
   /**
-   * Gives the running attempt up; the next one is planned in the same step if it can be.
+   * Fails the running attempt. The next one is planned in the same step if possible.
    *
    * @param reason one sentence
-   * @param excluded devices that this request does without from now on
-   * @param unresponsive names of devices that are not used for a while
+   * @param excluded devices that this request never uses again
+   * @param unresponsive names of devices to back off from
    */
   static void fail(
       TransitionBuilder step,
@@ -251,7 +256,7 @@ final class Attempts {
     step.progress(step.progress().failed(step.now().plus(pause)));
   }
 
-  /** Longer and longer, and never for ever: an accepted request ends with its validity (I6). */
+  /** Returns a growing but bounded pause. Retries end only when the request expires (I6). */
   private static Duration pauseAfter(int failures, CoordinatorLimits limits) {
     if (failures <= FAILURES_WITHOUT_PAUSE) {
       return Duration.ZERO;
@@ -265,7 +270,7 @@ final class Attempts {
     return pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
   }
 
-  /** A device gave a value that the coordinator itself found wrong. */
+  /** Fails the attempt and excludes a device whose value the coordinator itself found wrong. */
   static void failBecauseOf(TransitionBuilder step, int culprit, String check) {
     fail(
         step,
@@ -274,12 +279,12 @@ final class Attempts {
         List.of());
   }
 
-  /** Votes in the order of the signers. */
+  /** Returns the votes sorted by device index. */
   static List<Vote> inOrder(Map<Integer, Vote> votes) {
     return votes.values().stream().sorted(Comparator.comparingInt(Vote::device)).toList();
   }
 
-  /** Whether the device's identity key signed these octets. */
+  /** Returns true if the device's identity key signed these bytes. */
   static boolean signedBy(TransitionBuilder step, int device, Octets octets, Octets signature) {
     return step.ring()
         .party(step.resolved().nameOf(device))

@@ -3,16 +3,16 @@ package io.countersign.coordinator.internal.request;
 import java.util.List;
 
 /**
- * A device of the request's key as the {@link Planner} weighs it.
+ * One of the key's devices, with the facts by which the {@link Planner} ranks it.
  *
  * @param index in the key, from 1
- * @param up it answers and could use its share
- * @param late its latest answer to a probe is overdue, or it was much slower than usual just now
- * @param resting it failed lately and is not used for a while
- * @param excluded this request does without it for ever
+ * @param up it is reachable and can use its share
+ * @param late its probe reply is overdue, or it was unusually slow recently
+ * @param resting it failed recently and is in backoff
+ * @param excluded this request never uses it again
  * @param load computations running or queued there
- * @param strikes how often it failed in this life of the coordinator
- * @param have approvals that count
+ * @param strikes its failures for this request since the coordinator started
+ * @param have valid approvals
  * @param need approvals needed
  * @param open agents who could approve now
  * @param away agents who might approve later
@@ -45,18 +45,18 @@ record Candidate(
     return Math.max(0, need - have);
   }
 
-  /** Could be asked for a vote, were its people to agree. */
+  /** Returns true if it could be asked to vote once its agents approve. */
   boolean usable() {
     return up && !resting && !excluded;
   }
 
-  /** Could be a signer as things stand. */
+  /** Returns true if it could sign with the agents that are available now. */
   boolean viable() {
     boolean trusted = !resting || strikes < STRIKES_UNTIL_UNVIABLE;
     return up && !excluded && trusted && have + open.size() >= need;
   }
 
-  /** Could be a signer if everybody came back. */
+  /** Returns true if it could sign once it and all its agents are back. */
   boolean possible() {
     return !excluded && have + open.size() + away.size() >= need;
   }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What people decide themselves (M6): the evidence that their cards signed is verified here, and is
- * stored before they are answered, so that nobody is asked twice. Pure.
+ * Validates the decisions that approvers make by hand. The evidence signed by their cards is
+ * verified here and stored before they get a reply, so nobody is asked twice. Pure.
  *
  * <pre>
  *              undecided          approved                            refused
@@ -28,8 +28,8 @@ import java.util.Optional;
  * withdraw     dissent:nothing    stored, the approval is gone; once  dissent:nothing
  * </pre>
  *
- * <p>An approval cannot be taken back any more ({@code dissent:too-late}) once devices were asked
- * to sign (A2). So a request has at most four events of each agent.
+ * <p>An approval cannot be withdrawn ({@code dissent:too-late}) once devices have been asked to
+ * sign. A request therefore has at most four events per agent.
  */
 public final class Decisions {
   private final Ring ring;
@@ -45,16 +45,18 @@ public final class Decisions {
   }
 
   /**
-   * What a decision changes.
+   * The result of validating a decision.
    *
-   * @param event what is to be stored; empty if nothing changes
-   * @param refused the answer instead of the request; empty if it counts
+   * @param event the event to store; empty if nothing changes
+   * @param refused the error reply; empty if the decision is valid
    */
   public record Outcome(Optional<RequestEvent> event, Optional<CoordinatorCommand.Reply> refused) {}
 
   /**
-   * @param id of the request that is meant
-   * @param agent who decides, known by his card
+   * Validates one decision.
+   *
+   * @param id the request's id
+   * @param agent the caller, authenticated by their card
    * @param type {@code typ} of the evidence
    */
   public Outcome of(Octets id, String agent, String type, String evidence) {
@@ -109,7 +111,7 @@ public final class Decisions {
       check(refuses, "dissent:nothing", "there is no approval of " + agent + " to take back");
       return Optional.of(event(dissent, 0, evidence));
     }
-    // A2: a vote may be on its way that we have not heard of, and it cannot be called back.
+    // A device may already have voted without our knowing, and a vote cannot be recalled.
     check(
         stored.attempts() == 0,
         "dissent:too-late",
@@ -158,7 +160,7 @@ public final class Decisions {
     }
   }
 
-  /** Takes what was checked into a step. */
+  /** Applies a validated decision within a step. */
   public static void take(TransitionBuilder step, RequestEvent event) {
     step.emit(event);
     if (event instanceof RequestEvent.ApprovalsGathered gathered) {

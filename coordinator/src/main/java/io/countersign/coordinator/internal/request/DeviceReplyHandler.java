@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The part of a request that reads what the signers of the running attempt answer. */
+/** Processes the signers' replies and the combining results of a request's running attempt. */
 final class DeviceReplyHandler {
-  /** As many numbers as a device remembers of one request. */
+  /** The number of attempts that a device remembers per request. */
   private static final int USED_SKIP = 64;
 
   private static final long BUSY_PAUSE_MIN_MILLIS = 20;
@@ -27,7 +27,7 @@ final class DeviceReplyHandler {
 
   private DeviceReplyHandler() {}
 
-  /** An answer of a device. What does not belong to the running attempt is passed over. */
+  /** Processes a device's reply. Replies that do not belong to the running attempt are ignored. */
   static void on(TransitionBuilder step, String from, DeviceProtocol message) {
     if (message instanceof DeviceProtocol.Voted m) {
       signer(step, from, m.attempt(), m.header(), m.device()).ifPresent(i -> onVoted(step, i, m));
@@ -99,8 +99,8 @@ final class DeviceReplyHandler {
   }
 
   /**
-   * A signer will not do its part. It speaks for itself alone: no other device suffers from what it
-   * says, unless the coordinator finds the same.
+   * Handles a signer's refusal. It counts only against that signer, unless the coordinator can
+   * confirm an accusation itself.
    */
   private static void onRefused(TransitionBuilder step, int device, Refusal refusal) {
     Phase phase = step.progress().phase();
@@ -117,9 +117,8 @@ final class DeviceReplyHandler {
     boolean unwilling =
         refusal.code() == Refusal.Code.BAD_REQUEST
             || (refusal.code() == Refusal.Code.NOT_AUTHORIZED && refusal.need() == 0);
-    // A device that voted has taken the request; what it dislikes later is the attempt. One that
-    // has
-    // just come back may not know the ring's latest record yet, and dislike what that changed.
+    // Exclude a device only if it rejects the request itself. After its vote, a refusal concerns
+    // only the attempt. A device that is behind on configuration may refuse for that reason alone.
     boolean forGood =
         unwilling
             && phase instanceof Phase.Voting
@@ -143,10 +142,10 @@ final class DeviceReplyHandler {
   }
 
   /**
-   * The device has another attempt of that number, left over from another life of a coordinator: a
-   * higher number will do. One device's word moves on by one number and counts as a failure when it
-   * is repeated; what several devices say is believed, and many numbers are passed over at once,
-   * since a coordinator that was not honest may have used them up.
+   * Handles a device that knows this attempt number from an earlier coordinator incarnation, by
+   * retrying with a higher one. One device's claim advances the number by one, and counts against
+   * the device if repeated. If several devices agree, many numbers are skipped, because a dishonest
+   * coordinator may have used them up.
    */
   private static void onUsed(TransitionBuilder step, String device, String reason) {
     TransientState before = step.progress();
@@ -169,7 +168,7 @@ final class DeviceReplyHandler {
     step.phase(phase.waitingFor(With.entry(phase.waiting(), device, later)));
   }
 
-  /** What a computation of the running attempt found. */
+  /** Processes the result of a combining job. */
   static void onComputed(TransitionBuilder step, int attempt, CombineOutcome outcome) {
     if (step.isIdle() || Attempts.plan(step.stored()).attempt() != attempt) {
       return;
@@ -177,7 +176,8 @@ final class DeviceReplyHandler {
     Phase phase = step.progress().phase();
     if (outcome instanceof CombineOutcome.Combined
         && step.resolved().whyOver(step.ring()).isPresent()) {
-      // Its key or requester went while it was combined: what comes next ends the request.
+      // The key or requester was removed during combining. The rest of this step fails the
+      // request.
       step.phase(new Phase.Idle());
     } else if (outcome instanceof CombineOutcome.Combined combined
         && phase instanceof Phase.Combining values) {
@@ -223,7 +223,8 @@ final class DeviceReplyHandler {
       reasons.add(resolved.nameOf(accuser) + " accused others, and their proofs hold");
     }
     if (reasons.isEmpty()) {
-      // Nobody is blamed on squares alone (CRYPTO.md A22), and the same devices would fail again.
+      // Proofs cover only the squares of the values, so they can all hold for a wrong signature.
+      // Nobody is blamed, but the same signer set would fail again.
       List<Integer> signers = Attempts.plan(step.stored()).signers();
       String resting = resolved.nameOf(signers.get(step.progress().failures() % signers.size()));
       unresponsive.add(resting);

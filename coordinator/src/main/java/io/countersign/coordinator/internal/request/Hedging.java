@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The part of a request that does not wait for a device that is much slower than it usually is:
- * when it is the last of an attempt that is waited for, the people of other devices are asked, and
- * once other t are ready, a new attempt is planned with them. Until then the slow one may still
- * answer. Once in a request's life at most; a deadline that passed is {@link Attempts#watch}.
+ * Hedges against an unusually slow device. If it is the last signer that an attempt waits for, the
+ * agents of other devices are asked, and a new attempt starts as soon as t other devices are ready.
+ * Until then the slow device may still reply. A request hedges at most once; {@link Attempts#watch}
+ * handles missed deadlines.
  */
 final class Hedging {
   private Hedging() {}
@@ -37,12 +37,12 @@ final class Hedging {
     }
   }
 
-  /** Whether a device is found to be slow, and others may be needed. */
+  /** Returns true if a signer is slow, so other devices may be needed. */
   static boolean wantsOthers(TransitionBuilder step) {
     return step.progress().phase().waiting().values().stream().anyMatch(Pending::slow);
   }
 
-  /** When the one that is waited for will have taken too long. */
+  /** Returns when the last awaited signer will count as slow. */
   static Optional<Instant> next(TransitionBuilder step) {
     return last(step)
         .filter(last -> !last.getValue().slow())
@@ -50,7 +50,7 @@ final class Hedging {
   }
 
   /**
-   * A device answered: how long that took is remembered for others.
+   * Records the latency of a device's reply.
    *
    * @param before the phase in which it was asked
    */
@@ -65,7 +65,7 @@ final class Hedging {
     }
   }
 
-  /** The only signer whose answer is missing, where the attempt may be given up for that. */
+  /** Returns the only signer still awaited, if the request may hedge against it. */
   private static Optional<Map.Entry<Integer, Pending>> last(TransitionBuilder step) {
     Phase phase = step.progress().phase();
     boolean may = !(phase instanceof Phase.Proving) && step.progress().failures() == 0;

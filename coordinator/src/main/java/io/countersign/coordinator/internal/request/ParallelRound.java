@@ -12,7 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** An attempt in parallel mode after its votes (CRYPTO.md 3.2, A3). */
+/**
+ * The steps of a parallel attempt after the votes: collects t partial signatures and combines them.
+ * See {@code docs/cryptography.md}.
+ */
 final class ParallelRound {
   private ParallelRound() {}
 
@@ -50,7 +53,7 @@ final class ParallelRound {
       return;
     }
     if (before != null) {
-      // Two different signed y for one H prove cheating (A3).
+      // Two different signed values for one header prove cheating.
       Attempts.failBecauseOf(step, device, "partial:two");
       return;
     }
@@ -76,7 +79,7 @@ final class ParallelRound {
         new CombineJob.Combine(step.resolved(), Attempts.header(step), values(step, partials)));
   }
 
-  /** Some partial signature is wrong: only now is anybody asked for a proof. */
+  /** Asks every signer for a proof of correctness. This happens only after combining has failed. */
   static void prove(TransitionBuilder step, Phase.Combining phase) {
     List<Integer> signers = Attempts.plan(step.stored()).signers();
     Attempts.ask(

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * An answer that is waited for.
+ * A reply that is awaited from a device.
  *
- * @param asked when the question was sent first
- * @param due without an answer by then the device is unresponsive
- * @param resendAt when the question is sent once more, since a message may be lost
- * @param busy whether the device said that it is busy
- * @param slow whether it took much longer than it usually does ({@link Hedging})
+ * @param asked when the message was first sent
+ * @param due the deadline, after which the device is unresponsive
+ * @param resendAt when to resend, in case a message was lost
+ * @param busy true if the device replied that it is busy
+ * @param slow true if it is unusually slow ({@link Hedging})
  */
 record Pending(Instant asked, Instant due, Instant resendAt, boolean busy, boolean slow) {
   static Pending from(Instant now, Duration deadline) {
@@ -18,8 +18,8 @@ record Pending(Instant asked, Instant due, Instant resendAt, boolean busy, boole
   }
 
   /**
-   * The device answered that it is busy: it is asked again after a pause, and its deadline stays,
-   * or it could hold the attempt up for as long as it likes.
+   * Schedules a resend to a busy device. The deadline stays, or the device could stall the attempt
+   * indefinitely.
    */
   Pending later(Instant now, Duration pause) {
     return new Pending(asked, due, now.plus(pause), true, slow);
@@ -41,7 +41,7 @@ record Pending(Instant asked, Instant due, Instant resendAt, boolean busy, boole
     return !now.isBefore(resendAt) && now.isBefore(due);
   }
 
-  /** When something is to be done about it. */
+  /** Returns the time of the next resend or of the deadline, whichever is first. */
   Instant next() {
     return resendAt.isBefore(due) ? resendAt : due;
   }

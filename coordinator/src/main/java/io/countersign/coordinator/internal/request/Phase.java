@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How far the running attempt is. Never stored: after a restart an attempt begins again with its
- * votes, and the devices answer as before. Keys of maps are device indices.
+ * The phase of the running attempt. It is never stored: after a restart the attempt starts again
+ * from voting, and devices repeat their replies. Maps are keyed by device index.
  */
 public sealed interface Phase {
-  /** Whose answers are waited for. */
+  /** Returns the awaited replies. */
   default Map<Integer, Pending> waiting() {
     return Map.of();
   }
 
-  /** The same phase with other waiting. */
+  /** Returns a copy with different awaited replies. */
   default Phase waitingFor(Map<Integer, Pending> waiting) {
     return this;
   }
@@ -26,7 +26,7 @@ public sealed interface Phase {
   /** No attempt runs. */
   record Idle() implements Phase {}
 
-  /** Every signer was asked for its vote (A2). */
+  /** Every signer was asked for its vote. */
   record Voting(Map<Integer, Pending> waiting, Map<Integer, Vote> votes) implements Phase {
     public Voting {
       waiting = Map.copyOf(waiting);
@@ -70,7 +70,7 @@ public sealed interface Phase {
     }
   }
 
-  /** The values are being combined. Of the two lists one is empty. */
+  /** The values are being combined. One of {@code partials} and {@code hops} is empty. */
   record Combining(List<Vote> votes, List<RequestEvent.Partial> partials, List<Hop> hops)
       implements Phase {
     public Combining {
@@ -81,8 +81,8 @@ public sealed interface Phase {
   }
 
   /**
-   * Combining failed, and every signer was asked for its proof; or a chain did, and who gave its
-   * hop without one. Of the two lists one is empty.
+   * A value is wrong and proofs are awaited: from every signer in parallel mode, or from those
+   * whose hop had none in serial mode. One of {@code partials} and {@code hops} is empty.
    *
    * @param accuser as in {@link Blaming}
    */
@@ -112,9 +112,9 @@ public sealed interface Phase {
   }
 
   /**
-   * The culprits are being named.
+   * The proofs are being verified to find the culprits.
    *
-   * @param accuser the device whose word made us look; 0 if it was our own check
+   * @param accuser the device that reported a wrong hop; 0 if the coordinator's own check failed
    */
   record Blaming(int accuser) implements Phase {}
 }

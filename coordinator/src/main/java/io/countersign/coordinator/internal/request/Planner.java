@@ -13,8 +13,8 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
- * Chooses which t devices sign and in which row of the perfect hash family; where that cannot be,
- * says by name what is missing. Pure.
+ * Chooses the t signers and their row of the perfect hash family, or explains which approvers and
+ * devices are missing. Pure.
  */
 final class Planner {
   private static final int FAR = 8;
@@ -29,6 +29,8 @@ final class Planner {
   private final int threshold;
 
   /**
+   * Creates a planner for one key.
+   *
    * @param candidates all devices of the key
    * @param threshold t
    */
@@ -49,13 +51,13 @@ final class Planner {
   }
 
   /**
-   * The t devices to ask: usable ones with their quorum, those that did not fail first, then those
-   * that answer promptly, then the least loaded, where one that is not near counts as if it had
-   * {@link #FAR} computations more; equals are taken in turn.
+   * Chooses t usable devices that have their quorum. It prefers fewer failures, then prompt
+   * replies, then lower load; a device that is not near counts {@link #FAR} extra computations.
+   * Ties rotate.
    *
-   * @param turn differs from request to request, so that equals share the work
-   * @param near names of devices at this coordinator's place
-   * @return empty if fewer than t devices will do
+   * @param turn varies between requests, to spread work over equivalent devices
+   * @param near names of the devices at this coordinator's site
+   * @return empty if fewer than t devices qualify
    */
   Optional<Choice> choose(PerfectHashFamily family, int turn, Set<String> near) {
     List<Integer> signers =
@@ -71,14 +73,14 @@ final class Planner {
   }
 
   /**
-   * The agents whose yes would be enough as things stand: at each of the t devices that would sign,
-   * as many as it lacks.
+   * Returns a minimal set of agents whose approvals would complete the quorum at the t best
+   * devices.
    *
    * @param turn as for {@link #choose}
    * @param near as for {@link #choose}
-   * @param asked agents who were asked already: they and their devices are taken first, whatever
-   *     the loads have become since
-   * @return empty if fewer than t devices will do
+   * @param asked agents already asked; they and their devices are preferred, even if loads have
+   *     changed
+   * @return empty if fewer than t devices qualify
    */
   Optional<Set<String>> fewest(int turn, Set<String> near, Set<String> asked) {
     List<Candidate> signers = best(Candidate::viable, turn, near, asked);
@@ -95,7 +97,7 @@ final class Planner {
     return Optional.of(agents);
   }
 
-  /** At most t usable devices of a kind, the best first. */
+  /** Returns up to t usable devices that match, best first. */
   private List<Candidate> best(
       Predicate<Candidate> kind, int turn, Set<String> near, Set<String> asked) {
     int n = candidates.size();
@@ -108,32 +110,32 @@ final class Planner {
             .thenComparingInt(c -> Math.floorMod(c.index() + turn, n)));
   }
 
-  /** Whether enough people agreed, whether or not their devices are there. */
+  /** Returns true if t devices have their quorum, whether or not they are reachable. */
   boolean approvalsComplete() {
     return count(c -> c.quorate() && !c.excluded()) >= threshold;
   }
 
-  /** Whether t others could sign at once. */
+  /** Returns true if t other devices could sign now. */
   boolean canDoWithout(int device) {
     return count(c -> c.index() != device && c.usable() && c.quorate()) >= threshold;
   }
 
-  /** Whether t devices could sign as things stand: those who are there, if they say yes. */
+  /** Returns true if t devices could sign, provided that the available agents approve. */
   boolean canSucceed() {
     return count(Candidate::viable) >= threshold;
   }
 
-  /** Whether t devices could sign if everybody came back. */
+  /** Returns true if t devices could sign once all devices and agents are back. */
   boolean isPossible() {
     return count(Candidate::possible) >= threshold;
   }
 
-  /** The t devices that are closest to their quorum. */
+  /** Returns the t devices that are closest to their quorum. */
   private List<Candidate> closest() {
     return first(c -> !c.excluded(), CLOSEST);
   }
 
-  /** At most t devices of a kind, in an order. */
+  /** Returns the first t matching devices in the given order. */
   private List<Candidate> first(Predicate<Candidate> kind, Comparator<Candidate> order) {
     List<Candidate> found = new ArrayList<>(candidates);
     found.removeIf(kind.negate());
@@ -141,7 +143,7 @@ final class Planner {
     return found.subList(0, Math.min(threshold, found.size()));
   }
 
-  /** Agents who are there and whose yes is missing at these devices. */
+  /** Returns the available agents whose approval is missing at the closest devices. */
   List<String> wanted() {
     return closest().stream()
         .filter(c -> c.approvalsMissing() > 0)
@@ -149,7 +151,7 @@ final class Planner {
         .toList();
   }
 
-  /** The approvals at the t devices that are closest to their quorum. */
+  /** Summarizes the approvals at the t devices that are closest to their quorum. */
   RequestView.People people(List<String> approved, List<RequestView.DeclinedView> declined) {
     int need = 0;
     int missing = 0;
@@ -186,7 +188,7 @@ final class Planner {
         missing == 1 ? String.join(" or ", agents) : missing + " of " + String.join(", ", agents));
   }
 
-  /** The devices that could sign now, with or without their people. */
+  /** Summarizes which devices could sign now, regardless of approvals. */
   RequestView.Devices devices() {
     int usable = count(Candidate::usable);
     List<String> reasons = new ArrayList<>();
@@ -204,7 +206,7 @@ final class Planner {
         usable, threshold, candidates.size(), text, names(c -> !c.usable()));
   }
 
-  /** One sentence: what keeps a request from being signed now; empty if nothing does. */
+  /** Returns one sentence on what prevents signing now, or an empty string. */
   String missing() {
     List<String> parts = new ArrayList<>();
     if (!approvalsComplete()) {

@@ -8,7 +8,7 @@ import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol.Proved;
 
 /**
- * An attempt that failed, in either mode, while the proofs come in that name who is to blame (I4).
+ * Collects proofs of correctness after a wrong value, in either mode, to identify the culprit (I4).
  */
 final class Proofs {
   private Proofs() {}
@@ -27,7 +27,7 @@ final class Proofs {
     }
   }
 
-  /** A device will give no proof. */
+  /** Stops waiting for a device that refused to give a proof. */
   static void withoutProof(TransitionBuilder step, int device) {
     Phase phase = step.progress().phase();
     step.phase(phase.waitingFor(With.out(phase.waiting(), device)));

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request's state and the world together mean for each device of its key. Pure; what it
- * found out it remembers, for one step asks the same several times. Used by one thread.
+ * Evaluates a request's state against time and health: which approvals count, who can still be
+ * asked and which devices could sign. It caches results, because one step asks the same questions
+ * repeatedly. Not thread-safe.
  */
 public final class QuorumView {
   private static final long CLOCK_MARGIN_SECONDS = 30;
@@ -40,7 +41,7 @@ public final class QuorumView {
     this.approvals = new HashMap<>();
   }
 
-  @SuppressWarnings("ReferenceEquality") // as in after()
+  @SuppressWarnings("ReferenceEquality") // Identity is enough for immutable values.
   private QuorumView(QuorumView before, RequestState stored, TransientState progress) {
     this.ring = before.ring;
     this.stored = stored;
@@ -53,8 +54,10 @@ public final class QuorumView {
     this.approvals = sameApprovals ? before.approvals : new HashMap<>();
   }
 
-  /** The same at the same moment after a change. */
-  @SuppressWarnings("ReferenceEquality") // of immutable values: what did not change is the same
+  /**
+   * Returns the view of a changed state in the same context, reusing cached results where possible.
+   */
+  @SuppressWarnings("ReferenceEquality") // Identity is enough for immutable values.
   QuorumView after(RequestState newStored, TransientState newProgress) {
     return newStored == stored && newProgress == progress
         ? this
@@ -77,7 +80,7 @@ public final class QuorumView {
     return known;
   }
 
-  /** Approvals of agents of a device that count now, by agent. */
+  /** Returns the currently valid approvals at a device, by agent. */
   public Map<String, SignedApproval> approvals(String device) {
     Map<String, SignedApproval> known = approvals.get(device);
     if (known == null) {
@@ -106,7 +109,7 @@ public final class QuorumView {
     return Collections.unmodifiableMap(valid);
   }
 
-  /** Whether there is no approval of his that counts. */
+  /** Returns true if the agent has no valid approval. */
   boolean lacks(Ring.Agent agent) {
     return !approvals(agent.device()).containsKey(agent.name());
   }
@@ -119,7 +122,7 @@ public final class QuorumView {
     return approvals(device).size() >= need(device);
   }
 
-  /** How many devices have their quorum. */
+  /** Returns the number of devices that have their quorum. */
   int quorums() {
     int quorums = 0;
     for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
@@ -133,7 +136,8 @@ public final class QuorumView {
   }
 
   /**
-   * Agents of a device who may use the key, whose cards are valid, who did not decline for good.
+   * Returns a device's agents who may use the key, hold a valid card, and have neither approved nor
+   * permanently declined.
    */
   List<Ring.Agent> askable(String device) {
     Map<String, SignedApproval> approved = approvals(device);
@@ -150,9 +154,9 @@ public final class QuorumView {
   }
 
   /**
-   * Those of them whose nodes are asked: not who decides himself, nor whose machine would give
-   * again what he took back, nor whose node is gone. When it returns they are asked at once;
-   * thousands of requests would else call into the void again and again.
+   * Returns the askable agents whose nodes should be sent the request. It omits those who decide
+   * manually, those who withdrew (their node would approve again), and those whose node is down.
+   * The last are asked when it returns, which saves thousands of requests from retrying in vain.
    */
   List<Ring.Agent> automatedAgents(String device) {
     List<Ring.Agent> asked = askable(device);
@@ -168,17 +172,20 @@ public final class QuorumView {
     return context.health().decidesManually(agent.name(), agent.node());
   }
 
-  /** Whether one of them decides himself, so that his answer may take days. */
+  /** Returns true if any of the agents decides manually, and so may take days. */
   boolean isAnyAPerson(Set<String> agents) {
     return agents.stream().flatMap(a -> ring.agent(a).stream()).anyMatch(this::decidesManually);
   }
 
-  /** People whose own yes is waited for, by name: at the devices closest to their quorum. */
+  /**
+   * Returns the names of the people whose manual approval is awaited, at the devices closest to
+   * their quorum.
+   */
   List<String> waitsFor() {
     return planner().wanted().stream().filter(agent -> isAnyAPerson(Set.of(agent))).toList();
   }
 
-  /** Whether the device failed lately and is not used for a while. */
+  /** Returns true if the device failed recently and is in backoff. */
   boolean isResting(String device) {
     TransientState.Strike strike = progress.strikes().get(device);
     return strike != null
@@ -187,15 +194,18 @@ public final class QuorumView {
   }
 
   /**
-   * How many seconds an approval is dated too far ahead; 0 if it is not. A device whose clock goes
-   * a little otherwise would refuse it, and hold it against whoever brings it (M8).
+   * Returns the seconds by which an approval is dated too far ahead, or 0. A device with a slightly
+   * different clock would reject it and count that towards locking out the coordinator.
    */
   static long ahead(SignedApproval approval, Instant wall) {
     long latest = wall.getEpochSecond() + SignedRequest.CLOCK_SKEW_SECONDS - CLOCK_MARGIN_SECONDS;
     return Math.max(0, approval.approval().issued() - latest);
   }
 
-  /** Not on its last seconds either, for the same reason. */
+  /**
+   * Returns true if an approval is valid. One that is about to expire is not, because a device's
+   * clock may be ahead.
+   */
   private boolean counts(String agent, SignedApproval approval) {
     long now = context.wallClock().getEpochSecond();
     long requestEnds = stored.resolved().request().notAfter();
@@ -241,7 +251,7 @@ public final class QuorumView {
         away);
   }
 
-  /** When a resting device may be used again, at the earliest. */
+  /** Returns the earliest time at which a device's backoff ends. */
   Optional<Instant> restEnds() {
     if (progress.strikes().isEmpty()) {
       return Optional.empty();

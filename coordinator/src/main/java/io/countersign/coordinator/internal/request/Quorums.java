@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The part of a request that stores approvals, so that no crash has people asked twice (I6). */
+/** Persists a request's approvals, so that approvers are not asked again after a crash (I6). */
 final class Quorums {
   private Quorums() {}
 
-  /** Stores approvals that came with the request: nobody could be asked for them again. */
+  /**
+   * Stores the approvals that were submitted with the request, since they cannot be requested
+   * again.
+   */
   static void enclosed(TransitionBuilder step, List<SignedApproval> approvals) {
     Map<String, List<String>> byDevice = new TreeMap<>();
     for (SignedApproval signed : approvals) {
@@ -28,8 +31,8 @@ final class Quorums {
   }
 
   /**
-   * Stores complete quorums that waited long enough for an attempt to be stored with: approvals of
-   * people who will not be asked twice because we crashed.
+   * Stores complete quorums after a short delay. The delay lets them share a write with the
+   * attempt, if one is planned soon.
    */
   static void flush(TransitionBuilder step) {
     boolean complete = false;

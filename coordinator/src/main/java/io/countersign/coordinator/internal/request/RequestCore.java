@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The life of one request, as a pure function: {@code step(state, input) -> (state, events,
- * effects)}. No effect leaves before the events of its step are stored and synced.
+ * The state machine of one request, as a pure function: {@code step(state, input) -> (state,
+ * events, effects)}. No effect is carried out before the events of its step are stored and synced.
  *
  * <p>Transitions. A request is <em>collecting</em> or <em>waiting</em> while no attempt runs; a
  * running attempt is <em>voting</em>, then <em>releasing</em> (parallel) or <em>chaining</em>
@@ -76,19 +76,19 @@ import java.util.Optional;
  *                    be signed is no next record
  *  43    any open    a person approved                  as 4 to 5     ApprovalsGathered at once
  *  44    any open    a person refused                   as 7 to 8     Dissented
- *  45    collecting  a person took his yes back         collecting    Dissented; he is not asked again
+ *  45    collecting  a person withdrew an approval      collecting    Dissented; they are not asked again
  *  46    any open    its requester cancels it           refused       Failed
- *  47    asking      tick, the last one is much slower  same          people of other devices are asked
+ *  47    asking      tick, the last one is much slower  same          agents of other devices are asked
  *                    than usual, no other t are ready
  *  48    asking      the same, other t are ready        voting        AttemptFailed, next plan without it
- *  49    (nothing)   submitted with approvals           as 4 to 5     Accepted, ApprovalsGathered; who lacks is asked
+ *  49    (nothing)   submitted with approvals           as 4 to 5     Accepted, ApprovalsGathered; missing agents are asked
  *  50    any open    its key was revised during an      voting/wait   AttemptFailed, next plan; Failed if the key
  *                    attempt                                          no longer allows it
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
- * 30, and there are no lines 47 and 48. Excluded is for ever, other failures rest a device until it
- * answers probes again and its pause is over.
+ * 30, and lines 47 and 48 do not apply. Exclusion is permanent. After any other failure a device is
+ * avoided until it answers a probe and its backoff is over.
  */
 public final class RequestCore {
   static final String CANCELLED = "its requester cancelled it";
@@ -102,18 +102,17 @@ public final class RequestCore {
   }
 
   /**
-   * What came of a step.
+   * The result of a step.
    *
    * @param stored the state after the events
-   * @param progress the rest of the state
-   * @param quorumView what both mean
-   * @param events to be stored, all or none
+   * @param progress the transient state after the step
+   * @param quorumView both states, evaluated in the step's context
+   * @param events to be stored atomically
    * @param effects to be carried out after that, in order
-   * @param wantsSlot whether an attempt waits for its turn alone
-   * @param wantsToAsk whether copies of its document for agents wait for their turn
-   * @param seen how long devices took, for other requests to know
-   * @param wake when a {@link RequestInput.Tick} is due at the latest, by the {@code
-   *     MonotonicClock}
+   * @param wantsSlot true if an attempt waits only for a slot
+   * @param wantsToAsk true if the request waits for a slot to send its document to agents
+   * @param seen latency samples, to be shared with other requests
+   * @param wake latest time for the next {@link RequestInput.Tick}, on the monotonic clock
    */
   public record Step(
       RequestState stored,
@@ -188,7 +187,7 @@ public final class RequestCore {
     }
   }
 
-  /** What follows from the state and the world. */
+  /** Applies the transitions that follow from state, time and health, whatever the input was. */
   private static void settle(TransitionBuilder step, RequestInput input) {
     if (step.expiryClock().getEpochSecond() > step.resolved().request().notAfter()) {
       step.emit(new RequestEvent.Expired(step.seconds()));

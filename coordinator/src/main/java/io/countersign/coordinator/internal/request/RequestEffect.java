@@ -4,7 +4,7 @@ import io.countersign.coordinator.internal.combine.CombineJob;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 
-/** What a request wants done, after its events are stored and synced. */
+/** A side effect of a request's step, carried out after the step's events are stored and synced. */
 public sealed interface RequestEffect {
   /** Sends to a device by name. */
   record ToDevice(String device, DeviceProtocol message) implements RequestEffect {}
@@ -12,12 +12,12 @@ public sealed interface RequestEffect {
   /** Sends to an agents' node by name. */
   record ToAgents(String node, AgentProtocol message) implements RequestEffect {}
 
-  /** Computes beside; the outcome comes back as {@link RequestInput.Computed}. */
+  /** Runs a job on another thread; the result returns as {@link RequestInput.Computed}. */
   record Compute(int attempt, CombineJob job) implements RequestEffect {}
 
-  /** Brings the ring's next record, which was signed (I3), whoever asked for it. */
+  /** Applies the configuration record that this request signed, whoever requested it (I3). */
   record ApplyRecord(String record) implements RequestEffect {}
 
-  /** A line for the log: a peer misbehaved or was late. */
+  /** Writes a warning to the process log: a peer misbehaved or was late. */
   record Note(String text) implements RequestEffect {}
 }

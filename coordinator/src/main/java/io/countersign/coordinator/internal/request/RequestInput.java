@@ -11,9 +11,11 @@ import io.countersign.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** What may happen to a request. */
+/** An input to the state machine of a request. */
 public sealed interface RequestInput {
-  /** A client submits it; {@code Admission} checked it, and the approvals that came with it. */
+  /**
+   * A client submitted the request. {@code Admission} has checked it and its enclosed approvals.
+   */
   record Submitted(SignedRequest request, Optional<Octets> content, List<SignedApproval> approvals)
       implements RequestInput {
     public Submitted(SignedRequest request, Optional<Octets> content) {
@@ -21,35 +23,39 @@ public sealed interface RequestInput {
     }
   }
 
-  /** The journal was read. */
+  /** The request was recovered from the journal. */
   record Resumed() implements RequestInput {}
 
   /**
-   * @param device name of the device, known by its signature
+   * A reply from a device.
+   *
+   * @param device the authenticated sender
    */
   record FromDevice(String device, DeviceProtocol message) implements RequestInput {}
 
   /**
-   * @param node name of the agents' node, known by its signature
+   * A reply from an agents' node.
+   *
+   * @param node the authenticated sender
    */
   record FromAgents(String node, AgentProtocol message) implements RequestInput {}
 
-  /** What came over the network. */
+  /** Wraps a network message as an input. */
   static RequestInput from(String party, WireMessage message) {
     return message instanceof DeviceProtocol m
         ? new FromDevice(party, m)
         : new FromAgents(party, (AgentProtocol) message);
   }
 
-  /** A person decided; {@link Decisions} checked it in this very state. */
+  /** An approver's decision, which {@link Decisions} has validated against the current state. */
   record Decided(RequestEvent event) implements RequestInput {}
 
-  /** Its requester does not want it any more. */
+  /** The requester cancelled the request. */
   record Cancelled() implements RequestInput {}
 
-  /** A computation of an attempt ended. */
+  /** A combining job finished. */
   record Computed(int attempt, CombineOutcome outcome) implements RequestInput {}
 
-  /** Time passed, or who is there changed. */
+  /** Time passed, or the ring's health changed. */
   record Tick() implements RequestInput {}
 }

@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** Makes a request's view from its state. Pure. */
+/** Builds the client's view of a request from its state. Pure. */
 public final class RequestViews {
   private final Ring ring;
 
@@ -21,7 +21,7 @@ public final class RequestViews {
     this.ring = ring;
   }
 
-  /** The view of a request that was accepted, in its situation. */
+  /** Returns the view of an accepted request. */
   public RequestView of(RequestState stored, TransientState progress, QuorumView quorumView) {
     ResolvedRequest resolved = stored.resolved();
     SigningRequest request = resolved.request();

@@ -17,11 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An attempt in serial mode after its votes (CRYPTO.md 3.3, A4). */
+/**
+ * The steps of a serial attempt after the votes: passes the value from signer to signer, one hop
+ * each. See {@code docs/cryptography.md}.
+ */
 final class SerialRound {
   private SerialRound() {}
 
-  /** Asks the signer after the given hops. */
+  /** Asks the next signer for its hop. */
   static void next(TransitionBuilder step, List<Vote> votes, List<DeviceProtocol.Hop> hops) {
     int device = Attempts.plan(step.stored()).order().get(hops.size());
     Pending pending = Pending.from(step.now(), step.limits().hopDeadline());
@@ -60,8 +63,8 @@ final class SerialRound {
   }
 
   /**
-   * The device says that an earlier hop is wrong. Its word alone blames nobody: the proofs are
-   * verified here, and that of the hop before the last is asked for only now.
+   * Handles a device's claim that an earlier hop is wrong. The claim alone blames nobody: the
+   * coordinator verifies the proofs itself, and only now requests the one for the last hop but one.
    */
   static void onAccusation(TransitionBuilder step, int accuser, Phase.Chaining phase) {
     List<Integer> unproven =
@@ -75,9 +78,10 @@ final class SerialRound {
   }
 
   /**
-   * The hops as numbers: each begins where the one before ended, the first at u.
+   * Decodes the hops. Each takes the previous output as its input; the first takes the base derived
+   * from the encoded message.
    *
-   * @param later proofs that came after their hops, by device
+   * @param later proofs that arrived after their hops, by device
    * @throws CheckFailed {@code partial:length}, {@code proof:length}
    */
   static List<Hop> chain(

@@ -5,16 +5,15 @@ import io.countersign.coordinator.internal.health.LatencyEstimator;
 import java.time.Instant;
 
 /**
- * What a step knows of the world.
+ * The clocks, health and permits that one step of a request sees.
  *
- * @param wallClock the time by the clock, which may be set: for stamps and what others say of the
- *     time
- * @param expiryClock the {@code JumpGuardedClock}, by which requests end
- * @param monotonicNow the {@code MonotonicClock}: for deadlines and pauses
- * @param health who is there
- * @param slot whether it may begin an attempt (see {@code FairLimiter})
- * @param mayAsk whether it may send its document to agents (see {@code FairLimiter})
- * @param latencies how long devices usually take
+ * @param wallClock system time, which may jump; for timestamps and for checking those of others
+ * @param expiryClock time on the {@code JumpGuardedClock}, by which requests expire
+ * @param monotonicNow time on the {@code MonotonicClock}, for deadlines and pauses
+ * @param health the latest probe results
+ * @param slot true if the request holds a slot for an attempt
+ * @param mayAsk true if it holds a slot for sending its document to agents
+ * @param latencies usual reply times of devices
  */
 public record StepContext(
     Instant wallClock,

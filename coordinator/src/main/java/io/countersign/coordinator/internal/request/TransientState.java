@@ -9,20 +9,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What a request knows beside its journal and may lose at any moment: it is asked for again.
- * Immutable.
+ * The state of a request that is not journaled. It may be lost at any time and is rebuilt by asking
+ * again. Immutable.
  *
- * @param approvals device to agent to approval, not yet stored
+ * @param approvals approvals not yet stored, by device and agent
  * @param flushAt when a complete quorum among them is stored even if no attempt can be planned
- * @param asks agent to how he was asked
- * @param strikes device to how it failed
- * @param phase of the running attempt
- * @param failures attempts that failed in this life
- * @param planNotBefore pause after failures
- * @param used devices that said that an attempt's number is used
- * @param skip how many numbers the next attempt passes over
- * @param copies agents who were sent the document lately and did not answer yet
- * @param copiesUntil when those copies are taken to have arrived or be lost
+ * @param asks approval requests sent, by agent
+ * @param strikes failures by device
+ * @param phase phase of the running attempt
+ * @param failures failed attempts since the actor started
+ * @param planNotBefore end of the pause after a failure
+ * @param used devices that reported an attempt number as already used
+ * @param skip how many numbers the next attempt skips
+ * @param copies agents who were recently sent the document and have not replied
+ * @param copiesUntil when those copies are assumed to be delivered or lost
  */
 public record TransientState(
     Map<String, Map<String, SignedApproval>> approvals,
@@ -60,22 +60,22 @@ public record TransientState(
   }
 
   /**
-   * How an agent was asked.
+   * The history of asking one agent.
    *
-   * @param last when he was asked last
-   * @param next when he is asked again if he does not answer
-   * @param tries how often he was asked
-   * @param declined why not, if he said no for now
-   * @param policy what his node said of him when he was asked; empty when not known
+   * @param last when they were last asked
+   * @param next when to ask again if they do not reply
+   * @param tries how often they were asked
+   * @param declined the reason, if they declined temporarily
+   * @param policy their policy when they were asked; empty if unknown
    */
   record Ask(Instant last, Instant next, int tries, Optional<String> declined, String policy) {}
 
   /**
-   * How a device failed. It is not used until it answers a probe again and the pause is over.
+   * The failures of one device. It is avoided until it answers a probe and its backoff is over.
    *
-   * @param count how often
-   * @param since when it failed last
-   * @param until end of the pause
+   * @param count number of failures
+   * @param since time of the last failure
+   * @param until end of the backoff
    */
   public record Strike(int count, Instant since, Instant until) {}
 
@@ -99,7 +99,7 @@ public record TransientState(
     return with(draft -> draft.phase = value);
   }
 
-  /** The device said that the attempt's number is used. */
+  /** Notes that a device reported the attempt number as used. */
   TransientState withUsed(String device, int numbersToSkip) {
     return with(
         draft -> {
@@ -117,12 +117,12 @@ public record TransientState(
         });
   }
 
-  /** The next attempt was planned. */
+  /** Resets the skip count once an attempt is planned. */
   TransientState planned() {
     return with(draft -> draft.skip = 0);
   }
 
-  /** These agents have a copy of the document on its way to them. */
+  /** Sets the agents to whom a copy of the document is in transit. */
   TransientState withCopies(Set<String> agents, Instant until) {
     return with(
         draft -> {
@@ -137,7 +137,7 @@ public record TransientState(
     return draft.done();
   }
 
-  /** All of it, to be changed in one place. */
+  /** A mutable copy for changing a few fields. */
   private static final class Draft {
     private Map<String, Map<String, SignedApproval>> approvals;
     private Optional<Instant> flushAt;

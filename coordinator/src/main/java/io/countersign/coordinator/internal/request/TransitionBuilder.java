@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One step of a request while it is being taken: gathers events and effects, and shows the state as
- * if the events were already stored. Lives within one call of {@link RequestCore#step}.
+ * Collects the events and effects of one step, and exposes the state as if those events were
+ * already stored. It lives for one call of {@link RequestCore#step}.
  */
 final class TransitionBuilder {
   private final Ring ring;
@@ -51,17 +51,17 @@ final class TransitionBuilder {
     return limits;
   }
 
-  /** By the clock: for validity. */
+  /** Returns the system time, for validity checks. */
   Instant wallClock() {
     return context.wallClock();
   }
 
-  /** Never jumps: for deadlines. */
+  /** Returns the monotonic time, for deadlines. */
   Instant now() {
     return context.monotonicNow();
   }
 
-  /** See {@link StepContext#expiryClock()}. */
+  /** Returns the time by which requests expire. */
   Instant expiryClock() {
     return context.expiryClock();
   }
@@ -86,7 +86,7 @@ final class TransitionBuilder {
     return progress;
   }
 
-  /** What it all means as things stand now. */
+  /** Returns the view of the state as changed so far. */
   QuorumView quorumView() {
     quorumView = quorumView.after(stored, progress);
     return quorumView;
@@ -117,7 +117,7 @@ final class TransitionBuilder {
     effects.add(effect);
   }
 
-  /** How long devices took, as this request saw it. */
+  /** Returns the latency samples of this step. */
   List<LatencyEstimator.Sample> seen() {
     return seen;
   }
@@ -138,7 +138,7 @@ final class TransitionBuilder {
     progress = progress.withPhase(value);
   }
 
-  /** An attempt could be planned, and waits for its turn. */
+  /** Notes that an attempt waits only for a slot. */
   void wantSlot() {
     wantsSlot = true;
   }
@@ -147,7 +147,7 @@ final class TransitionBuilder {
     return wantsSlot;
   }
 
-  /** Agents are to be asked, and copies of the document for them wait for their turn. */
+  /** Notes that the request waits for a slot to send its document to agents. */
   void wantToAsk() {
     wantsToAsk = true;
   }
@@ -160,7 +160,7 @@ final class TransitionBuilder {
     return progress.phase() instanceof Phase.Idle;
   }
 
-  /** The device is not used for a while; each time for longer. */
+  /** Puts a device into exponential backoff. */
   void strike(String device) {
     TransientState.Strike before = progress.strikes().get(device);
     int count = before == null ? 1 : before.count() + 1;
@@ -168,7 +168,7 @@ final class TransitionBuilder {
     progress = progress.withStrike(device, new TransientState.Strike(count, now(), until));
   }
 
-  /** min * 2^(count - 1), at most max. */
+  /** Returns min * 2^(count - 1), capped at max. */
   static Duration backoff(Duration min, Duration max, int count) {
     Duration pause = min.multipliedBy(1L << Math.min(count - 1, 20));
     return pause.compareTo(max) > 0 ? max : pause;

@@ -13,11 +13,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How fresh is what a coordinator knows of the ring's nodes, for metrics. Pure. */
+/** Metrics on the age of the latest information from each node, and on certificate expiry. Pure. */
 final class Ages {
   private Ages() {}
 
-  /** Of every device and agents' node that is not revoked, by the {@code MonotonicClock}. */
+  /**
+   * Returns the ages for every unrevoked device and agents' node; {@code now} is monotonic time.
+   */
   static List<CountsView.NodeAges> of(Ring ring, HealthBoard board, Instant now) {
     return Stream.of(Role.DEVICE, Role.AGENTS)
         .flatMap(role -> ring.inForce(role).stream())
@@ -45,7 +47,7 @@ final class Ages {
         beats);
   }
 
-  /** Party to when its TLS certificate ends, seconds since 1970; of those that are not revoked. */
+  /** Returns the TLS certificate expiry of each unrevoked party, in seconds since 1970. */
   static Map<String, Long> certificates(Ring ring) {
     return ring.parties().stream()
         .filter(party -> !party.revoked())

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one life of a coordinator counts, for metrics. Bounded: who is refused in a thousand ways
- * fills no memory. Thread: safe for concurrent use.
+ * Metrics counters since the coordinator started. The number of labels is bounded, so varied bad
+ * input cannot exhaust memory. Thread-safe.
  */
 public final class Counters {
   private static final int KINDS_MAX = 200;
@@ -24,7 +24,7 @@ public final class Counters {
   private final Map<String, Long> ended = new TreeMap<>();
   private final Map<String, Long> refusals = new TreeMap<>();
 
-  /** By device and check, which have no blanks. */
+  /** Keyed by device and check, joined by a space; neither contains one. */
   private final Map<String, Long> culprits = new TreeMap<>();
 
   private final long[] signedWithin = new long[CountsView.BOUNDS.size() + 1];
@@ -35,10 +35,10 @@ public final class Counters {
   private long partials;
 
   /**
-   * Counts what was stored of a request.
+   * Counts the events that a request has just persisted.
    *
-   * @param after the state after that
-   * @param took since it was accepted
+   * @param after the state after them
+   * @param took time since the request was accepted
    */
   public synchronized void stored(List<RequestEvent> events, RequestState after, Duration took) {
     for (RequestEvent event : events) {
@@ -73,7 +73,7 @@ public final class Counters {
     signedSeconds += seconds;
   }
 
-  /** A client or a person was refused. */
+  /** Counts the rejection of a client or approver. */
   public synchronized void refused(String check) {
     add(refusals, check);
   }
@@ -84,13 +84,13 @@ public final class Counters {
   }
 
   /**
-   * The counts as they are now.
+   * Returns a snapshot of all metrics.
    *
    * @param attemptsWaiting see {@link CountsView}
    * @param copiesWaiting see {@link CountsView}
-   * @param ring whose nodes and certificates are looked at
-   * @param board what is known of them
-   * @param now by the {@code MonotonicClock}
+   * @param ring source of the nodes and certificates
+   * @param board source of the nodes' reply times
+   * @param now monotonic time
    */
   public synchronized CountsView view(
       int attemptsWaiting, int copiesWaiting, Ring ring, HealthBoard board, Instant now) {

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes the status from what is known of devices and agents. Pure but for the clock. */
+/** Builds the ring's status from its configuration and the latest probe results. */
 public final class StatusViews {
   public static final int REQUESTS_MAX = 100;
 
@@ -93,7 +93,10 @@ public final class StatusViews {
             .toList());
   }
 
-  /** {@code no-shares}: disarmed by its guard, or its shares are damaged; its log says which. */
+  /**
+   * Returns a device's state. {@code no-shares} means that its guard disarmed it or its shares are
+   * damaged; its audit log says which.
+   */
   private String word(Health.Device device) {
     if (!device.reachable()) {
       return "down";

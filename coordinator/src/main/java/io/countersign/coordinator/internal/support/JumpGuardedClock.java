@@ -7,12 +7,12 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wall clock, but that it is not believed at once when it is set ahead while the coordinator
- * runs: a wrong date for a moment must not end requests that were accepted (I6). What it is at the
- * start is believed: the machine may have been off for as long. Thread: safe for concurrent use.
+ * A wall clock that ignores a forward jump until the jump has lasted for {@link #PATIENCE}, so that
+ * a briefly wrong date does not expire accepted requests (I6). The time at startup is trusted,
+ * because the machine may have been off for any length of time. Thread-safe.
  */
 public final class JumpGuardedClock implements InstantSource {
-  /** A clock that is ahead for so long is right, or nobody minds. */
+  /** How long a forward jump must last before it is accepted. */
   static final Duration PATIENCE = Duration.ofHours(1);
 
   private static final Duration SKEW = Duration.ofMinutes(2);
@@ -21,7 +21,7 @@ public final class JumpGuardedClock implements InstantSource {
   private final InstantSource monotonicClock;
   private Duration believed;
 
-  /** Since when the wall clock is further ahead, by the steady time. */
+  /** Monotonic time at which the current forward jump was first seen. */
   private @Nullable Instant aheadSince;
 
   public JumpGuardedClock(Clock wall, InstantSource monotonicClock) {

@@ -5,9 +5,9 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * Time that never jumps: the instant of its making and what a monotonic counter went on since.
- * Deadlines and pauses are measured by it alone, so that setting the clock neither hangs an attempt
- * nor loses a device; the wall clock decides validity and is written down.
+ * A clock that never jumps: its start instant plus elapsed monotonic time. All deadlines and pauses
+ * use it, so that setting the system clock neither stalls an attempt nor makes a device look lost.
+ * The wall clock is used only for validity and timestamps.
  */
 public final class MonotonicClock implements InstantSource {
   private final Instant start;
@@ -15,6 +15,8 @@ public final class MonotonicClock implements InstantSource {
   private final long first;
 
   /**
+   * Starts the clock.
+   *
    * @param nanos such as {@link System#nanoTime()}
    */
   public MonotonicClock(Instant start, LongSupplier nanos) {

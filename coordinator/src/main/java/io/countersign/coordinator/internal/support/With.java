@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Small immutable collections with one thing changed. */
+/** Copy-on-write updates of small immutable collections. */
 public final class With {
   private With() {}
 

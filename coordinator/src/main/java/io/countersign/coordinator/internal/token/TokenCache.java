@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers questions about access tokens from what the {@link TokenStore} last said, and hands it
- * those that ask for a change. Used by the guardian's thread, but for {@link #saw}.
+ * Answers token lookups from the latest state of the {@link TokenStore}, and forwards changes to
+ * it. Runs on the guardian's thread, except for {@link #saw}.
  */
 public final class TokenCache {
   private final Clock clock;
@@ -22,12 +22,12 @@ public final class TokenCache {
     this.clock = clock;
   }
 
-  /** This coordinator serves from now on, and writes the book. */
+  /** Sets the store, once this coordinator is active. */
   public void open(ActorRef<TokenStore.Message> writer) {
     book = writer;
   }
 
-  /** The tokens are these now. Any thread. */
+  /** Replaces the cached tokens. Thread-safe. */
   public void saw(Tokens now) {
     tokens = now;
   }

@@ -3,17 +3,14 @@ package io.countersign.coordinator.internal.token;
 import io.countersign.coordinator.TokenView;
 import io.countersign.protocol.thresholdrsa.Octets;
 
-/**
- * What happened to access tokens, as the journal keeps it; {@link TokenSerializer} names each with
- * a version. Times are seconds since 1970.
- */
+/** A journal event about access tokens. Times are seconds since 1970. */
 sealed interface TokenEvent {
   /**
-   * A requester has a token.
+   * A token was created.
    *
-   * @param hash SHA-256 of the token, which is kept nowhere
-   * @param certificate SHA-256 of the TLS certificate that it was made with
-   * @param until when it ends by itself
+   * @param hash SHA-256 of the token; the token itself is never stored
+   * @param certificate SHA-256 of the TLS certificate that created it
+   * @param until its expiry
    */
   record Made(
       String requester,
@@ -29,6 +26,6 @@ sealed interface TokenEvent {
     }
   }
 
-  /** Its requester ended it. */
+  /** The requester revoked a token. */
   record Ended(String requester, String name, long at) implements TokenEvent {}
 }

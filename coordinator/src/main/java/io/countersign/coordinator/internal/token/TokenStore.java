@@ -27,14 +27,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes down which access tokens there are, in the journal beside the requests, so that whichever
- * coordinator answers knows them. Each change is in the coordinator's log first (I7).
+ * The event-sourced actor that stores access tokens in the same journal as the requests, so that
+ * every coordinator knows them. Each change is written to the audit log first (I7).
  */
 public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, TokenEvent, Tokens> {
-  /** Kind of record: a requester has another token. */
+  /** Entry kind: a token was created. */
   static final String MADE = "token-made";
 
-  /** Kind of record: a requester ended a token. */
+  /** Entry kind: a token was revoked. */
   static final String ENDED = "token-ended";
 
   private static final String UNRECORDED =
@@ -46,7 +46,7 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
 
   public sealed interface Message {}
 
-  /** A question that asks for a change. */
+  /** A command that creates or revokes a token. */
   record Change(CoordinatorCommand.AskTokens asked) implements Message {}
 
   /** Tells the parent that the audit log could not be written. */
@@ -56,7 +56,10 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
 
   private record LogLost(Change change, Throwable cause) implements Message {}
 
-  /** What it is given; {@code seen} is told the tokens whenever they are others. */
+  /**
+   * The store's dependencies; {@code seen} receives the tokens after recovery and after every
+   * change.
+   */
   public record Parts(
       Clock clock, GroupCommitter log, Consumer<Tokens> seen, ActorRef<LogFailed> parent) {}
 
@@ -113,7 +116,10 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
     return Effect().none();
   }
 
-  /** Another change may have come before it: it is decided once more. */
+  /**
+   * Validates the change again before persisting it, since another may have overtaken it during the
+   * audit write.
+   */
   private Effect<TokenEvent, Tokens> onRecorded(Tokens tokens, Recorded recorded) {
     Change change = recorded.change();
     Optional<TokenEvent> event = decided(tokens, change);
@@ -129,7 +135,7 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
             });
   }
 
-  /** The event that a change leads to; whoever asks for none or may not has his answer. */
+  /** Returns the event for a change. If there is none, replies to the caller at once. */
   private Optional<TokenEvent> decided(Tokens tokens, Change change) {
     try {
       Optional<TokenEvent> event =
@@ -156,7 +162,7 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
     change.asked().replyTo().tell(new CoordinatorCommand.TokenList(views));
   }
 
-  /** Nothing is changed; the coordinator stops (I7). */
+  /** Drops the change. The coordinator halts (I7). */
   private Effect<TokenEvent, Tokens> onLogLost(LogLost lost) {
     var answer = new CoordinatorCommand.Unwritable(UNRECORDED, Replies.RETRY_AFTER);
     lost.change().asked().replyTo().tell(answer);

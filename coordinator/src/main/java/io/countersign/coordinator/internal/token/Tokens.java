@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The access tokens of all requesters as hashes: the fold over their events. One that is over is
- * forgotten with the next that is made. Immutable.
+ * The hashed access tokens of all requesters: the fold over their events. Expired tokens are
+ * dropped when the next one is created. Immutable.
  */
 public record Tokens(List<TokenEvent.Made> made) {
   static final Tokens NONE = new Tokens(List.of());
 
-  /** Of one requester. */
+  /** Most tokens per requester. */
   static final int MOST = 64;
 
   public Tokens {
@@ -36,10 +36,11 @@ public record Tokens(List<TokenEvent.Made> made) {
   }
 
   /**
-   * What a question leads to; empty if it changes nothing.
+   * Returns the event for a command, or empty if it changes nothing.
    *
-   * @throws EvidenceException {@code token:name} if there is another of that name, {@code
-   *     token:known} if the same token has another name, {@code token:many}
+   * @throws EvidenceException {@code token:name} if a different token has that name, {@code
+   *     token:known} if this token has a different name, {@code token:many} if the requester has
+   *     too many
    */
   Optional<TokenEvent> decide(TokenQuestion question, Instant now) {
     long at = now.getEpochSecond();
@@ -78,7 +79,7 @@ public record Tokens(List<TokenEvent.Made> made) {
     return Optional.empty();
   }
 
-  /** Those of a requester that are not over, the oldest first. */
+  /** Returns a requester's unexpired tokens, oldest first. */
   List<TokenView> of(String requester, Instant now) {
     return made.stream()
         .filter(token -> token.requester().equals(requester) && isLive(token, now))
@@ -87,8 +88,8 @@ public record Tokens(List<TokenEvent.Made> made) {
   }
 
   /**
-   * The token of a hash, if it is not over. Looks at every one, and at all octets of each, whatever
-   * it finds: how long that takes says nothing.
+   * Returns the unexpired token with this hash. It compares every token in constant time, so timing
+   * reveals nothing.
    */
   Optional<TokenView> shown(Octets hash, Instant now) {
     byte[] wanted = hash.toByteArray();

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
+/** Tests the weights, priorities and fairness of {@link FairLimiter}. */
 class FairLimiterTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
@@ -110,7 +111,7 @@ class FairLimiterTest {
     assertThat(slots.holds(second.getRef())).isFalse();
   }
 
-  /** Who floods it does not keep others waiting. */
+  /** A flooding requester does not starve the others. */
   @Test
   void takesTheRequesterWhoHasTheLeastAtWork() {
     FairLimiter two = new FairLimiter(2);
@@ -142,7 +143,7 @@ class FairLimiterTest {
     assertThat(closed.waiting()).isZero();
   }
 
-  /** A backlog keeps nobody waiting but whose it is, and not his more urgent requests. */
+  /** A backlog delays only its own requester, and not their more urgent requests. */
   @Test
   void aBacklogHoldsBackOnlyTheSameRequestersLessUrgentRequests() {
     FairLimiter attempts = new FairLimiter(1);

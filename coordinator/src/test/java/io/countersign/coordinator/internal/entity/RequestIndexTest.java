@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
+/** Tests the quotas, recovery order and listings of {@link RequestIndex}. */
 class RequestIndexTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Octets ID = id(1);
@@ -45,7 +46,7 @@ class RequestIndexTest {
     assertThat(index.nextToRecover()).hasSize(1);
   }
 
-  /** What they weigh is not known before they are read. */
+  /** The size of open requests is unknown until they are recovered. */
   @Test
   void takesNothingNewWhileOpenRequestsAreBeingRead() {
     index.toRecover(() -> List.of("request|" + id(1).hex(), "request|" + id(2).hex()));
@@ -58,7 +59,7 @@ class RequestIndexTest {
     assertThat(index.whyFull("operator", 1)).isEmpty();
   }
 
-  /** Whoever filled it could not be revoked otherwise. */
+  /** Otherwise the requester who filled it could not be revoked. */
   @Test
   void aJournalThatIsFullTakesTheRingsAdministrationYet() {
     index.toRecover(

@@ -9,6 +9,7 @@ import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the weight of an attempt. */
 class RequestStepsTest {
   @ParameterizedTest
   @CsvSource({"parallel,65536,1", "any,1,1", "parallel,65537,2", "serial,1,2"})

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which events of a request are acts, and what the log says of them (I7). */
+/** Tests which request events produce audit entries, and their contents (I7). */
 class AuditEntriesTest {
   private static final TestRing RING = Rings.SMALL;
   private static final byte[] DOCUMENT = "A tally.".getBytes(StandardCharsets.UTF_8);

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a request is resolved to its key. */
 class ResolvedRequestTest {
-  /** Else its stored signature would not verify any more, and nobody could read who signed it. */
+  /**
+   * Otherwise its stored signature would no longer verify, and its evidence would be unreadable.
+   */
   @Test
   void aRecordThatAFormerSwaKeySignedStaysItsOwn() {
     TestRing made = TestRing.of(2, 3, 2, 2);

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests when {@link LatencyEstimator} finds a device slow. */
 class LatencyEstimatorTest {
   private static final Instant NOW = Instant.EPOCH;
 

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link ProbeTracker} counts probe replies. */
 class ProbeTrackerTest {
   private static final String DEVICE = "device-1";
 

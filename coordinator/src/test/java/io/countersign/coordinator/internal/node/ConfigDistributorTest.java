@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a coordinator takes the ring's next record and tells the nodes of it (I3). */
+/** Tests how a coordinator applies and distributes the next configuration record (I3). */
 class ConfigDistributorTest {
   private static final TestRing RING = Rings.SMALL;
   private static final Duration NOTHING = Duration.ofMillis(50);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests probing and the relaying of log heads. */
 class HealthMonitorTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
 
@@ -114,13 +115,13 @@ class HealthMonitorTest {
                     : FishingOutcomes.continueAndIgnore());
   }
 
-  /** The device answers a probe and then the question for its head. */
+  /** Answers a probe and the following request for the device's head. */
   private static void arrive(ActorRef<HealthMonitor.Message> monitor, String device) {
     monitor.tell(answer(device, "main/add"));
     monitor.tell(new HealthMonitor.HeadReported(device, HeadStatement.NONE));
   }
 
-  /** I3: it believes those whom this coordinator believes no more, or the other way round. */
+  /** The device may trust parties that this coordinator no longer does, or the reverse (I3). */
   @Test
   void aDeviceThatObeysAnotherRecordIsUsedForNothing() {
     Ring ring = Rings.SMALL.freshRing();
@@ -150,7 +151,7 @@ class HealthMonitorTest {
     assertThat(board.latest().couldUse("device-1", "main/add")).isFalse();
   }
 
-  /** I7: it does nothing, so nothing is asked of it, and people see why. */
+  /** A halted node is not used, and the status shows why (I7). */
   @Test
   void whoIsHaltedIsUsedForNothingAndShownWithHisReason() {
     ActorRef<HealthMonitor.Message> monitor = start();
@@ -181,9 +182,7 @@ class HealthMonitorTest {
         .allMatch(agent -> agent.state().equals("halted") && agent.reason().equals(full));
   }
 
-  /**
-   * A coordinator that was stopped, or had thousands of requests to look at, was deaf meanwhile.
-   */
+  /** A coordinator that was paused or overloaded could not receive replies meanwhile. */
   @Test
   void itsOwnDelayIsNobodysSilence() {
     ActorTestKit kit = ActorTestKit.create(ManualTime.config());
@@ -203,10 +202,10 @@ class HealthMonitorTest {
       assertThat(forgiven.reachable()).isTrue();
       assertThat(forgiven.lastAnswer()).as("it did not answer since").isEqualTo(Instant.EPOCH);
 
-      for (int i = 0; i < 8; i++) { // A minute without a word, heard in time.
+      for (int i = 0; i < 8; i++) { // A minute of silence, with every tick on time.
         now.updateAndGet(then -> then.plus(interval));
         time.timePasses(interval);
-        awaitProbe(i + 3); // Or it would be late, by what passes meanwhile.
+        awaitProbe(i + 3); // Otherwise the time that passes meanwhile would count as a stall.
       }
       guardian.expectMessageClass(HealthMonitor.Changed.class);
       assertThat(board.latest().device("device-1").orElseThrow().reachable()).isFalse();
@@ -239,7 +238,7 @@ class HealthMonitorTest {
         .doesNotContain("device-2", "agents-2");
   }
 
-  /** Its first probe was sent, and the second is a minute away. */
+  /** Starts a monitor that has sent its first probe; the second is a minute away. */
   private ActorRef<HealthMonitor.Message> start() {
     return start(Duration.ofMinutes(1));
   }
@@ -362,7 +361,7 @@ class HealthMonitorTest {
     assertThat(device && agents).as("both were told").isTrue();
   }
 
-  /** Its own log's head is passed on as those of the others are. */
+  /** Returns true if the coordinator's own head is among the relayed ones. */
   private static boolean tellsItsOwn(List<HeadStatement> heads) {
     Ring.Party self = Rings.SMALL.ring().party(TestRing.COORDINATOR).orElseThrow();
     return heads.stream().anyMatch(head -> head.saidBy(self));

@@ -7,6 +7,7 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the bounds on unopened envelopes. */
 class InboundBudgetTest {
   private final InboundBudget intake = new InboundBudget();
 

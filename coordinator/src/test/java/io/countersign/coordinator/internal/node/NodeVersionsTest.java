@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the tracking of the record formats that nodes announce. */
 class NodeVersionsTest {
   private final NodeVersions versions = new NodeVersions();
 

@@ -23,14 +23,16 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** People who decide themselves: both agents of device 1, and in some tests of device 3. */
+/** Tests manual decisions by both agents of device 1, and in some tests of device 3. */
 class DecisionsTest {
   private static final String ADA = "agent-1-1";
   private static final String BORIS = "agent-1-2";
 
   private final RequestBench bench = new RequestBench(Rings.SMALL);
 
-  /** Device 2 has its quorum of machines; device 3 is down; device 1 needs both its people. */
+  /**
+   * Sets up device 2 with an automatic quorum, device 3 down, and device 1 awaiting both approvers.
+   */
   private void waitingForPeople() {
     decideThemselves("agents-1", ADA, BORIS);
     bench.submit("parallel");
@@ -177,7 +179,7 @@ class DecisionsTest {
     assertThat(refusal(ADA, Approval.TYPE, approval(ADA, 0))).startsWith("approval:refused");
   }
 
-  /** His node may have said yes by itself before it heard of that. */
+  /** The approver's node may have approved automatically before it learned of this. */
   @Test
   void anApprovalThatComesAfterARefusalCountsNoMore() {
     bench.submit("parallel");
@@ -216,7 +218,7 @@ class DecisionsTest {
     assertThat(bench.view().people().declined()).hasSize(1);
   }
 
-  /** Whoever changes his mind without end must not fill the journal. */
+  /** An approver who keeps changing their mind must not fill the journal. */
   @Test
   void takesBackOneApprovalOfEachAgent() {
     waitingForPeople();
@@ -243,7 +245,7 @@ class DecisionsTest {
     return take(agent, Approval.TYPE, approval);
   }
 
-  /** Whether the decision was taken and changed something. */
+  /** Returns true if the decision was accepted and changed the state. */
   private boolean take(String agent, String type, String evidence) {
     Decisions.Outcome outcome = decide(agent, type, evidence);
     assertThat(outcome.refused()).isEmpty();
@@ -251,7 +253,7 @@ class DecisionsTest {
     return outcome.event().isPresent();
   }
 
-  /** Why the decision does not count. */
+  /** Returns why the decision is rejected. */
   private String refusal(String agent, String type, String evidence) {
     Decisions.Outcome outcome = decide(agent, type, evidence);
     assertThat(outcome.event()).isEmpty();

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Approvals that come with their request (M6; line 49 of {@link RequestCore}). */
+/** Tests approvals that are submitted with their request (line 49 of {@link RequestCore}). */
 class EnclosedApprovalsTest {
   private static final Octets CONTENT = Octets.of(RequestBench.DOCUMENT);
 
@@ -69,7 +69,7 @@ class EnclosedApprovalsTest {
     assertThat(bench.asked()).isEmpty();
   }
 
-  /** Or its requester could bring again what a person took back. */
+  /** Otherwise the requester could resubmit an approval that was withdrawn. */
   @Test
   void theyCountWithTheFirstSubmissionAlone() {
     submit();

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the choice of signers and approvers, and the explanation of what is missing. */
 class PlannerTest {
   private static final PerfectHashFamily FAMILY = PerfectHashFamily.of(new Threshold(3, 5));
   private static final List<String> NAMES =
@@ -61,7 +62,7 @@ class PlannerTest {
   }
 
   /**
-   * Devices that lack the yes of their one agent, each with so much more load than the one before.
+   * Returns a planner whose devices each lack one approval, with loads that rise by {@code more}.
    */
   private static Planner unapproved(int more) {
     return planner(

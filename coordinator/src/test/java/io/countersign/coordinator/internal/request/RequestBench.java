@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A request's core on a bench: time stands still, and nobody answers until he is told to. */
+/**
+ * A test harness for {@link RequestCore} with a manual clock. Devices and agents reply only when
+ * told to.
+ */
 public final class RequestBench {
   static final byte[] DOCUMENT = "Pay the bearer.".getBytes(StandardCharsets.UTF_8);
   static final CoordinatorLimits LIMITS = CoordinatorLimits.defaults();
@@ -49,13 +52,13 @@ public final class RequestBench {
   TransientState progress = TransientState.NONE;
   public Instant now = Instant.now();
 
-  /** How far the wall clock is before the time that never jumps. */
+  /** Offset of the wall clock ahead of the monotonic clock. */
   Duration clockAhead = Duration.ZERO;
 
   boolean slot = true;
   boolean mayAsk = true;
 
-  /** How long devices usually take, as far as other requests found out. */
+  /** The usual reply times of devices. */
   LatencyEstimator latencies = LatencyEstimator.UNKNOWN;
 
   RequestCore.Step last;
@@ -97,12 +100,12 @@ public final class RequestBench {
         new Health.Device(false, true, before.lastAnswer(), before.upSince(), before.state()));
   }
 
-  /** The agents' node does not answer any more. */
+  /** Makes an agents' node unreachable. */
   void agentsGone(String node) {
     nodeHealth.put(node, nodeHealth.get(node).at(false, now));
   }
 
-  /** It answers again, and was away until now. */
+  /** Makes an agents' node reachable again from now. */
   void agentsBack(String node) {
     nodeHealth.put(node, new Health.Node(true, now, now, agents.get(node).state(2)));
   }
@@ -140,7 +143,8 @@ public final class RequestBench {
   }
 
   RequestCore.Step submit(String mode) {
-    // Of equal devices and people a request's id decides; here they are taken as they are numbered.
+    // The request id breaks ties between devices and agents; here they are taken in numerical
+    // order.
     int n = devices.names().size();
     SignedRequest request;
     do {
@@ -149,7 +153,7 @@ public final class RequestBench {
     return feed(new RequestInput.Submitted(request, Optional.of(Octets.of(DOCUMENT))));
   }
 
-  /** A document that is too long to travel, by its digest. */
+  /** Submits the digest of a document that is too long to enclose. */
   RequestCore.Step submitDigest() {
     SignatureAlgorithm algorithm = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
     SignedRequest whole = ring.request(DOCUMENT, algorithm, "parallel", now);
@@ -157,7 +161,7 @@ public final class RequestBench {
         new RequestInput.Submitted(ring.byDigest(whole, Wire.MAX_CONTENT + 1L), Optional.empty()));
   }
 
-  /** The next record, for the swa key. */
+  /** Submits the next configuration record for signing with the admin key. */
   RequestCore.Step submitRecord(RingChange change) {
     byte[] document = RingChange.unsigned(ring.ring(), change.record(Instant.now())).octets();
     int n = devices.names().size();
@@ -168,13 +172,13 @@ public final class RequestBench {
     return feed(new RequestInput.Submitted(request, Optional.of(Octets.of(document))));
   }
 
-  /** The agent's yes. */
+  /** Delivers an agent's approval. */
   RequestCore.Step approve(String agent) {
     String node = ring.ring().agent(agent).orElseThrow().node();
     return feed(new RequestInput.FromAgents(node, agents.get(node).approval(ask(agent))));
   }
 
-  /** The yes of both agents of a device: its quorum. */
+  /** Delivers a device's quorum: the approvals of both its agents. */
   RequestCore.Step agree(int device) {
     approve("agent-" + device + "-1");
     return approve("agent-" + device + "-2");
@@ -204,7 +208,7 @@ public final class RequestBench {
   }
 
   /**
-   * A request in its first attempt: devices 1 and 2 of the small ring were asked for their votes.
+   * Returns a request in its first attempt, with devices 1 and 2 of the small ring asked to vote.
    */
   public static RequestBench voting(String mode) {
     RequestBench bench = new RequestBench(Rings.SMALL);
@@ -215,14 +219,14 @@ public final class RequestBench {
     return bench;
   }
 
-  /** A parallel attempt of which all votes are there. */
+  /** Returns a parallel attempt that has all its votes. */
   public static RequestBench releasing() {
     RequestBench bench = voting("parallel");
     bench.answerAll();
     return bench;
   }
 
-  /** A serial attempt whose first signer was asked for its hop. */
+  /** Returns a serial attempt whose first signer was asked for its hop. */
   static RequestBench chaining() {
     RequestBench bench = voting("serial");
     bench.answerAll();
@@ -233,7 +237,7 @@ public final class RequestBench {
     return stored.last().orElseThrow();
   }
 
-  /** What the last step sent to devices, by device. */
+  /** Returns the last step's messages, by device. */
   Parties<DeviceProtocol> questions() {
     Parties<DeviceProtocol> questions = new Parties<>();
     for (RequestEffect effect : last.effects()) {
@@ -244,7 +248,7 @@ public final class RequestBench {
     return questions;
   }
 
-  /** The agents that the last step asked. */
+  /** Returns the agents that the last step asked. */
   List<String> asked() {
     return last.effects().stream()
         .filter(RequestEffect.ToAgents.class::isInstance)
@@ -260,7 +264,7 @@ public final class RequestBench {
         .toList();
   }
 
-  /** Every device that the last step asked answers, in the order of their names. */
+  /** Delivers the reply of every device that the last step asked, in order of name. */
   public RequestCore.Step answerAll() {
     Parties<DeviceProtocol> questions = questions();
     questions.forEachName(
@@ -278,7 +282,7 @@ public final class RequestBench {
         new DeviceProtocol.Refused(stored.resolved().id(), plan().attempt(), device, refusal));
   }
 
-  /** Runs what the last step wants computed. */
+  /** Runs the last step's combining job. */
   public RequestCore.Step compute() {
     RequestEffect.Compute compute =
         last.effects().stream()
@@ -289,7 +293,7 @@ public final class RequestBench {
     return feed(new RequestInput.Computed(compute.attempt(), CombineRunner.run(compute.job())));
   }
 
-  /** Forgets what is not in the journal, and reads that. */
+  /** Simulates a restart: drops transient state and replays the journal. */
   RequestCore.Step restart() {
     RequestState read = RequestState.EMPTY;
     for (RequestEvent event : journal) {
@@ -300,16 +304,18 @@ public final class RequestBench {
     return feed(new RequestInput.Resumed());
   }
 
-  /** How devices answer in {@link #play}. */
+  /** The behavior of devices in {@link #play}. */
   @FunctionalInterface
   interface Script {
     /**
+     * Returns a device's reply.
+     *
      * @return empty if the device keeps silent
      */
     Optional<DeviceProtocol> answer(String device, DeviceProtocol question);
   }
 
-  /** A request of the ring that every device has its quorum for, and that nobody was asked yet. */
+  /** Returns a request that has its quorum at every device and has not contacted any. */
   static RequestBench agreed(TestRing ring) {
     RequestBench bench = new RequestBench(ring);
     bench.slot = false;
@@ -320,13 +326,13 @@ public final class RequestBench {
     return bench;
   }
 
-  /** Every device does as it should, but those that the script answers for. */
+  /** Returns a script in which devices are honest, except where the given script answers. */
   Script honestBut(Script script) {
     return (device, question) ->
         script.answer(device, question).or(() -> Optional.of(devices.get(device).answer(question)));
   }
 
-  /** Devices answer at once, and time passes, until the request ends or that time is over. */
+  /** Runs the script, advancing the clock, until the request ends or the time is up. */
   void play(Duration most, Script script) {
     Instant end = now.plus(most);
     Deque<RequestEffect> todo = new ArrayDeque<>(last.effects());
@@ -346,7 +352,7 @@ public final class RequestBench {
     }
   }
 
-  /** Time passes to when the request wants to be woken, or the next probe. */
+  /** Advances the clock to the request's next wake-up or the next probe. */
   private void pass() {
     Instant soonest = now.plusMillis(1);
     Instant probe = now.plus(core.limits().probeInterval());
@@ -356,7 +362,7 @@ public final class RequestBench {
     feed(new RequestInput.Tick());
   }
 
-  /** How many attempts were planned. */
+  /** Returns the number of planned attempts. */
   public long attempts() {
     return journal.stream().filter(RequestEvent.AttemptPlanned.class::isInstance).count();
   }

@@ -185,7 +185,7 @@ class RequestCoreTest {
       assertThat(bench.asked()).containsExactly("agent-1-1");
     }
 
-    /** A node whose words change with every probe does not get the document with every probe. */
+    /** A node whose reported policy changes with every probe is not sent the document each time. */
     @Test
     void line6AsksNoMoreOftenThanItsShortestPauseWhenPoliciesFlicker() {
       RequestBench bench = new RequestBench(Rings.SMALL);
@@ -221,7 +221,7 @@ class RequestCoreTest {
       assertThat(bench.asked()).doesNotContain("agent-1-1").contains("agent-1-2");
     }
 
-    /** What an agents' node writes is stored, shown and logged. */
+    /** Text from an agents' node ends up in the journal, in views and in logs. */
     @Test
     void line7KeepsAShortTextThatForgesNothing() {
       RequestBench bench = new RequestBench(Rings.SMALL);
@@ -340,7 +340,6 @@ class RequestCoreTest {
       assertThat(bench.view().state()).isEqualTo("refused");
     }
 
-    /** M26 */
     @Test
     void line42EndsWhatADeletedKeyShouldSign() {
       TestRing own = TestRing.of(2, 3, 2, 2);
@@ -369,7 +368,7 @@ class RequestCoreTest {
           .contains("record 1 of the ring is not the next any more");
     }
 
-    /** Else whoever sends digests alone keeps the documents of others from their people. */
+    /** Otherwise digest-only requests could keep other documents from reaching their approvers. */
     @Test
     void line41AsksNobodyBeforeItsTurnForADigestEither() {
       RequestBench bench = new RequestBench(Rings.SMALL);
@@ -623,7 +622,9 @@ class RequestCoreTest {
       assertThat(bench.view().culprits()).isEmpty();
     }
 
-    /** I3: a device that has just come back obeys an earlier record, and learns of ours now. */
+    /**
+     * A device that just returned has an older configuration record and is about to get ours (I3).
+     */
     @Test
     void line19UsesADeviceAgainThatDidNotKnowTheRingsRecordYet() {
       RequestBench bench = RequestBench.voting("parallel");
@@ -659,7 +660,7 @@ class RequestCoreTest {
           s.alarms());
     }
 
-    /** A device refuses for good what brings more approvals than it reads. */
+    /** A device permanently refuses a request with more approvals than it reads. */
     @Test
     void line5SendsADeviceNoMoreApprovalsThanItReads() {
       RequestBench bench = new RequestBench(TestRing.of(2, 2, KeyRecord.MAX_QUORUM + 1, 2));
@@ -674,7 +675,7 @@ class RequestCoreTest {
     }
   }
 
-  /** A device that is slow, and not lost: it may still answer, and others are there. */
+  /** Tests of hedging: a device is slow but reachable, and others are available. */
   @Nested
   class Hedged {
     private static final Duration USUAL = Duration.ofMillis(20);
@@ -1079,7 +1080,7 @@ class RequestCoreTest {
           .contains("device-1 refuses (request:kind)", "device-2 refuses (request:kind)");
     }
 
-    /** I6: what was accepted ends with its validity and not before. */
+    /** An accepted request is retried until it expires (I6). */
     @Test
     void line34PausesLongerAfterManyAttemptsAndGoesOn() {
       RequestBench bench = RequestBench.voting("parallel");
@@ -1209,7 +1210,7 @@ class RequestCoreTest {
 
   @Nested
   class Resuming {
-    /** I4: what the journal holds is believed no more than what a device sends. */
+    /** A signature from the journal is trusted no more than one from a device (I4). */
     @Test
     void releasesNoStoredOctetsThatAreNotTheSignature() {
       RequestBench bench = RequestBench.releasing();
@@ -1282,7 +1283,7 @@ class RequestCoreTest {
     }
   }
 
-  /** An attempt of which device 1 gave a wrong partial signature. */
+  /** Returns an attempt in which device 1 gave a wrong partial signature. */
   private static RequestBench proving() {
     RequestBench bench = RequestBench.releasing();
     bench.devices.get("device-1").lie();

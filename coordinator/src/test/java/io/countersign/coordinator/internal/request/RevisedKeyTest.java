@@ -9,7 +9,7 @@ import io.countersign.protocol.testing.TestRing;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Requests that are open, or in the journal, when the purposes of their key change. */
+/** Tests open and journaled requests when their key's purposes change. */
 class RevisedKeyTest {
   private final TestRing made = TestRing.of(2, 3, 2, 2);
   private final RequestBench bench = new RequestBench(made);

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Devices that keep a request from being signed without ever giving a wrong value (I6). */
+/** Tests devices that obstruct a request without ever giving a wrong value (I6). */
 class UnwillingDeviceTest {
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
 

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
 
+/** Tests which changes of the wall clock {@link JumpGuardedClock} follows. */
 class JumpGuardedClockTest {
   private static final Instant START = Instant.parse("2026-12-23T12:00:00Z");
 

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link MonotonicClock} follows only its counter. */
 class MonotonicClockTest {
   @Test
   void goesOnWithTheCounterAlone() {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** The fold over what happened to access tokens, and its form in the journal. */
+/** Tests the rules for access tokens and their journal format. */
 class TokensTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_795_254_000);
   private static final Octets HASH = Octets.of(new byte[] {1, 2}).sha256();
@@ -44,7 +44,7 @@ class TokensTest {
     assertThat(Tokens.NONE.decide(new TokenQuestion.End("desk", "ci"), NOW)).isEmpty();
   }
 
-  /** Else it would go on under the other name when it is ended under this one. */
+  /** Otherwise a token revoked under one name would stay valid under the other. */
   @Test
   void oneTokenHasOneName() {
     Tokens tokens = Tokens.NONE.apply(MADE);
