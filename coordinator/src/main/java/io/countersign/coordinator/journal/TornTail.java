@@ -12,17 +12,17 @@ import java.util.Optional;
 final class TornTail {
   private static final int SECTOR = 512;
 
-  private final byte[] octets;
+  private final byte[] bytes;
   private final long offset;
   private final long underWay;
 
   /**
-   * @param octets the bytes from the end of the last complete batch to the end of the file
+   * @param bytes the bytes from the end of the last complete batch to the end of the file
    * @param offset their position in the file
    * @param underWay the number of the next batch
    */
-  TornTail(byte[] octets, long offset, long underWay) {
-    this.octets = octets;
+  TornTail(byte[] bytes, long offset, long underWay) {
+    this.bytes = bytes;
     this.offset = offset;
     this.underWay = underWay;
   }
@@ -31,15 +31,15 @@ final class TornTail {
    * @param bad index of the first incomplete or invalid frame; the length if there is none
    */
   boolean isUnfinishedWrite(int bad) {
-    if (octets.length - bad < Frame.HEADER_OCTETS) {
+    if (bytes.length - bad < Frame.HEADER_OCTETS) {
       return true;
     }
-    Optional<Frame.Header> header = Frame.header(octets, bad);
+    Optional<Frame.Header> header = Frame.header(bytes, bad);
     if (header.isPresent() && header.get().batch() != underWay) {
       return false;
     }
     long end = bad + (long) Frame.HEADER_OCTETS + header.map(Frame.Header::length).orElse(0);
-    boolean cut = header.isPresent() && end > octets.length;
+    boolean cut = header.isPresent() && end > bytes.length;
     return cut || (hasHole(bad, Math.toIntExact(end)) && !isFollowedByALaterBatch());
   }
 
@@ -48,7 +48,7 @@ final class TornTail {
     int start = Math.max(0, from - (int) ((offset + from) % SECTOR));
     while (start < to) {
       int next = start + SECTOR - (int) ((offset + start) % SECTOR);
-      if (isZero(start, Math.min(next, octets.length))) {
+      if (isZero(start, Math.min(next, bytes.length))) {
         return true;
       }
       start = next;
@@ -58,7 +58,7 @@ final class TornTail {
 
   private boolean isZero(int from, int to) {
     for (int at = from; at < to; at++) {
-      if (octets[at] != 0) {
+      if (bytes[at] != 0) {
         return false;
       }
     }
@@ -66,8 +66,8 @@ final class TornTail {
   }
 
   private boolean isFollowedByALaterBatch() {
-    for (int at = 1; at + Frame.HEADER_OCTETS <= octets.length; at++) {
-      if (Frame.header(octets, at).filter(header -> header.batch() > underWay).isPresent()) {
+    for (int at = 1; at + Frame.HEADER_OCTETS <= bytes.length; at++) {
+      if (Frame.header(bytes, at).filter(header -> header.batch() > underWay).isPresent()) {
         return true;
       }
     }

@@ -139,7 +139,7 @@ class TokenApiTest {
 
       HttpResponse<String> refused = other.stranger("GET", "/v1/status", "", token("9"));
       assertThat(refused.statusCode()).isEqualTo(401);
-      assertThat(refused.body()).contains("a certificate that counts no more");
+      assertThat(refused.body()).contains("a certificate that is no longer valid");
     } finally {
       other.end();
     }

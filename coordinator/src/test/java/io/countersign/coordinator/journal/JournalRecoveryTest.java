@@ -145,7 +145,7 @@ class JournalRecoveryTest {
 
       assertThatExceptionOfType(JournalDamaged.class)
           .isThrownBy(() -> Journals.contents(journal))
-          .withMessageContaining("is so no more");
+          .withMessageContaining("is now corrupt");
     }
   }
 
