@@ -80,6 +80,10 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           typed.library-extensions = []
           serializers.akka-data-replication = "io.countersign.deploy.cluster.internal.DiscardingSerializer"
           serialization-bindings."akka.cluster.ddata.Replicator$ReplicatorMessage" = none
+          # Akka's Jackson serializers (ids 31 to 33) decompress their input without a size limit.
+          serializers.jackson-json = "io.countersign.deploy.cluster.internal.DisabledSerializer"
+          serializers.jackson-cbor = "io.countersign.deploy.cluster.internal.DisabledSerializer"
+          serializers.jackson-cbor-264 = "io.countersign.deploy.cluster.internal.DisabledSerializer"
           # An actor works through a parcel before the next has its turn.
           default-dispatcher.throughput = 64
           default-dispatcher.fork-join-executor { parallelism-min = 1, parallelism-factor = 0.5, parallelism-max = 4 }
