@@ -1,7 +1,7 @@
 package io.countersign.deploy.config;
 
 import com.typesafe.config.Config;
-import io.countersign.deploy.local.CertificateFiles;
+import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -105,7 +105,7 @@ public final class RingFileReader {
     String certificate = "";
     if (problems.trusted("certificate of manufacturer " + Name.printable(name), file)) {
       try {
-        certificate = CertificateFiles.read(file).get(0).hex();
+        certificate = CertificateReader.read(file).get(0).hex();
       } catch (IOException e) {
         problems.add("manufacturer " + Name.printable(name) + ": " + e.getMessage());
       }

@@ -9,7 +9,7 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
-import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;

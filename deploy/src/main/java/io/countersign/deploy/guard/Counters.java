@@ -1,6 +1,7 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.deploy.local.PrivateFiles;
+import java.nio.charset.StandardCharsets;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -71,8 +72,7 @@ final class Counters {
 
   private void write(long most) {
     try {
-      PrivateFiles.replace(file, most + "\n");
-      PrivateFiles.sync(file.resolveSibling(""));
+      DurableFiles.replace(file, (most + "\n").getBytes(StandardCharsets.UTF_8));
       reserved = most;
       unwritable = false;
     } catch (IOException e) {

@@ -3,7 +3,7 @@ package io.countersign.deploy.guard;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.node.LogOwners;
+import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Beat;
@@ -163,7 +163,7 @@ public final class HeartbeatSource implements AutoCloseable {
     NodeLog log =
         NodeLog.open(
             config.log(),
-            LogOwners.of(config.node(), keys.identity()),
+            LogSigners.of(config.node(), keys.identity()),
             clock,
             record -> {
               records.accept(record);

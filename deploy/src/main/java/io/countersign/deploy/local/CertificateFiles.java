@@ -1,6 +1,6 @@
 package io.countersign.deploy.local;
 
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,8 +20,6 @@ public final class CertificateFiles {
   private static final Base64.Encoder LINES =
       Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
-  private static final int MAX_OCTETS = 256 * 1024;
-
   private CertificateFiles() {}
 
   /**
@@ -30,22 +28,7 @@ public final class CertificateFiles {
    * @throws IOException if there is none, or something else
    */
   public static List<Octets> read(Path file) throws IOException {
-    byte[] bytes = TextFile.bytes(file, MAX_OCTETS);
-    if (bytes.length > MAX_OCTETS) {
-      throw new IOException(file + " is too long to be certificates");
-    }
-    try (InputStream in = new ByteArrayInputStream(bytes)) {
-      List<Octets> read = new ArrayList<>();
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        read.add(Octets.of(one.getEncoded()));
-      }
-      if (read.isEmpty()) {
-        throw new IOException(file + " has no certificate");
-      }
-      return read;
-    } catch (CertificateException e) {
-      throw new IOException(file + " is no certificate: " + e.getMessage(), e);
-    }
+    return CertificateReader.read(file);
   }
 
   /**

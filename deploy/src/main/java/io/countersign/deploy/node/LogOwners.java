@@ -1,5 +1,6 @@
 package io.countersign.deploy.node;
 
+import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.log.LogOwner;
@@ -10,9 +11,6 @@ public final class LogOwners {
   private LogOwners() {}
 
   public static LogOwner of(String node, IdentitySigner identity) {
-    return new LogOwner(
-        new NodeIdentity(node, identity.publicKey().serial()),
-        identity::sign,
-        (message, signature) -> IdentityVerifier.verify(identity.publicKey(), message, signature));
+    return LogSigners.of(node, identity);
   }
 }

@@ -1,6 +1,6 @@
 package io.countersign.deploy.guard.internal;
 
-import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.engine.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +28,9 @@ public final class WebhookSecret {
     if (Files.notExists(file)) {
       byte[] fresh = new byte[BYTES];
       new SecureRandom().nextBytes(fresh);
-      PrivateFiles.folder(folder);
-      PrivateFiles.replace(file, PREFIX + Base64.getEncoder().encodeToString(fresh) + "\n");
+      Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
+      String line = PREFIX + Base64.getEncoder().encodeToString(fresh) + "\n";
+      DurableFiles.replace(file, line.getBytes(StandardCharsets.UTF_8));
     }
     String line = new String(SecretFile.firstLine(file), StandardCharsets.US_ASCII).strip();
     byte[] key = decoded(line.startsWith(PREFIX) ? line.substring(PREFIX.length()) : line);

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.admin;
 
-import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.time.internal.Durations;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.internal.admin.GuardOptions;
 import io.countersign.deploy.cli.internal.demo.DemoProcesses;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.guard.internal.ErasingNotice;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.HeartbeatPolicy;

@@ -1,4 +1,4 @@
-package io.countersign.deploy.guard.internal;
+package io.countersign.deploy.local.internal;
 
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;

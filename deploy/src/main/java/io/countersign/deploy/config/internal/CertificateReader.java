@@ -1,0 +1,46 @@
+package io.countersign.deploy.config.internal;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/** Reads X.509 certificates from PEM or DER files. */
+public final class CertificateReader {
+  private static final int MAX_BYTES = 256 * 1024;
+
+  private CertificateReader() {}
+
+  /**
+   * Returns the DER encoding of each certificate in the file, in order.
+   *
+   * @throws IOException if the file holds no certificate, or anything else
+   */
+  public static List<Octets> read(Path file) throws IOException {
+    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    if (bytes.length > MAX_BYTES) {
+      throw new IOException(file + " is too long to be certificates");
+    }
+    try (InputStream in = new ByteArrayInputStream(bytes)) {
+      List<Octets> read = new ArrayList<>();
+      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+        read.add(Octets.of(one.getEncoded()));
+      }
+      if (read.isEmpty()) {
+        throw new IOException(file + " has no certificate");
+      }
+      return read;
+    } catch (CertificateException e) {
+      throw new IOException(file + " is no certificate: " + e.getMessage(), e);
+    }
+  }
+}
