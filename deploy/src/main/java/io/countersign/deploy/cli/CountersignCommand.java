@@ -24,13 +24,12 @@ import io.countersign.deploy.cli.internal.sign.DownloadCommand;
 import io.countersign.deploy.cli.internal.sign.KeyCommands;
 import io.countersign.deploy.cli.internal.sign.SignCommand;
 import io.countersign.deploy.cli.internal.sign.VerifyCommand;
-import io.countersign.deploy.cli.internal.spi.CommandProvider;
+import io.countersign.deploy.cli.internal.spi.CommandProviders;
 import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.token.TokenCommands;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -104,8 +103,7 @@ public final class CountersignCommand implements Runnable {
         arguments.length == 0 ? List.of() : COMMANDS.stream().filter(is(arguments[0])).toList();
     (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
     if (named.isEmpty()) {
-      ServiceLoader.load(CommandProvider.class)
-          .forEach(provider -> provider.commands().forEach(line::addSubcommand));
+      CommandProviders.load().forEach(provider -> provider.commands().forEach(line::addSubcommand));
     }
     return line
         // A file may be called '@x'; what stands in it must not become options.

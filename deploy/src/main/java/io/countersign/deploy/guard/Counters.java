@@ -1,8 +1,8 @@
 package io.countersign.deploy.guard;
 
-import java.nio.charset.StandardCharsets;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
-import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Beat;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.local.internal.LabJar;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Role;
 import java.io.File;
@@ -157,6 +158,7 @@ public final class JavaCommand implements NodeCommand {
   /** A further process of this program that is no node. */
   public static List<String> self(int heapMegabytes, List<String> arguments) {
     List<String> command = new ArrayList<>(java(heapMegabytes));
+    command.addAll(LabJar.optionsFor(arguments));
     command.add(MAIN);
     command.addAll(arguments);
     return command;

@@ -2,9 +2,7 @@ package io.countersign.deploy.node;
 
 import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.log.LogOwner;
-import io.countersign.protocol.log.NodeIdentity;
 
 /** The owner of a node's log: its name and identity key. */
 public final class LogOwners {

@@ -48,7 +48,7 @@ final class Threadless {
           Behaviors.<Void>empty(),
           "simulated",
           ActorSystemSetup.create(
-              BootstrapSetup.create(CONFIG).withClassloader(AkkaClassLoader.INSTANCE),
+              BootstrapSetup.create(CONFIG).withClassloader(new LabClassLoader()),
               new TimelineSetup(timeline),
               new JournalSetup(journal)));
     } finally {
@@ -123,6 +123,18 @@ final class Threadless {
     @Override
     public double maxFrequency() {
       return PER_SECOND;
+    }
+  }
+
+  /** Lets Akka load the classes that threadless.conf names, which are not on the class path. */
+  private static final class LabClassLoader extends ClassLoader {
+    LabClassLoader() {
+      super(AkkaClassLoader.INSTANCE);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      return Threadless.class.getClassLoader().loadClass(name);
     }
   }
 }

@@ -1,7 +1,8 @@
 package io.countersign.deploy.training;
 
 import io.countersign.deploy.cli.NodeLine;
-import io.countersign.deploy.simulate.Simulation;
+import io.countersign.deploy.cli.internal.spi.CommandProvider;
+import io.countersign.deploy.cli.internal.spi.CommandProviders;
 import io.countersign.protocol.engine.FastPrimitives;
 import java.io.File;
 import java.io.IOException;
@@ -29,9 +30,8 @@ public final class Training {
       }
     }
     System.out.println(loaded + " classes loaded");
-    // What a node does as it starts is different code for each role; a simulated ring has them all.
     System.out.println(NodeLine.run(NODE));
-    System.out.println(Simulation.run(1, null));
+    CommandProviders.load().forEach(CommandProvider::warmUp);
     SmallCluster.run();
     SmallJournal.run();
     System.exit(0);

@@ -1,7 +1,7 @@
 package io.countersign.deploy.guard.internal;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

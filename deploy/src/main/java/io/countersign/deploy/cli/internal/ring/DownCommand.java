@@ -6,10 +6,10 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.ConfigException;
-import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
@@ -43,7 +43,8 @@ public final class DownCommand implements Callable<Integer> {
       ErasingNotice.lines(session.ring(), folder).forEach(Console::say);
     } catch (ConfigException | TlsException | EvidenceException e) {
       Console.say(
-          "cannot tell whether erasing is on, for the ring's record cannot be opened: run countersign doctor");
+          "cannot tell whether erasing is on, for the ring's record cannot be opened: run"
+              + " countersign doctor");
     }
   }
 

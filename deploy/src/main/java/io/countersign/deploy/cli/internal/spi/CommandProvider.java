@@ -9,4 +9,7 @@ public interface CommandProvider {
 
   /** Returns classes annotated with picocli's {@code @Command}. */
   List<Class<?>> commands();
+
+  /** Exercises the product once, so that the classes it loads go into the class-data archive. */
+  void warmUp();
 }

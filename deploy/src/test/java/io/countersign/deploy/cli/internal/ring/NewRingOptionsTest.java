@@ -7,9 +7,9 @@ import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.internal.admin.GuardOptions;
 import io.countersign.deploy.cli.internal.demo.DemoProcesses;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
+import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Files;
@@ -63,7 +63,9 @@ class NewRingOptionsTest {
 
     Files.writeString(
         folder.node("basalt").config(),
-        "\ndevice.guard.threats = [{ event = locked-out, count = 3, within = 1 hour, action = erase }]\n",
+        "\n"
+            + "device.guard.threats = [{ event = locked-out, count = 3, within = 1 hour, action ="
+            + " erase }]\n",
         StandardOpenOption.APPEND);
     assertThat(ErasingNotice.lines(ring(folder), folder))
         .hasSize(2)
