@@ -22,6 +22,9 @@
     <module>signing-device</module>
     <module>authorizing-agent</module>
     <module>coordinator</module>
+    <module>deploy/node</module>
+    <module>deploy/cli</module>
+    <module>deploy/lab</module>
     <module>deploy</module>
   </modules>
 
@@ -228,6 +231,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -454,6 +462,9 @@
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/signing-device/target/signing-device-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/authorizing-agent/target/authorizing-agent-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/coordinator/target/coordinator-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/node/target/deploy-node-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/cli/target/deploy-cli-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/lab/target/deploy-lab-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/target/deploy-${project.version}.jar</path></newVersion>
               </newVersions>
               <parameter>

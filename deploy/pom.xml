@@ -10,51 +10,23 @@
   </parent>
   <artifactId>deploy</artifactId>
   <name>Countersign: deploy</name>
+  <description>The main class, the packages, and the tests that span modules</description>
 
   <dependencies>
     <dependency>
       <groupId>io.countersign</groupId>
-      <artifactId>protocol</artifactId>
+      <artifactId>deploy-node</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.countersign</groupId>
-      <artifactId>signing-device</artifactId>
+      <artifactId>deploy-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.countersign</groupId>
-      <artifactId>authorizing-agent</artifactId>
+      <artifactId>deploy-lab</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.countersign</groupId>
-      <artifactId>coordinator</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-cluster-typed_2.13</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-slf4j_2.13</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe</groupId>
-      <artifactId>config</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -83,26 +55,6 @@
           <!-- Nothing is built beside this module: its tests have both cores. -->
           <forkCount>2</forkCount>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>simulation</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- It runs as many seeds as its time allows, so it has the machine to itself. -->
-            <id>simulation</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>simulation</groups>
-              <forkCount>1</forkCount>
-              <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dcountersign.log=OFF</argLine>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -262,7 +214,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.2.0</version>
             <executions>
               <execution>
                 <id>documents</id>

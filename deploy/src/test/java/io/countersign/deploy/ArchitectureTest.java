@@ -27,7 +27,7 @@ class ArchitectureTest {
   private static final String MATHEMATICS = "io.countersign.protocol.thresholdrsa..";
 
   private static final List<String> MODULES =
-      List.of("protocol", "signing-device", "authorizing-agent", "coordinator", "deploy");
+      List.of("protocol", "signing-device", "authorizing-agent", "coordinator", "deploy/node", "deploy/cli", "deploy/lab", "deploy");
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
