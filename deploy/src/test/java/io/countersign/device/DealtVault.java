@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A device's shares as the dealer made them, in an engine. Stands in for {@link ShareVault#open},
- * whose scrypt and checks would be most of the work of a test that starts hundreds of devices.
+ * A vault of a device's shares, taken directly from the dealer. Stands in for {@link
+ * ShareVault#open}, whose scrypt and checks would be most of the work of a test that starts
+ * hundreds of devices.
  */
 public final class DealtVault {
-  /** Of a device whose ring keeps the keys that it has. */
+  /** A share source for a ring whose keys never change. */
   public static final ShareSource SAME_SHARES =
       new ShareSource() {
         @Override

@@ -20,22 +20,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
- * The product's {@link DeviceCore} with real shares and without an actor: what it computes is there
- * at once, what it logs is as durable as this object. Thread: one.
+ * A synchronous harness around a {@link DeviceCore} with real shares. It computes at once and keeps
+ * its state in memory only. Not thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // States are compared by identity.
 public final class DeviceOnBench {
   private final Ring ring;
   private final String name;
   private final ShareVault vault;
-  private final DeviceCore core;
+  private final Supplier<DeviceCore> core;
   private final ShareSigner work;
   private final Map<Asked, Heard> known;
   private CoreState state = CoreState.EMPTY;
 
-  /** A question that it was asked in a state; both say all that the answer depends on. */
+  /** A cache key: the state and the message, which together determine the reply. */
   private record Asked(CoreState state, DeviceProtocol question) {
     @Override
     public boolean equals(Object other) {
@@ -58,12 +59,13 @@ public final class DeviceOnBench {
     this.name = name;
     this.vault = vault;
     this.core =
-        new DeviceCore(
-            ring,
-            ring.party(name).orElseThrow(),
-            keyId -> vault.held(keyId).isPresent(),
-            octets -> Octets.of(identity.sign(octets.toByteArray())),
-            DeviceLimits.DEFAULT);
+        () ->
+            new DeviceCore(
+                ring,
+                ring.party(name).orElseThrow(),
+                keyId -> vault.held(keyId).isPresent(),
+                octets -> Octets.of(identity.sign(octets.toByteArray())),
+                DeviceLimits.DEFAULT);
     this.work = new ShareSigner(name, vault, identity, new SecureRandom(), Gate.ALWAYS);
     this.known = new ConcurrentHashMap<>();
   }
@@ -78,14 +80,14 @@ public final class DeviceOnBench {
     this.state = other.state;
   }
 
-  /** One that remembers the same and goes its own way from here. */
+  /** Returns an independent device with the same state. */
   public DeviceOnBench copy() {
     return new DeviceOnBench(this);
   }
 
   /**
-   * What it answers to a message, in order. What copies of one device are asked in the same state
-   * for their value and its proof is computed once.
+   * Returns the replies to a message, in order. Copies of a device in the same state share computed
+   * values and proofs.
    */
   public List<DeviceProtocol> hear(String from, DeviceProtocol message, Instant now) {
     boolean same =
@@ -107,7 +109,7 @@ public final class DeviceOnBench {
     Deque<Input> inputs = new ArrayDeque<>();
     inputs.add(new Input.Received(from, message, now, Optional.empty()));
     while (!inputs.isEmpty()) {
-      Step step = core.step(next, inputs.remove());
+      Step step = core.get().step(next, inputs.remove());
       next = step.state();
       for (Effect effect : step.effects()) {
         if (effect instanceof Effect.Send send) {
@@ -125,7 +127,7 @@ public final class DeviceOnBench {
     return new Heard(List.copyOf(answers), next);
   }
 
-  /** How it is. */
+  /** Returns the device's status report. */
   public DeviceProtocol.DeviceState state(long probe) {
     return new DeviceProtocol.DeviceState(
         probe,

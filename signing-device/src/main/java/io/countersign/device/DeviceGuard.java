@@ -19,6 +19,7 @@ import io.countersign.device.internal.guard.SoftwareMismatches;
 import io.countersign.device.internal.guard.ThreatCounter;
 import io.countersign.device.internal.refusal.Printable;
 import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.BeatOpener;
 import io.countersign.protocol.guard.BeatRefused;
@@ -83,9 +84,7 @@ final class DeviceGuard {
     this.heartbeat = heartbeat;
     this.threats = new ThreatCounter(setup.threats());
     this.satellites = new SatellitePoller(setup.satellites(), gate, context.getLog());
-    this.outer =
-        new ExternalCheckpoints(
-            setup.device(), setup.ring(), setup.log().heads(), context.getLog());
+    this.outer = new ExternalCheckpoints(setup.device(), setup.log().heads(), context.getLog());
     this.marks = MarkWriter.of(setup, context.getSelf()::tell, context.getLog());
     this.vault = new VaultController(context, setup, gate, heartbeat, satellites, marks);
     vault.hold(heldUntil);
@@ -163,7 +162,7 @@ final class DeviceGuard {
    * Logs a checkpoint of a satellite or heartbeat source, so that truncating its log is detectable.
    */
   private void witness(HeadStatement head, Reading now) {
-    outer.take(head, now.wall()).forEach(this::append);
+    outer.take(head, setup.ring().snapshot(), now.wall()).forEach(this::append);
   }
 
   private Behavior<GuardMessage> onTicked() {
@@ -171,16 +170,15 @@ final class DeviceGuard {
       vault.retryDestruction();
       return Behaviors.same();
     }
+    Ring ring = setup.ring().snapshot();
     Reading now = setup.clock().get();
-    setup
-        .ring()
-        .guard(setup.device())
+    ring.guard(setup.device())
         .filter(policy -> !applied.equals(Optional.of(policy)))
         .ifPresent(policy -> apply(policy, now));
     satellites.tick(now.boot());
     carryOut(heartbeat.tick(now));
     applySatellites(now.boot());
-    vault.tick(now);
+    vault.tick(ring, now);
     refused
         .due(now.boot())
         .ifPresent(

@@ -71,7 +71,7 @@ public final class SigningDevice {
   private final ActorContext<CoreMessage> context;
   private final DeviceSetup setup;
   private final ActorRef<DeviceFront.FromCore> front;
-  private final DeviceCore core;
+  private final ShareInventory inventory;
   private final JobRunner jobs;
   private final Executor compute;
   private final RecordTaker records;
@@ -88,13 +88,7 @@ public final class SigningDevice {
     this.context = context;
     this.setup = setup;
     this.front = front;
-    this.core =
-        new DeviceCore(
-            setup.ring(),
-            setup.self(),
-            inventory(setup.vault(), setup.shares()),
-            octets -> Octets.of(setup.identity().sign(octets.toByteArray())),
-            setup.limits());
+    this.inventory = inventory(setup.vault(), setup.shares());
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.jobs = new JobRunner(context, setup, compute);
@@ -208,6 +202,13 @@ public final class SigningDevice {
   }
 
   private Behavior<CoreMessage> step(Input input) {
+    DeviceCore core =
+        new DeviceCore(
+            setup.ring(),
+            setup.self(),
+            inventory,
+            octets -> Octets.of(setup.identity().sign(octets.toByteArray())),
+            setup.limits());
     Step step = core.step(state, input);
     state = step.state();
     effects.add(step.effects());

@@ -12,6 +12,7 @@ import io.countersign.device.internal.guard.HeartbeatMonitor;
 import io.countersign.device.internal.guard.MarkWriter;
 import io.countersign.device.internal.guard.SatellitePoller;
 import io.countersign.device.internal.log.EventWriter;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
@@ -81,9 +82,8 @@ final class VaultController {
   }
 
   /** Arms again if the vault lacks shares, and saves the mark if it is due. */
-  void tick(Reading now) {
-    boolean hasAll =
-        setup.vault().isClosed() || (open && setup.vault().isOf(setup.ring(), setup.device()));
+  void tick(Ring ring, Reading now) {
+    boolean hasAll = setup.vault().isClosed() || (open && setup.vault().isOf(ring, setup.device()));
     if (heartbeat.isArmed() && !hasAll && now.boot().compareTo(nextTry) >= 0) {
       arm();
     }

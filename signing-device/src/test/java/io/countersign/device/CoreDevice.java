@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A synchronous harness around a device's core, with real shares and an in-memory log that loses
@@ -35,7 +36,7 @@ final class CoreDevice {
   Optional<Kill> kill = Optional.empty();
 
   private final Ring ring;
-  private final DeviceCore core;
+  private final Supplier<DeviceCore> core;
   private final ShareSigner work;
   private EffectQueue effects = new EffectQueue();
   private CoreState state = CoreState.EMPTY;
@@ -71,12 +72,13 @@ final class CoreDevice {
     this.index = index;
     this.ring = ring;
     this.core =
-        new DeviceCore(
-            ring,
-            Bench.party(index),
-            keyId -> vault.held(keyId).isPresent(),
-            octets -> Octets.of(Bench.identity(index).sign(octets.toByteArray())),
-            limits);
+        () ->
+            new DeviceCore(
+                ring,
+                Bench.party(index),
+                keyId -> vault.held(keyId).isPresent(),
+                octets -> Octets.of(Bench.identity(index).sign(octets.toByteArray())),
+                limits);
     this.work =
         new ShareSigner(
             "device-" + index, vault, Bench.identity(index), new SecureRandom(), Gate.ALWAYS);
@@ -155,7 +157,7 @@ final class CoreDevice {
   }
 
   private void step(Input input) {
-    Step step = core.step(state, input);
+    Step step = core.get().step(state, input);
     state = step.state();
     effects.add(step.effects());
     carryOut();

@@ -67,6 +67,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -100,6 +102,9 @@ class DeviceGuardTest {
 
   /** Number of clock reads that the guard has started. */
   private final AtomicInteger readsBegun = new AtomicInteger();
+
+  /** Actions to run inside the guard's next clock reads, one per read. */
+  private final Queue<Runnable> onClockRead = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger destroyed = new AtomicInteger();
   private volatile boolean portTaken;
@@ -210,6 +215,7 @@ class DeviceGuardTest {
             () -> {
               readsBegun.incrementAndGet();
               hanging(clockHang);
+              Optional.ofNullable(onClockRead.poll()).ifPresent(Runnable::run);
               reads.incrementAndGet();
               return clock.get();
             },
@@ -421,6 +427,26 @@ class DeviceGuardTest {
     beatTaken();
     awaitArmed();
     assertThat(destroyed).hasValue(0);
+    KIT.stop(guard);
+  }
+
+  @Test
+  void aConfigurationChangeDuringATickTakesEffectWithTheNextTick() {
+    RingForge forge = new RingForge(Bench.TEST_RING);
+    ring = heard(forge, List.of(policy(5, 20)));
+    ActorRef<GuardMessage> guard = guard();
+    beat();
+    awaitArmed();
+    pass(Duration.ofSeconds(3));
+    RingRecord stricter = RingChange.of(ring).guard(policy(2, 3600)).record(Instant.now());
+    Ring.Next next = ring.next(forge.signed(Json.write(stricter)).text());
+
+    // An uneventful tick reads the clock once, before it looks at the policy.
+    onClockRead.add(() -> ring.take(next));
+    onClockRead.add(() -> probe.ref().tell(gate.isOpen()));
+
+    probe.expectMessage(Duration.ofSeconds(20), true);
+    await(() -> assertThat(gate.isOpen()).isFalse());
     KIT.stop(guard);
   }
 

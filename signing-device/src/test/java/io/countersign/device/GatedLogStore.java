@@ -55,7 +55,7 @@ final class GatedLogStore implements LogStore {
     change(() -> broken = false);
   }
 
-  /** What was written. */
+  /** Returns the text written so far. */
   String text() {
     return octets.toString(StandardCharsets.UTF_8);
   }

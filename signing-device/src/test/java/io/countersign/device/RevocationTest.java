@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.device.CoreDevice.Kill;
 import io.countersign.device.CoreDevice.Killed;
 import io.countersign.device.CoreDevice.Moment;
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.core.CoreState;
+import io.countersign.device.internal.core.DeviceCore;
+import io.countersign.device.internal.core.Effect;
 import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.LedgerCapacity;
@@ -19,6 +23,7 @@ import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
@@ -50,6 +55,35 @@ class RevocationTest {
   void anAttemptWithARevokedSignerIsNotVotedFor() {
     revoke("device-2");
     assertRefuses(device, attempt.prepare(1), Code.ATTEMPT_USED, "header:revoked");
+  }
+
+  @Test
+  void aRevocationDuringAStepTakesEffectWithTheNextStep() {
+    // The core looks up its share after the request's checks and before those of the signers.
+    ShareInventory revoking =
+        keyId -> {
+          revoke("device-2");
+          return true;
+        };
+
+    assertThat(replyToPrepare(revoking)).isInstanceOf(Voted.class);
+    assertThat(ring.revokes("device-2")).isTrue();
+    assertThat(replyToPrepare(keyId -> true))
+        .isInstanceOfSatisfying(
+            Refused.class,
+            refused -> assertThat(refused.refusal().check()).isEqualTo("header:revoked"));
+  }
+
+  private DeviceProtocol replyToPrepare(ShareInventory shares) {
+    DeviceCore core =
+        new DeviceCore(ring, Bench.party(1), shares, bytes -> bytes, DeviceLimits.DEFAULT);
+    Input prepare =
+        new Input.Received(Bench.COORDINATOR, attempt.prepare(1), Bench.NOW, Optional.empty());
+    return core.step(CoreState.EMPTY, prepare).effects().stream()
+        .filter(Effect.Send.class::isInstance)
+        .map(effect -> ((Effect.Send) effect).message())
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

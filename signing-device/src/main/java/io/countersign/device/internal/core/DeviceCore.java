@@ -79,17 +79,20 @@ public final class DeviceCore {
   private final SerialSigning chain;
 
   /**
+   * Creates a core over a snapshot of the configuration, so that all checks of a step see the same
+   * record. Create one per step: it is cheap, and an old one ignores later revocations.
+   *
    * @param holdings tells which shares this device has
    * @param identity signs bytes with the device's identity key; must be deterministic
    */
   public DeviceCore(
-      Ring ring,
+      Ring current,
       Ring.Party self,
       ShareInventory holdings,
       UnaryOperator<Octets> identity,
       DeviceLimits limits) {
+    this.ring = current.snapshot();
     this.sessions = new SessionHeaders(ring);
-    this.ring = ring;
     this.self = self;
     this.identity = identity;
     this.limits = limits;

@@ -17,22 +17,22 @@ import org.slf4j.Logger;
  */
 public final class ExternalCheckpoints {
   private final String device;
-  private final Ring ring;
+
   private final Logger log;
   private HeadWitness heads;
 
   /**
    * @param known the checkpoints already in the device's log
    */
-  public ExternalCheckpoints(String device, Ring ring, HeadWitness known, Logger log) {
+  public ExternalCheckpoints(String device, HeadWitness known, Logger log) {
     this.device = device;
-    this.ring = ring;
+
     this.heads = known;
     this.log = log;
   }
 
   /** Returns the entries to log for a checkpoint that its node sent to this device. */
-  public List<LogEntry> take(HeadStatement head, Instant now) {
+  public List<LogEntry> take(HeadStatement head, Ring ring, Instant now) {
     if (head.equals(HeadStatement.NONE)) {
       return List.of();
     }
