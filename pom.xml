@@ -22,6 +22,7 @@
     <module>signing-device</module>
     <module>authorizing-agent</module>
     <module>coordinator</module>
+    <module>deploy/client</module>
     <module>deploy/node</module>
     <module>deploy/cli</module>
     <module>deploy/lab</module>
@@ -462,6 +463,7 @@
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/signing-device/target/signing-device-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/authorizing-agent/target/authorizing-agent-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/coordinator/target/coordinator-${project.version}.jar</path></newVersion>
+                <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/client/target/deploy-client-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/node/target/deploy-node-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/cli/target/deploy-cli-${project.version}.jar</path></newVersion>
                 <newVersion implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/deploy/lab/target/deploy-lab-${project.version}.jar</path></newVersion>

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlantedBugs {
   private static final List<String> MODULES =
-      List.of("deploy", "deploy/lab", "deploy/cli", "deploy/node", "coordinator", "authorizing-agent", "signing-device", "protocol");
+      List.of("deploy", "deploy/lab", "deploy/cli", "deploy/node", "deploy/client", "coordinator", "authorizing-agent", "signing-device", "protocol");
 
   /** Tells a test that searches for long which bug it is to find. */
   private static final String PLANTED = "planted.bug";

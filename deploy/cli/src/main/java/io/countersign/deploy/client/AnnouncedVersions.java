@@ -1,5 +1,7 @@
 package io.countersign.deploy.client;
 
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.protocol.evidence.Json;
 import java.net.http.HttpRequest;
 import java.util.HashMap;
@@ -15,15 +17,15 @@ final class AnnouncedVersions {
   private AnnouncedVersions() {}
 
   /** By node name. A node that no coordinator has heard from is left out. */
-  static Map<String, Integer> of(List<ApiLine> coordinators) throws InterruptedException {
+  static Map<String, Integer> of(List<CoordinatorConnection> coordinators) throws InterruptedException {
     Map<String, Integer> versions = new HashMap<>();
-    for (ApiLine line : coordinators) {
+    for (CoordinatorConnection line : coordinators) {
       try {
-        byte[] body = line.send("/v1/formats", ApiLine.ANSWER, HttpRequest.Builder::GET);
+        byte[] body = line.send("/v1/formats", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
         Formats formats = Json.readIgnoringUnknown("api", body, Formats.class);
         formats.nodes().forEach((node, version) -> versions.merge(node, version, Math::min));
         versions.put(line.coordinator(), formats.coordinator());
-      } catch (ApiException e) {
+      } catch (ClientException e) {
         // The first release has no such route, whether it serves or stands by.
         if (e.status() == NOT_FOUND || e.code().equals("standby")) {
           versions.put(line.coordinator(), 1);

@@ -1,5 +1,9 @@
 package io.countersign.deploy.client;
 
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.client.internal.Coordinators;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
@@ -26,61 +30,46 @@ import org.jspecify.annotations.Nullable;
  * concurrent use.
  */
 public final class ApiClient {
-  /** Another coordinator has taken over by then. */
-  private static final Duration SUCCESSION = Duration.ofSeconds(15);
 
-  private static final long TURN_MILLIS = 200;
   private static final int NOT_FOUND = 404;
 
-  private final List<ApiLine> lines;
-  private volatile int current;
+  private final Coordinators coordinators;
 
   public ApiClient(ClientConfig config, NodeKeys keys, Clock clock) {
-    this.lines =
-        config.coordinators().stream()
-            .map(coordinator -> new ApiLine(coordinator, keys, clock))
-            .toList();
+    RecordFiles records = new RecordFiles(keys.records().file(0));
+    this.coordinators = new Coordinators(config.coordinators().stream().map(one -> new CoordinatorConnection(one.name(), one.api().toString(), keys.ring(), keys.tls(), records, clock)).toList());
   }
 
   /** As many as a coordinator lists. */
   private static final int REQUESTS_MAX = 1000;
 
-  /** What is asked of one coordinator, whichever that is. */
+  /** An operation of the client library. */
   @FunctionalInterface
-  interface Question<T> {
-    T of(ApiLine line) throws InterruptedException;
+  private interface Operation<T> {
+    T run() throws InterruptedException;
   }
 
-  <T> T ask(Question<T> question) throws InterruptedException {
-    long end = System.nanoTime() + SUCCESSION.toNanos();
-    for (int asked = 1; ; asked++) {
-      int now = current;
-      try {
-        return question.of(lines.get(now));
-      } catch (ApiException e) {
-        if (lines.size() == 1 || !e.anotherMayAnswer()) {
-          throw e;
-        }
-        current = (now + 1) % lines.size();
-        if (asked >= lines.size() && System.nanoTime() > end) {
-          throw e;
-        }
-        if (asked % lines.size() == 0) {
-          TimeUnit.MILLISECONDS.sleep(TURN_MILLIS);
-        }
-      }
+  private static <T> T translating(Operation<T> operation) throws InterruptedException {
+    try {
+      return operation.run();
+    } catch (ClientException e) {
+      throw new ApiException(e.code(), e.status(), String.valueOf(e.getMessage()));
     }
+  }
+
+  <T> T ask(Coordinators.Call<T> call) throws InterruptedException {
+    return translating(() -> coordinators.call(call));
   }
 
   /** How each coordinator that client.conf names is: serves, stands by or does not answer. */
   public Map<String, String> coordinators() throws InterruptedException {
     Map<String, String> all = new LinkedHashMap<>();
-    for (ApiLine line : lines) {
+    for (CoordinatorConnection line : coordinators.connections()) {
       String state;
       try {
-        byte[] unused = line.send("/v1/health", ApiLine.ANSWER, HttpRequest.Builder::GET);
+        byte[] unused = line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
         state = "serves";
-      } catch (ApiException e) {
+      } catch (ClientException e) {
         state =
             switch (e.code()) {
               case "unreachable" -> "does not answer";
@@ -122,15 +111,7 @@ public final class ApiClient {
   public RequestView submit(
       String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait)
       throws InterruptedException {
-    Map<String, Object> body = new LinkedHashMap<>();
-    body.put("request", signedRequest);
-    if (!approvals.isEmpty()) {
-      body.put("approvals", approvals);
-    }
-    if (content != null) {
-      body.put("content", Base64.getEncoder().encodeToString(content.toByteArray()));
-    }
-    return read(post("/v1/requests" + query(wait), wait, body), RequestView.class);
+    return read(translating(() -> coordinators.submit(signedRequest, content, approvals, wait)), RequestView.class);
   }
 
   /**
@@ -140,7 +121,7 @@ public final class ApiClient {
    */
   public RequestView show(String id, Duration wait) throws InterruptedException {
     return read(
-        get("/v1/requests/" + id + query(wait), ApiLine.ANSWER.plus(wait)), RequestView.class);
+        get("/v1/requests/" + id, wait), RequestView.class);
   }
 
   /** The same request after this requester has said that he does without it. */
@@ -156,7 +137,7 @@ public final class ApiClient {
     String path = "/v1/requests";
     List<RequestView> page;
     do {
-      page = read(get(path, ApiLine.ANSWER), Requests.class).requests();
+      page = read(get(path, Duration.ZERO), Requests.class).requests();
       all.addAll(page);
       path = page.isEmpty() ? path : "/v1/requests?after=" + page.get(page.size() - 1).id();
     } while (!page.isEmpty() && all.size() < REQUESTS_MAX);
@@ -165,7 +146,7 @@ public final class ApiClient {
 
   /** The signature of a request that is signed, not yet verified. */
   public Octets signature(String id) throws InterruptedException {
-    return Octets.of(get("/v1/requests/" + id + "/signature", ApiLine.ANSWER));
+    return Octets.of(get("/v1/requests/" + id + "/signature", Duration.ZERO));
   }
 
   /** The same of what {@link #submit} or {@link #show} gave, which needs no further question. */
@@ -179,7 +160,7 @@ public final class ApiClient {
 
   /** How a request that is signed came to be signed: an evidence file, not yet checked. */
   public byte[] evidence(String id) throws InterruptedException {
-    return get("/v1/requests/" + id + "/evidence", ApiLine.ANSWER);
+    return get("/v1/requests/" + id + "/evidence", Duration.ZERO);
   }
 
   /**
@@ -198,7 +179,7 @@ public final class ApiClient {
   public Optional<String> record(long sequence) throws InterruptedException {
     try {
       return Optional.of(
-          read(get("/v1/records/" + sequence, ApiLine.ANSWER), ApiLine.RecordBody.class).record());
+          read(get("/v1/records/" + sequence, Duration.ZERO), CoordinatorConnection.RecordBody.class).record());
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         return Optional.empty();
@@ -213,19 +194,19 @@ public final class ApiClient {
    * @throws ApiException if it was not taken
    */
   public RecordTaken take(String record) throws InterruptedException {
-    return read(post("/v1/records", new ApiLine.RecordBody(record)), RecordTaken.class);
+    return read(post("/v1/records", new CoordinatorConnection.RecordBody(record)), RecordTaken.class);
   }
 
   /** The latest version of the ring's records that each node reads; unknown nodes are left out. */
   public Map<String, Integer> formatVersions() throws InterruptedException {
-    return AnnouncedVersions.of(lines);
+    return translating(() -> AnnouncedVersions.of(coordinators.connections()));
   }
 
   private record Tokens(List<TokenView> tokens) {}
 
   /** This requester's access tokens. */
   public List<TokenView> tokens() throws InterruptedException {
-    return read(get("/v1/tokens", ApiLine.ANSWER), Tokens.class).tokens();
+    return read(get("/v1/tokens", Duration.ZERO), Tokens.class).tokens();
   }
 
   /**
@@ -246,32 +227,17 @@ public final class ApiClient {
   }
 
   public StatusView status() throws InterruptedException {
-    return read(get("/v1/status", ApiLine.ANSWER), StatusView.class);
+    return read(get("/v1/status", Duration.ZERO), StatusView.class);
   }
 
-  private static String query(Duration wait) {
-    return wait.toSeconds() == 0 ? "" : "?wait=" + wait.toSeconds();
-  }
 
   private byte[] post(String path, Object body) throws InterruptedException {
-    return post(path, Duration.ZERO, body);
+    return translating(() -> coordinators.post(path, Duration.ZERO, body));
   }
 
-  private byte[] post(String path, Duration wait, Object body) throws InterruptedException {
-    byte[] json = Json.write(body);
-    return ask(
-        line ->
-            line.send(
-                path,
-                ApiLine.ANSWER.plus(wait),
-                request ->
-                    request
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(json))));
-  }
 
-  private byte[] get(String path, Duration timeout) throws InterruptedException {
-    return ask(line -> line.send(path, timeout, HttpRequest.Builder::GET));
+  private byte[] get(String path, Duration wait) throws InterruptedException {
+    return translating(() -> coordinators.get(path, wait));
   }
 
   private static <T> T read(byte[] body, Class<T> type) {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.client;
 
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -25,7 +26,6 @@ import java.util.Optional;
  * @param content the octets, if there are at most {@link Wire#MAX_CONTENT}
  */
 public record Document(long size, Map<String, Octets> digests, Optional<Octets> content) {
-  private static final int BUFFER = 256 * 1024;
 
   public Document {
     digests = Map.copyOf(digests);
@@ -52,27 +52,8 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
    * @param hashes names of the hash functions wanted
    */
   public static Document read(InputStream in, Collection<String> hashes) throws IOException {
-    Map<String, MessageDigest> running = new LinkedHashMap<>();
-    hashes.forEach(name -> running.put(name, digest(name)));
-    List<MessageDigest> all = new ArrayList<>(running.values());
-    ByteArrayOutputStream few = new ByteArrayOutputStream();
-    byte[] buffer = new byte[BUFFER];
-    long size = 0;
-    for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-      for (MessageDigest digest : all) {
-        digest.update(buffer, 0, n);
-      }
-      size += n;
-      if (size <= Wire.MAX_CONTENT) {
-        few.write(buffer, 0, n);
-      }
-    }
-    Map<String, Octets> digests = new LinkedHashMap<>();
-    running.forEach((name, digest) -> digests.put(name, Octets.of(digest.digest())));
-    return new Document(
-        size,
-        digests,
-        size <= Wire.MAX_CONTENT ? Optional.of(Octets.of(few.toByteArray())) : Optional.empty());
+    DocumentDigests read = DocumentDigests.read(in, hashes);
+    return new Document(read.size(), read.digests(), read.content());
   }
 
   /** Its digest under an algorithm's hash function. */
@@ -84,11 +65,4 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
     return digest;
   }
 
-  private static MessageDigest digest(String name) {
-    try {
-      return MessageDigest.getInstance(name);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + name, e);
-    }
-  }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.client;
 
+import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.agent.Card;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
@@ -90,11 +91,11 @@ public final class Inbox {
   /**
    * Challenge and call are of one coordinator: a call that is signed for it is of no use to others.
    */
-  private byte[] call(ApiLine line, String target, String evidence, Duration wait)
+  private byte[] call(CoordinatorConnection line, String target, String evidence, Duration wait)
       throws InterruptedException {
     byte[] nonce = new byte[NONCE_OCTETS];
     random.nextBytes(nonce);
-    byte[] given = line.send("/v1/challenge", ApiLine.ANSWER, HttpRequest.Builder::GET);
+    byte[] given = line.send("/v1/challenge", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
     AgentCall call =
         new AgentCall(
             AgentCall.VERSION,
@@ -111,7 +112,7 @@ public final class Inbox {
     String signed = call.sign(card.serial(), card::sign);
     return line.send(
         target,
-        ApiLine.ANSWER.plus(wait),
+        CoordinatorConnection.ANSWER.plus(wait),
         request ->
             evidence.isEmpty()
                 ? request.header(CALL, signed)

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.Hocon;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.protocol.ceremony.Plan;
@@ -49,7 +50,7 @@ public final class FurtherKeysReader {
     String heading = "No keys can be added to ring " + ring.name() + " with " + file;
     Config config = ConfigFactory.empty();
     if (problems.trusted("file of further keys", file)) {
-      config = Hocon.parse(file, problems);
+      config = Hocon.parse(file, problems::add);
     }
     problems.throwIfAny(heading);
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.Hocon;
 import com.typesafe.config.Config;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.config.NodeConfig.AgentsPart;
@@ -43,7 +44,7 @@ public final class NodeConfigReader {
   public static NodeConfig read(Path file) {
     Problems problems = new Problems();
     if (problems.trusted("configuration", file)) {
-      Config config = Hocon.parse(file, problems);
+      Config config = Hocon.parse(file, problems::add);
       refuseLaterVersion(config, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");
@@ -70,7 +71,7 @@ public final class NodeConfigReader {
     Problems problems = new Problems();
     String heading = "Requests cannot be made with " + file;
     if (problems.trusted("configuration", file)) {
-      Config config = Hocon.parse(file, problems);
+      Config config = Hocon.parse(file, problems::add);
       refuseLaterVersion(config, problems);
       if (problems.isEmpty()) {
         Path base = file.toAbsolutePath().normalize().resolveSibling("");

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
@@ -33,19 +34,12 @@ import java.util.Set;
  * the files there. Thread: safe for concurrent use.
  */
 public final class RecordFolder implements RecordTaker.Keeper {
-  private static final String NAME = "records";
   private static final String READER = "reader-version";
-  private static final Set<PosixFilePermission> OWNER_FOLDER =
-      PosixFilePermissions.fromString("rwx------");
-  private static final Set<PosixFilePermission> OWNER_FILE =
-      PosixFilePermissions.fromString("rw-------");
 
-  private final Path first;
-  private final Path folder;
+  private final RecordFiles files;
 
   private RecordFolder(Path first) {
-    this.first = first;
-    this.folder = first.resolveSibling(NAME);
+    this.files = new RecordFiles(first);
   }
 
   /** The folder beside a record number 0; it need not be there. */
@@ -54,14 +48,12 @@ public final class RecordFolder implements RecordTaker.Keeper {
   }
 
   public Path path() {
-    return folder;
+    return files.directory();
   }
 
   /** The file of a record. */
   public Path file(long sequence) {
-    return sequence == 0
-        ? first
-        : LocalizedNames.resolve(folder, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
+    return files.file(sequence);
   }
 
   /**
@@ -70,16 +62,13 @@ public final class RecordFolder implements RecordTaker.Keeper {
    */
   public void announceReaderVersion() throws IOException {
     if (!readerVersion().equals(OptionalInt.of(Versions.RECORDS))) {
-      Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
-      Path fresh = fresh(folder.resolve(READER));
-      write(fresh, (Versions.RECORDS + "\n").getBytes(StandardCharsets.US_ASCII));
-      Files.move(fresh, folder.resolve(READER), StandardCopyOption.ATOMIC_MOVE);
+      files.write(path().resolve(READER), Integer.toString(Versions.RECORDS));
     }
   }
 
   /** The version that the folder's node has announced; empty if it has not. */
   public OptionalInt readerVersion() throws IOException {
-    try (InputStream in = Files.newInputStream(folder.resolve(READER))) {
+    try (InputStream in = Files.newInputStream(path().resolve(READER))) {
       String text = new String(in.readNBytes(16), StandardCharsets.US_ASCII).strip();
       return text.matches("[1-9][0-9]?")
           ? OptionalInt.of(Integer.parseInt(text))
@@ -111,32 +100,12 @@ public final class RecordFolder implements RecordTaker.Keeper {
    * @throws IOException naming the file
    */
   public int obey(Ring ring, Sink sink) throws IOException {
-    int taken = 0;
-    Optional<String> next = text(ring.sequence() + 1);
-    while (next.isPresent()) {
-      try {
-        Ring.Next read = ring.next(next.get());
-        sink.before(read);
-        ring.take(read);
-      } catch (EvidenceException e) {
-        throw new EvidenceException(e.check(), file(ring.sequence() + 1) + ": " + e.getMessage());
-      }
-      taken++;
-      next = text(ring.sequence() + 1);
-    }
-    return taken;
+    return files.apply(ring, sink::before);
   }
 
   @Override
   public Optional<String> text(long sequence) throws IOException {
-    Path file = file(sequence);
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
-    if (Files.size(file) > Jws.MAX_CHARS) {
-      throw new FileSystemException(file.toString(), null, "is too long for a record");
-    }
-    return Optional.of(TextFile.line(file, Jws.MAX_CHARS));
+    return files.text(sequence);
   }
 
   /**
@@ -148,7 +117,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
     long sequence = 1;
     Optional<String> text = text(sequence);
     while (text.isPresent()) {
-      other.keep(sequence, text.get());
+      other.files.keep(sequence, text.get());
       text = text(++sequence);
     }
   }
@@ -158,58 +127,10 @@ public final class RecordFolder implements RecordTaker.Keeper {
    */
   @Override
   public void keep(Ring.Next next) throws IOException {
-    keep(next.sequence(), next.text());
+    files.keep(next.sequence(), next.text());
   }
 
-  private synchronized void keep(long sequence, String text) throws IOException {
-    Path file = file(sequence);
-    Optional<String> kept = text(sequence);
-    if (kept.isPresent()) {
-      if (!kept.get().equals(text)) {
-        throw new FileSystemException(
-            file.toString(), null, "is another record of number " + sequence);
-      }
-      return;
-    }
-    Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
-    Path fresh = fresh(file);
-    try {
-      write(fresh, (text + "\n").getBytes(StandardCharsets.US_ASCII));
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    } catch (NoSuchFileException cleared) {
-      if (text(sequence).filter(text::equals).isEmpty()) {
-        throw cleared;
-      }
-    }
-    clear(file);
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
-  }
 
-  /** A name of its own: other processes may be giving this folder the same file. */
-  private Path fresh(Path file) throws IOException {
-    return Files.createTempFile(
-        folder, file.getFileName() + ".", ".new", PosixFilePermissions.asFileAttribute(OWNER_FILE));
-  }
 
-  /** Whoever is about to put the same record there finds it, and what a crash left goes. */
-  private void clear(Path file) throws IOException {
-    try (DirectoryStream<Path> left =
-        Files.newDirectoryStream(folder, file.getFileName() + ".*new")) {
-      for (Path one : left) {
-        Files.deleteIfExists(one);
-      }
-    }
-  }
 
-  private static void write(Path file, byte[] octets) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      ByteBuffer left = ByteBuffer.wrap(octets);
-      while (left.hasRemaining()) {
-        channel.write(left);
-      }
-      channel.force(true);
-    }
-  }
 }

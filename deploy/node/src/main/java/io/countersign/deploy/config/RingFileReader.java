@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.Hocon;
 import com.typesafe.config.Config;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.protocol.ceremony.Plan;
@@ -50,7 +51,7 @@ public final class RingFileReader {
     String heading = "No ring can be made with " + file;
     Config config = com.typesafe.config.ConfigFactory.empty();
     if (problems.trusted("ring file", file)) {
-      config = Hocon.parse(file, problems);
+      config = Hocon.parse(file, problems::add);
     }
     problems.throwIfAny(heading);
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);

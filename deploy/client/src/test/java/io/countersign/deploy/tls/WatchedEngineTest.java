@@ -3,7 +3,7 @@ package io.countersign.deploy.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.deploy.config.Endpoint;
+import java.net.URI;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchedEngineTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final String CALLER = "device-2";
-  private static final Endpoint ADDRESS =
-      Endpoint.parse(RING.ring().party("device-1").orElseThrow().address());
+  private static final URI ADDRESS =
+      URI.create("tls://" + RING.ring().party("device-1").orElseThrow().address());
 
   private final Ring ring = RING.freshRing();
   private final TlsFiles caller;
@@ -47,7 +47,7 @@ class WatchedEngineTest {
   }
 
   private EnginePair connection() {
-    return new EnginePair(calling.client(ADDRESS.host(), ADDRESS.port()), called.server());
+    return new EnginePair(calling.client(ADDRESS.getHost(), ADDRESS.getPort()), called.server());
   }
 
   private void revoke(String party) {
@@ -117,7 +117,7 @@ class WatchedEngineTest {
 
     caller.put(fresh);
     RingTls renewed = tls(caller, ring);
-    pair = new EnginePair(renewed.client(ADDRESS.host(), ADDRESS.port()), called.server());
+    pair = new EnginePair(renewed.client(ADDRESS.getHost(), ADDRESS.getPort()), called.server());
     pair.handshake();
     assertThat(pair.sentToServer("two")).isEqualTo("two");
   }

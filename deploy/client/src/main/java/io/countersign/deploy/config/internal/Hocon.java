@@ -1,9 +1,9 @@
-package io.countersign.deploy.config;
+package io.countersign.deploy.config.internal;
 
+import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Reads a file of settings, bounded in length and depth (I8). */
-final class Hocon {
+public final class Hocon {
   private static final int MOST_OCTETS = 256 * 1024;
   private static final int LONGEST_REASON = 1000;
 
@@ -28,18 +28,18 @@ final class Hocon {
    * A file that people write: one file says all, and each value stands where it belongs. Text that
    * stands for other text could make gigabytes of a few lines.
    */
-  static Config parse(Path file, Problems problems) {
+  public static Config parse(Path file, Consumer<String> problems) {
     try {
       byte[] octets = TextFile.bytes(file, MOST_OCTETS);
       String text = new String(octets, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
       if (octets.length > MOST_OCTETS) {
-        problems.add("it has more than " + MOST_OCTETS + " octets");
+        problems.accept("it has more than " + MOST_OCTETS + " octets");
       } else if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
-        problems.add("one of its lines has more than " + LONGEST_LINE + " characters");
+        problems.accept("one of its lines has more than " + LONGEST_LINE + " characters");
       } else if (text.contains("${")) {
-        problems.add("it refers to other values with ${...}: write the values themselves");
+        problems.accept("it refers to other values with ${...}: write the values themselves");
       } else if (TYPOGRAPHIC_QUOTE.matcher(text).find()) {
-        problems.add(
+        problems.accept(
             "a value is in typographic quotation marks: write it between straight ones, \"");
       } else {
         return ConfigFactory.parseString(
@@ -49,12 +49,12 @@ final class Hocon {
                 .setIncluder(new NoIncludes()));
       }
     } catch (com.typesafe.config.ConfigException e) {
-      problems.add(
+      problems.accept(
           "it is not HOCON: " + Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
     } catch (StackOverflowError e) { // The parser calls itself once for each level.
-      problems.add("it is no configuration: it is nested thousands of levels deep");
+      problems.accept("it is no configuration: it is nested thousands of levels deep");
     } catch (IOException e) {
-      problems.add("it cannot be read: " + e);
+      problems.accept("it cannot be read: " + e);
     }
     return ConfigFactory.empty();
   }

@@ -1,9 +1,11 @@
-package io.countersign.deploy.client;
+package io.countersign.client.internal;
 
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.client.ClientException;
+import java.util.concurrent.TimeoutException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.countersign.deploy.config.ClientConfig;
-import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.AnyServer;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
@@ -29,29 +31,35 @@ import javax.net.ssl.SSLContext;
  * {@code /v1} of one coordinator, over mutual TLS 1.3 with the certificate that the ring's record
  * pins for it. Thread: safe for concurrent use.
  */
-final class ApiLine {
-  static final Duration ANSWER = Duration.ofSeconds(15);
+public final class CoordinatorConnection {
+  /** The time that a coordinator has for a call that does not wait. */
+  public static final Duration ANSWER = Duration.ofSeconds(15);
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final int OK = 200;
   private static final int MAX_ANSWER = EvidenceFile.MAX_OCTETS;
   private static final ObjectMapper LENIENT = new ObjectMapper();
 
   private final String coordinator;
-  private final NodeKeys keys;
+  private final Ring ring;
+  private final TlsKeys keys;
+  private final RecordFiles records;
   private final RingTls tls;
   private final String base;
   private volatile HttpClient http;
 
-  ApiLine(ClientConfig.Coordinator coordinator, NodeKeys keys, Clock clock) {
-    this.coordinator = coordinator.name();
+  /** Prepares the connection to the named coordinator, whose API listens at {@code host:port}. */
+  public CoordinatorConnection(String coordinator, String address, Ring ring, TlsKeys keys, RecordFiles records, Clock clock) {
+    this.coordinator = coordinator;
+    this.ring = ring;
     this.keys = keys;
-    this.tls = new RingTls(keys.tls(), keys.ring(), PeerPolicy.apiOf(coordinator.name()), clock);
-    this.base = "https://" + coordinator.api();
+    this.records = records;
+    this.tls = new RingTls(keys, ring, PeerPolicy.apiOf(coordinator), clock);
+    this.base = "https://" + address;
     this.http = http(tls.context());
   }
 
   /** Name of the coordinator. */
-  String coordinator() {
+  public String coordinator() {
     return coordinator;
   }
 
@@ -72,16 +80,16 @@ final class ApiLine {
    *
    * @param target path and query
    * @param complete gives the request its body and headers
-   * @throws ApiException if it was not reached, or answered with a problem
+   * @throws ClientException if it was not reached, or answered with a problem
    */
-  byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
+  public byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
       throws InterruptedException {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + target));
     return send(complete.apply(request.timeout(timeout)).build());
   }
 
   /** The body of a record, both ways. */
-  record RecordBody(String record) {}
+  public record RecordBody(String record) {}
 
   record Answer(int status, Octets body) {}
 
@@ -90,13 +98,13 @@ final class ApiLine {
     try {
       got = exchange(http, request);
     } catch (IOException e) {
-      if (!isUnpinned(e) || !learn()) {
-        throw ApiException.unreachable(base, e);
+      if (!isUnpinned(e) || !fetchRecords()) {
+        throw unreachable(e);
       }
       try {
         got = exchange(http, request);
       } catch (IOException again) {
-        throw ApiException.unreachable(base, again);
+        throw unreachable(again);
       }
     }
     if (got.status() >= 200 && got.status() < 300) {
@@ -136,45 +144,55 @@ final class ApiLine {
    *
    * @return whether there was one
    */
-  private synchronized boolean learn() throws InterruptedException {
-    Optional<TlsIdentity> own = keys.tls().inForce(keys.ring());
+  private synchronized boolean fetchRecords() throws InterruptedException {
+    Optional<TlsIdentity> own = keys.inForce(ring);
     if (own.isEmpty()) {
       return false;
     }
     HttpClient any = http(AnyServer.context(own.get()));
-    long before = keys.ring().sequence();
+    long before = ring.sequence();
     try {
-      if (keys.records().obey(keys.ring()) == 0) {
+      if (records.apply(ring, next -> {}) == 0) {
         for (Answer next = next(any); next.status() == OK; next = next(any)) {
           String record =
               Json.readIgnoringUnknown("api", next.body().toByteArray(), RecordBody.class).record();
-          Ring.Next found = keys.ring().next(record);
-          keys.records().keep(found);
-          keys.ring().take(found);
+          Ring.Next found = ring.next(record);
+          records.keep(found.sequence(), found.text());
+          ring.take(found);
         }
       }
     } catch (IOException | EvidenceException e) {
       return false; // The first failure says it better: this was an attempt to mend it.
     }
     http = http(tls.context());
-    return keys.ring().sequence() > before;
+    return ring.sequence() > before;
   }
 
   private Answer next(HttpClient any) throws InterruptedException, IOException {
-    String path = "/v1/records/" + (keys.ring().sequence() + 1);
+    String path = "/v1/records/" + (ring.sequence() + 1);
     return exchange(
         any, HttpRequest.newBuilder(URI.create(base + path)).timeout(ANSWER).GET().build());
   }
 
-  private static ApiException problem(int status, byte[] body) {
+  private static ClientException problem(int status, byte[] body) {
     try {
       JsonNode problem = LENIENT.readTree(body);
-      return new ApiException(
+      return new ClientException(
           problem.path("code").asText("error"),
           status,
           problem.path("detail").asText(problem.path("title").asText("HTTP status " + status)));
     } catch (IOException e) {
-      return new ApiException("error", status, "HTTP status " + status);
+      return new ClientException("error", status, "HTTP status " + status);
     }
+  }
+
+  private ClientException unreachable(Throwable cause) {
+    Throwable root = cause;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    String message = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+    String reason = root instanceof TimeoutException ? "no answer in time" : message;
+    return new ClientException("unreachable", 0, "the coordinator at " + base + " cannot be reached (" + reason + "): see countersign status, or start the ring with countersign up");
   }
 }

@@ -1,4 +1,4 @@
-package io.countersign.deploy.client;
+package io.countersign.client.internal;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
@@ -24,9 +24,9 @@ final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
   /**
    * @param most octets
    */
-  BoundedBody(int most, Duration patience) {
+  BoundedBody(int most, Duration timeout) {
     this.most = most;
-    this.body = new CompletableFuture<Octets>().orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
+    this.body = new CompletableFuture<Octets>().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -50,7 +50,7 @@ final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
   public void onNext(List<ByteBuffer> pieces) {
     for (ByteBuffer piece : pieces) {
       if (piece.remaining() > most - received.size()) {
-        onError(new IOException("the answer has more than " + most + " octets"));
+        onError(new IOException("the answer has more than " + most + " bytes"));
         return;
       }
       byte[] octets = new byte[piece.remaining()];

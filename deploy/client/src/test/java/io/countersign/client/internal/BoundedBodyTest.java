@@ -1,4 +1,4 @@
-package io.countersign.deploy.client;
+package io.countersign.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class BoundedBodyTest {
-  private static Octets answered(int length, String body, Duration patience) throws Exception {
+  private static Octets answered(int length, String body, Duration timeout) throws Exception {
     return answered(
         Integer.toString(length),
         body,
-        (client, request) -> client.send(request, head -> new BoundedBody(4, patience)).body());
+        (client, request) -> client.send(request, head -> new BoundedBody(4, timeout)).body());
   }
 
   private interface Exchange {
@@ -64,7 +64,7 @@ class BoundedBodyTest {
   void aHeadThatIsNoneFailsAsTheNetworkDoes() {
     assertThatThrownBy(
             () ->
-                answered("many", "", (client, request) -> ApiLine.exchange(client, request).body()))
+                answered("many", "", (client, request) -> CoordinatorConnection.exchange(client, request).body()))
         .hasCauseInstanceOf(IOException.class);
   }
 
@@ -77,7 +77,7 @@ class BoundedBodyTest {
   void aLongerOneIsGivenUpAtOnce() {
     assertThatThrownBy(() -> answered(1_000, "abcde", Duration.ofMinutes(1)))
         .hasCauseInstanceOf(IOException.class)
-        .hasRootCauseMessage("the answer has more than 4 octets");
+        .hasRootCauseMessage("the answer has more than 4 bytes");
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.countersign.deploy.config;
+package io.countersign.deploy.config.internal;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigIncludeContext;

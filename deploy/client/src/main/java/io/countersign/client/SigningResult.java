@@ -1,0 +1,10 @@
+package io.countersign.client;
+
+import java.util.Optional;
+import io.countersign.protocol.thresholdrsa.Octets;
+/**
+ * The result of waiting for a signature.
+ *
+ * @param signature present if the request is signed; the client has verified it
+ */
+public record SigningResult(RequestStatus status, Optional<Octets> signature) {}

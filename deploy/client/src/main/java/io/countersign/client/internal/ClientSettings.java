@@ -1,0 +1,68 @@
+package io.countersign.client.internal;
+
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.nio.file.Files;
+import io.countersign.deploy.config.internal.Hocon;
+import java.io.IOException;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Map;
+import java.util.HexFormat;
+import com.typesafe.config.Config;
+/**
+ * The contents of a requester's {@code client.conf}. Paths in it are relative to its directory.
+ *
+ * @param coordinators the API address, as {@code host:port}, by coordinator name
+ */
+public record ClientSettings(Path directory, String requester, Path firstRecord, Octets firstRecordHash, Map<String, String> coordinators, Path identityKey, Path keystore, Path passphraseFile) {
+
+  /**
+   * Reads the file, and checks that other users can neither change it nor read the keys.
+   *
+   * @throws IOException naming the file and the problem
+   */
+  public static ClientSettings read(Path file) throws IOException {
+    List<String> problems = new ArrayList<>();
+    Config config = Hocon.parse(file, problems::add);
+    if (!problems.isEmpty()) {
+      throw new IOException("cannot use " + file + ": " + problems.get(0));
+    }
+    try {
+      ClientSettings settings = of(config, file.toAbsolutePath().normalize().resolveSibling(""));
+      for (Path trusted : List.of(file, settings.firstRecord)) {
+        requireMode(trusted, "....-..-.", "writable", "go-w");
+      }
+      for (Path secret : List.of(settings.identityKey, settings.keystore, settings.passphraseFile)) {
+        requireMode(secret, "...------", "accessible", "600");
+        requireMode(secret.resolveSibling(""), "...------", "accessible", "700");
+      }
+      return settings;
+    } catch (com.typesafe.config.ConfigException | IllegalArgumentException e) {
+      throw new IOException("cannot use " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static ClientSettings of(Config config, Path directory) {
+    if (config.getInt("version") != 1) {
+      throw new IllegalArgumentException("this client reads version 1 only: upgrade it");
+    }
+    Map<String, String> coordinators = new LinkedHashMap<>();
+    boolean several = config.getAnyRef("api") instanceof List;
+    for (Config api : several ? config.getConfigList("api") : List.of(config.getConfig("api"))) {
+      coordinators.put(api.getString("coordinator"), api.getString("host") + ":" + api.getInt("port"));
+    }
+    if (coordinators.isEmpty()) {
+      throw new IllegalArgumentException("api is empty: list at least one coordinator");
+    }
+    return new ClientSettings(directory, config.getString("requester"), directory.resolve(config.getString("record.file")), Octets.of(HexFormat.of().parseHex(config.getString("record.sha256"))), coordinators, directory.resolve(config.getString("identity")), directory.resolve(config.getString("tls.keystore")), directory.resolve(config.getString("tls.passphrase-file")));
+  }
+
+  private static void requireMode(Path path, String pattern, String fault, String mode) throws IOException {
+    if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).matches(pattern)) {
+      throw new IOException(path + " is " + fault + " by other users: run chmod " + mode + " on it");
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.countersign.client.internal;
+
+import java.net.http.HttpRequest;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import io.countersign.client.ClientException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import io.countersign.protocol.evidence.Json;
+import java.util.List;
+import java.time.Duration;
+import io.countersign.protocol.thresholdrsa.Octets;
+/**
+ * Sends API calls to whichever coordinator is serving. If one is unreachable or stands by, the call
+ * goes to the next, so every call must be idempotent. Safe for concurrent use.
+ */
+public final class Coordinators {
+  /** Long enough for a standby to take over. */
+  private static final Duration FAILOVER = Duration.ofSeconds(15);
+
+  private static final long PAUSE_MILLIS = 200;
+  private static final List<String> TRY_NEXT = List.of("standby", "timeout", "journal-unwritable");
+
+  private final List<CoordinatorConnection> connections;
+  private volatile int current;
+
+  /** One or more exchanges that must all go to the same coordinator. */
+  @FunctionalInterface
+  public interface Call<T> {
+    T on(CoordinatorConnection connection) throws InterruptedException;
+  }
+
+  public Coordinators(List<CoordinatorConnection> connections) {
+    this.connections = List.copyOf(connections);
+  }
+
+  public List<CoordinatorConnection> connections() {
+    return connections;
+  }
+
+  /** Runs the call on each coordinator in turn, until one answers or the failover time is over. */
+  public <T> T call(Call<T> call) throws InterruptedException {
+    long end = System.nanoTime() + FAILOVER.toNanos();
+    int count = connections.size();
+    for (int tries = 1; ; tries++) {
+      int index = current;
+      try {
+        return call.on(connections.get(index));
+      } catch (ClientException e) {
+        if (count == 1 || (e.status() != 0 && !TRY_NEXT.contains(e.code()))) {
+          throw e;
+        }
+        current = (index + 1) % count;
+        if (tries >= count && System.nanoTime() > end) {
+          throw e;
+        }
+        if (tries % count == 0) {
+          TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+      }
+    }
+  }
+
+  /** Sends a GET. The coordinator may hold its answer for up to {@code wait} (0 to 60 s). */
+  public byte[] get(String path, Duration wait) throws InterruptedException {
+    return send(path, wait, HttpRequest.Builder::GET);
+  }
+
+  /** Sends a POST with a JSON body; {@code wait} is as for {@link #get}. */
+  public byte[] post(String path, Duration wait, Object body) throws InterruptedException {
+    byte[] json = Json.write(body);
+    return send(path, wait, request -> request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofByteArray(json)));
+  }
+
+  /** Submits a signed request, with its document and any approvals collected in advance. */
+  public byte[] submit(String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait) throws InterruptedException {
+    Map<String, Object> body = new LinkedHashMap<>();
+    body.put("request", signedRequest);
+    if (!approvals.isEmpty()) {
+      body.put("approvals", approvals);
+    }
+    if (content != null) {
+      body.put("content", Base64.getEncoder().encodeToString(content.toByteArray()));
+    }
+    return post("/v1/requests", wait, body);
+  }
+
+  private byte[] send(String path, Duration wait, UnaryOperator<HttpRequest.Builder> method) throws InterruptedException {
+    String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
+    return call(connection -> connection.send(target, CoordinatorConnection.ANSWER.plus(wait), method));
+  }
+}

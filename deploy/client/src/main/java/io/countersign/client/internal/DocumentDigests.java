@@ -1,0 +1,61 @@
+package io.countersign.client.internal;
+
+import java.util.Map;
+import java.security.NoSuchAlgorithmException;
+import java.util.LinkedHashMap;
+import java.io.ByteArrayOutputStream;
+import java.util.Collection;
+import java.util.ArrayList;
+import java.util.List;
+import java.security.MessageDigest;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.util.Optional;
+import java.io.InputStream;
+import io.countersign.protocol.thresholdrsa.Octets;
+/**
+ * The result of one pass over a document of any length.
+ *
+ * @param digests by name of the hash function
+ * @param content the bytes, if there are at most {@link Wire#MAX_CONTENT}
+ */
+public record DocumentDigests(long size, Map<String, Octets> digests, Optional<Octets> content) {
+  private static final int BUFFER = 256 * 1024;
+
+  /**
+   * Reads to the end of the stream.
+   *
+   * @param hashes names of the hash functions wanted
+   */
+  public static DocumentDigests read(InputStream in, Collection<String> hashes) throws IOException {
+    Map<String, MessageDigest> running = new LinkedHashMap<>();
+    hashes.forEach(name -> running.put(name, digest(name)));
+    List<MessageDigest> all = new ArrayList<>(running.values());
+    ByteArrayOutputStream small = new ByteArrayOutputStream();
+    byte[] buffer = new byte[BUFFER];
+    long size = 0;
+    for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+      for (MessageDigest digest : all) {
+        digest.update(buffer, 0, n);
+      }
+      size += n;
+      if (size <= Wire.MAX_CONTENT) {
+        small.write(buffer, 0, n);
+      }
+    }
+    Map<String, Octets> digests = new LinkedHashMap<>();
+    running.forEach((name, digest) -> digests.put(name, Octets.of(digest.digest())));
+    return new DocumentDigests(
+        size,
+        digests,
+        size <= Wire.MAX_CONTENT ? Optional.of(Octets.of(small.toByteArray())) : Optional.empty());
+  }
+
+  private static MessageDigest digest(String name) {
+    try {
+      return MessageDigest.getInstance(name);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has " + name, e);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package io.countersign.client.internal;
+
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.Name;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.nio.file.NoSuchFileException;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.io.IOException;
+import java.util.HexFormat;
+import io.countersign.protocol.thresholdrsa.Octets;
+/**
+ * Creates signing requests and stores the unfinished ones, so that asking again after a crash or a
+ * lost answer repeats the same request and keeps its approvals (I6).
+ */
+public final class PendingRequests {
+  /** A stored request is reused only if it stays valid for this long. */
+  private static final Duration USABLE = Duration.ofMinutes(1);
+
+  private static final int NONCE_BYTES = 16;
+  private static final int NAME_MAX = 255;
+
+  /** A file lock excludes other processes, but not other threads. */
+  private static final Object IN_THIS_PROCESS = new Object();
+
+  private final Path directory;
+  private final Ring ring;
+  private final String requester;
+  private final IdentitySigner identity;
+  private final Clock clock;
+  private final SecureRandom random = new SecureRandom();
+
+  /**
+   * The parameters of a request.
+   *
+   * @param name the document's name, which approvers see
+   * @param content the document, unless it is too large to send
+   */
+  public record Spec(String name, long size, Octets digest, Optional<Octets> content, Ring.KeySet key, SignatureAlgorithm algorithm, String mode, Duration validity, String purpose) {
+    /** Returns true if the bytes are a valid signature of the document under the key. */
+    public boolean isSignedBy(Octets signature) {
+      return SignatureVerifier.verify(key.modulus(), key.publicExponent(), algorithm, digest, signature);
+    }
+  }
+
+  public PendingRequests(Path directory, Ring ring, String requester, IdentitySigner identity, Clock clock) {
+    this.directory = directory;
+    this.ring = ring;
+    this.requester = requester;
+    this.identity = identity;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns the unfinished request with these parameters, or stores a new one. Concurrent callers,
+   * in one process or several, get the same request.
+   */
+  public SignedRequest of(Spec spec) throws IOException {
+    Path file = file(spec);
+    synchronized (IN_THIS_PROCESS) {
+      Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
+      try (FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        lock.lock(); // Released when the channel closes.
+        Optional<SignedRequest> pending = pending(file).filter(request -> isFor(spec, request.request()));
+        if (pending.isPresent()) {
+          return pending.get();
+        }
+        SignedRequest created = create(spec);
+        DurableFiles.replace(file, created.jws().text().getBytes(StandardCharsets.UTF_8));
+        return created;
+      }
+    }
+  }
+
+  /** Forgets the request, once it has ended and its result is safe. */
+  public void forget(Spec spec) throws IOException {
+    Files.deleteIfExists(file(spec));
+  }
+
+  /** A name that a request may carry: no path, nothing that could forge a line, 255 at most. */
+  public static String printable(String name) {
+    StringBuilder clean = new StringBuilder();
+    name.codePoints()
+        .map(point -> point == '/' || Name.isControl(point) ? '?' : point)
+        .forEach(clean::appendCodePoint);
+    if (clean.length() > NAME_MAX) {
+      clean.setLength(NAME_MAX);
+      if (Character.isHighSurrogate(clean.charAt(NAME_MAX - 1))) {
+        clean.setCharAt(NAME_MAX - 1, '?');
+      }
+    }
+    return clean.isEmpty() ? "?" : clean.toString();
+  }
+
+  private Optional<SignedRequest> pending(Path file) throws IOException {
+    try {
+      SignedRequest request = SignedRequest.verified(Files.readString(file).strip(), ring);
+      long now = clock.instant().getEpochSecond();
+      // One that was made while this clock was ahead was never accepted.
+      boolean usable =
+          request.request().notAfter() > now + USABLE.toSeconds()
+              && request.request().notBefore() <= now + SignedRequest.CLOCK_SKEW_SECONDS;
+      return usable ? Optional.of(request) : Optional.empty();
+    } catch (NoSuchFileException | EvidenceException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns a new request without storing it. */
+  public SignedRequest create(Spec spec) {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    long now = clock.instant().getEpochSecond();
+    SigningRequest request =
+        new SigningRequest(
+            SigningRequest.VERSION,
+            spec.key().name(),
+            spec.purpose(),
+            spec.algorithm().label(),
+            spec.mode(),
+            spec.digest().hex(),
+            spec.size(),
+            printable(spec.name()),
+            form(spec),
+            requester,
+            now,
+            now + spec.validity().toSeconds(),
+            HexFormat.of().formatHex(nonce));
+    return SignedRequest.sign(request, identity.publicKey().serial(), identity::sign);
+  }
+
+  /**
+   * Tells whether a pending request still fits: the key's purposes or the way of asking may have
+   * changed.
+   */
+  private static boolean isFor(Spec spec, SigningRequest pending) {
+    return pending.form().equals(form(spec))
+        && (pending.purpose().equals(spec.purpose())
+            || (pending.purpose().equals(Purposes.DOCUMENT) && spec.key().record().signsAnything()));
+  }
+
+  private static String form(Spec spec) {
+    return spec.content().isPresent()
+        ? SigningRequest.FORM_CONTENT
+        : SigningRequest.FORM_DIGEST;
+  }
+
+  /** Named by everything that makes two wishes one. */
+  private Path file(Spec spec) {
+    String all =
+        String.join(
+            "\n",
+            ring.genesis().hex(),
+            spec.key().name(),
+            spec.algorithm().label(),
+            spec.mode(),
+            spec.digest().hex(),
+            printable(spec.name()));
+    return directory.resolve(Octets.of(all.getBytes(StandardCharsets.UTF_8)).sha256().hex() + ".jws");
+  }
+}

@@ -1,0 +1,126 @@
+package io.countersign.deploy.config.internal;
+
+import io.countersign.protocol.evidence.Jws;
+import java.nio.file.DirectoryStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.FileSystemException;
+import java.nio.file.StandardOpenOption;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.evidence.Ring;
+import java.nio.file.Files;
+import java.util.Optional;
+import io.countersign.protocol.evidence.internal.LocalizedNames;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import io.countersign.protocol.evidence.EvidenceException;
+import java.util.Locale;
+/**
+ * A party's copy of the ring's configuration records: record 0, and {@code records/000001.jws} and
+ * so on beside it. Each record is signed with the admin key and names its predecessor, so the
+ * directory need not be trusted. Safe for concurrent use, also by several processes.
+ */
+public final class RecordFiles {
+  private final Path first;
+  private final Path directory;
+
+  /** A callback that runs before a record is applied, and prevents that by throwing. */
+  @FunctionalInterface
+  public interface BeforeApply {
+    void accept(Ring.Next next) throws IOException;
+  }
+
+  /** Names the files beside record 0. The directory need not exist. */
+  public RecordFiles(Path first) {
+    this.first = first.toAbsolutePath();
+    this.directory = this.first.resolveSibling("records");
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  public Path file(long sequence) {
+    return sequence == 0
+        ? first
+        : LocalizedNames.resolve(directory, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
+  }
+
+  /**
+   * Applies each stored record that follows the ring's current one, and returns their number.
+   *
+   * @throws EvidenceException naming the file, if it is not the next record
+   */
+  public int apply(Ring ring, BeforeApply before) throws IOException {
+    int applied = 0;
+    Optional<String> next = text(ring.sequence() + 1);
+    while (next.isPresent()) {
+      try {
+        Ring.Next verified = ring.next(next.get());
+        before.accept(verified);
+        ring.take(verified);
+      } catch (EvidenceException e) {
+        throw new EvidenceException(e.check(), file(ring.sequence() + 1) + ": " + e.getMessage());
+      }
+      applied++;
+      next = text(ring.sequence() + 1);
+    }
+    return applied;
+  }
+
+  /** Returns a stored record, unverified. */
+  public Optional<String> text(long sequence) throws IOException {
+    Path file = file(sequence);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    if (Files.size(file) > Jws.MAX_CHARS) {
+      throw new FileSystemException(file.toString(), null, "is too long for a record");
+    }
+    return Optional.of(TextFile.line(file, Jws.MAX_CHARS));
+  }
+
+  /**
+   * Stores a record durably, unless it is stored already.
+   *
+   * @throws FileSystemException if a different record has that number
+   */
+  public synchronized void keep(long sequence, String text) throws IOException {
+    Path file = file(sequence);
+    Optional<String> stored = text(sequence);
+    if (stored.isPresent()) {
+      if (!stored.get().equals(text)) {
+        throw new FileSystemException(file.toString(), null, "is another record of number " + sequence);
+      }
+      return;
+    }
+    try {
+      write(file, text);
+    } catch (NoSuchFileException removed) {
+      // Another process stored the same record first and removed our temporary file.
+      if (text(sequence).filter(text::equals).isEmpty()) {
+        throw removed;
+      }
+    }
+    try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory, file.getFileName() + ".*new")) {
+      for (Path leftover : leftovers) {
+        Files.deleteIfExists(leftover);
+      }
+    }
+    DurableFiles.syncDirectory(directory);
+  }
+
+  /**
+   * Atomically writes a one-line file in the directory. The temporary file has a unique name,
+   * because another process may be writing the same file.
+   */
+  public void write(Path file, String line) throws IOException {
+    Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
+    Path temporary = Files.createTempFile(directory, file.getFileName() + ".", ".new", DurableFiles.PRIVATE_FILE);
+    try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+      DurableFiles.writeAndSync(channel, (line + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+    DurableFiles.move(temporary, file);
+  }
+}
