@@ -1,39 +1,40 @@
 package io.countersign.client;
 
-import io.countersign.client.internal.DocumentDigests;
-import io.countersign.client.internal.Coordinators;
-import io.countersign.client.internal.RequestPoller;
-import java.nio.file.Files;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.client.internal.CoordinatorConnection;
-import java.util.ArrayList;
-import io.countersign.deploy.config.internal.TextFile;
-import java.util.List;
-import io.countersign.protocol.internal.policy.SigningRule;
-import io.countersign.protocol.engine.SecretFile;
-import java.time.Clock;
-import java.util.Arrays;
-import java.time.Duration;
 import io.countersign.client.internal.ClientSettings;
-import io.countersign.protocol.engine.IdentitySigner;
-import java.security.interfaces.RSAPublicKey;
-import java.util.Map;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.deploy.config.internal.RecordFiles;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.io.IOException;
-import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.Coordinators;
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.PendingRequests;
-import java.util.Base64;
-import io.countersign.protocol.evidence.Jws;
-import io.countersign.protocol.evidence.Json;
+import io.countersign.client.internal.RequestPoller;
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.tls.TlsException;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.InputStream;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A requester's connection to a ring. It trusts only the configuration record that {@code
  * client.conf} pins, and verifies each signature before returning it. Safe for concurrent use.
@@ -50,13 +51,16 @@ public final class CountersignClient implements AutoCloseable {
   private final PendingRequests pending;
 
   private CountersignClient(ClientSettings settings) throws IOException {
-    ring = Ring.pinned(TextFile.line(settings.firstRecord(), Jws.MAX_CHARS), settings.firstRecordHash());
+    ring =
+        Ring.pinned(
+            TextFile.line(settings.firstRecord(), Jws.MAX_CHARS), settings.firstRecordHash());
     records = new RecordFiles(settings.firstRecord());
     records.apply(ring, next -> {});
     TlsKeys tls = TlsKeys.read(settings.keystore(), settings.passphraseFile());
     List<CoordinatorConnection> connections = new ArrayList<>();
     for (Map.Entry<String, String> api : settings.coordinators().entrySet()) {
-      connections.add(new CoordinatorConnection(api.getKey(), api.getValue(), ring, tls, records, clock));
+      connections.add(
+          new CoordinatorConnection(api.getKey(), api.getValue(), ring, tls, records, clock));
     }
     coordinators = new Coordinators(connections);
     byte[] pem = SecretFile.read(settings.identityKey());
@@ -65,7 +69,9 @@ public final class CountersignClient implements AutoCloseable {
     } finally {
       Arrays.fill(pem, (byte) 0);
     }
-    pending = new PendingRequests(settings.directory().resolve("requests"), ring, settings.requester(), identity, clock);
+    pending =
+        new PendingRequests(
+            settings.directory().resolve("requests"), ring, settings.requester(), identity, clock);
   }
 
   /**
@@ -91,9 +97,15 @@ public final class CountersignClient implements AutoCloseable {
   }
 
   /** Asks for a PKCS#1 v1.5 signature of a file with SHA-256; see the other overload. */
-  public SigningResult sign(String key, Path file, Duration wait) throws IOException, InterruptedException {
+  public SigningResult sign(String key, Path file, Duration wait)
+      throws IOException, InterruptedException {
     try (InputStream document = Files.newInputStream(file)) {
-      return sign(key, String.valueOf(file.getFileName()), document, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, wait);
+      return sign(
+          key,
+          String.valueOf(file.getFileName()),
+          document,
+          SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+          wait);
     }
   }
 
@@ -105,13 +117,27 @@ public final class CountersignClient implements AutoCloseable {
    * @throws IllegalArgumentException if the ring has no such key
    * @throws ClientException with code {@code bad-signature} if the answer does not verify
    */
-  public SigningResult sign(String key, String name, InputStream document, SignatureAlgorithm algorithm, Duration wait) throws IOException, InterruptedException {
+  public SigningResult sign(
+      String key, String name, InputStream document, SignatureAlgorithm algorithm, Duration wait)
+      throws IOException, InterruptedException {
     Ring.KeySet keySet = key(key);
     DocumentDigests read = DocumentDigests.read(document, List.of(algorithm.hashAlgorithm()));
     Octets digest = read.digests().values().iterator().next();
     String purpose = SigningRule.purposeFor(keySet.record(), read.content());
-    PendingRequests.Spec spec = new PendingRequests.Spec(name, read.size(), digest, read.content(), keySet, algorithm, "parallel", VALIDITY, purpose);
-    Answer answer = new RequestPoller<>(new Calls(coordinators), clock, seen -> {}).run(pending.of(spec), read.content(), wait);
+    PendingRequests.Spec spec =
+        new PendingRequests.Spec(
+            name,
+            read.size(),
+            digest,
+            read.content(),
+            keySet,
+            algorithm,
+            "parallel",
+            VALIDITY,
+            purpose);
+    Answer answer =
+        new RequestPoller<>(new Calls(coordinators), clock, seen -> {})
+            .run(pending.of(spec), read.content(), wait);
     Optional<Octets> signature = Optional.empty();
     if (answer.status().state().equals("signed")) {
       signature = Optional.of(verified(spec, answer));
@@ -152,12 +178,24 @@ public final class CountersignClient implements AutoCloseable {
       }
       // The connection fetches records itself when a certificate has changed.
       if (records.apply(ring, stored -> {}) == 0 && ring.key(name).isEmpty()) {
-        Ring.Next next = ring.next(Json.readIgnoringUnknown("api", answer, CoordinatorConnection.RecordBody.class).record());
+        Ring.Next next =
+            ring.next(
+                Json.readIgnoringUnknown("api", answer, CoordinatorConnection.RecordBody.class)
+                    .record());
         records.keep(next.sequence(), next.text());
         ring.take(next);
       }
     }
-    return ring.key(name).filter(key -> !key.deleted()).orElseThrow(() -> new IllegalArgumentException("ring " + ring.name() + " has no key '" + name + "': see countersign key list"));
+    return ring.key(name)
+        .filter(key -> !key.deleted())
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "ring "
+                        + ring.name()
+                        + " has no key '"
+                        + name
+                        + "': see countersign key list"));
   }
 
   private static Octets verified(PendingRequests.Spec spec, Answer answer) {
@@ -168,7 +206,10 @@ public final class CountersignClient implements AutoCloseable {
       signature = Octets.EMPTY;
     }
     if (!spec.isSignedBy(signature)) {
-      throw new ClientException("bad-signature", 200, "the coordinator returned a signature that does not verify: check its audit log");
+      throw new ClientException(
+          "bad-signature",
+          200,
+          "the coordinator returned a signature that does not verify: check its audit log");
     }
     return signature;
   }
@@ -181,7 +222,13 @@ public final class CountersignClient implements AutoCloseable {
   }
 
   /** The coordinator's description of a request; the signature is unverified Base64. */
-  private record Answer(String id, String state, String missing, String reason, boolean canSucceed, String signature) {
+  private record Answer(
+      String id,
+      String state,
+      String missing,
+      String reason,
+      boolean canSucceed,
+      String signature) {
     static Answer of(byte[] json) {
       return Json.readIgnoringUnknown("api", json, Answer.class);
     }
@@ -193,7 +240,8 @@ public final class CountersignClient implements AutoCloseable {
 
   private record Calls(Coordinators coordinators) implements RequestPoller.Api<Answer> {
     @Override
-    public Answer submit(String signedRequest, @Nullable Octets content, Duration wait) throws InterruptedException {
+    public Answer submit(String signedRequest, @Nullable Octets content, Duration wait)
+        throws InterruptedException {
       return Answer.of(coordinators.submit(signedRequest, content, List.of(), wait));
     }
 

@@ -1,6 +1,7 @@
 package io.countersign.client;
 
 import java.util.List;
+
 /**
  * The state of a signing request, as the coordinator reports it.
  *
@@ -10,7 +11,8 @@ import java.util.List;
  * @param reason the explanation of a refusal
  * @param canSucceed false if too few devices or approvers are available at present
  */
-public record RequestStatus(String id, String state, String missing, String reason, boolean canSucceed) {
+public record RequestStatus(
+    String id, String state, String missing, String reason, boolean canSucceed) {
   /** Returns true if the request is signed, refused or expired. */
   public boolean hasEnded() {
     return List.of("signed", "refused", "expired").contains(state);

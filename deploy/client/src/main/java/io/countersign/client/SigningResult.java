@@ -1,7 +1,8 @@
 package io.countersign.client;
 
-import java.util.Optional;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
+
 /**
  * The result of waiting for a signature.
  *

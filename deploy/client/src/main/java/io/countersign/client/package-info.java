@@ -1,4 +1,7 @@
-/** The Java client: asks a ring for signatures and verifies them. Start with {@link io.countersign.client.CountersignClient}. It needs neither Akka nor a database driver. */
+/**
+ * The Java client: asks a ring for signatures and verifies them. Start with {@link
+ * io.countersign.client.CountersignClient}. It needs neither Akka nor a database driver.
+ */
 @NullMarked
 package io.countersign.client;
 

@@ -34,7 +34,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlantedBugs {
   private static final List<String> MODULES =
-      List.of("deploy", "deploy/lab", "deploy/cli", "deploy/node", "deploy/client", "coordinator", "authorizing-agent", "signing-device", "protocol");
+      List.of(
+          "deploy",
+          "deploy/lab",
+          "deploy/cli",
+          "deploy/node",
+          "deploy/client",
+          "coordinator",
+          "authorizing-agent",
+          "signing-device",
+          "protocol");
 
   /** Tells a test that searches for long which bug it is to find. */
   private static final String PLANTED = "planted.bug";
@@ -75,7 +84,12 @@ public final class PlantedBugs {
         .filter(
             entry ->
                 MODULES.stream()
-                    .noneMatch(m -> Path.of(entry).getFileName().toString().startsWith(m.replace('/', '-') + "-0")))
+                    .noneMatch(
+                        m ->
+                            Path.of(entry)
+                                .getFileName()
+                                .toString()
+                                .startsWith(m.replace('/', '-') + "-0")))
         .map(entry -> url(Path.of(entry)))
         .toArray(URL[]::new);
   }

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The record format versions of a ring's nodes, collected from all its coordinators. */
+/** Collects, from all coordinators, the newest configuration record format that each node reads. */
 final class AnnouncedVersions {
   private static final int NOT_FOUND = 404;
 
@@ -16,12 +16,14 @@ final class AnnouncedVersions {
 
   private AnnouncedVersions() {}
 
-  /** By node name. A node that no coordinator has heard from is left out. */
-  static Map<String, Integer> of(List<CoordinatorConnection> coordinators) throws InterruptedException {
+  /** Returns the versions by node name. A node that no coordinator has heard from is left out. */
+  static Map<String, Integer> of(List<CoordinatorConnection> coordinators)
+      throws InterruptedException {
     Map<String, Integer> versions = new HashMap<>();
     for (CoordinatorConnection line : coordinators) {
       try {
-        byte[] body = line.send("/v1/formats", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
+        byte[] body =
+            line.send("/v1/formats", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
         Formats formats = Json.readIgnoringUnknown("api", body, Formats.class);
         formats.nodes().forEach((node, version) -> versions.merge(node, version, Math::min));
         versions.put(line.coordinator(), formats.coordinator());

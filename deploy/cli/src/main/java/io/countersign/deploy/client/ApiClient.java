@@ -1,14 +1,14 @@
 package io.countersign.deploy.client;
 
-import io.countersign.deploy.config.internal.RecordFiles;
-import io.countersign.client.internal.Coordinators;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpRequest;
@@ -20,14 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks {@code /v1} with the coordinator that answers for the ring (deploy/docs/api.md). Where
- * client.conf names several, it goes to the next when one cannot be reached or stands by, and asks
- * them in turn until one answers: everything asked here may be asked twice. Thread: safe for
- * concurrent use.
+ * A client of the coordinators' HTTP API ({@code docs/reference/api.md}). If client.conf names
+ * several coordinators, it fails over to the one that is serving; every call is idempotent. Safe
+ * for concurrent use.
  */
 public final class ApiClient {
 
@@ -37,10 +35,22 @@ public final class ApiClient {
 
   public ApiClient(ClientConfig config, NodeKeys keys, Clock clock) {
     RecordFiles records = new RecordFiles(keys.records().file(0));
-    this.coordinators = new Coordinators(config.coordinators().stream().map(one -> new CoordinatorConnection(one.name(), one.api().toString(), keys.ring(), keys.tls(), records, clock)).toList());
+    this.coordinators =
+        new Coordinators(
+            config.coordinators().stream()
+                .map(
+                    one ->
+                        new CoordinatorConnection(
+                            one.name(),
+                            one.api().toString(),
+                            keys.ring(),
+                            keys.tls(),
+                            records,
+                            clock))
+                .toList());
   }
 
-  /** As many as a coordinator lists. */
+  /** The most requests that a coordinator lists. */
   private static final int REQUESTS_MAX = 1000;
 
   /** An operation of the client library. */
@@ -61,13 +71,14 @@ public final class ApiClient {
     return translating(() -> coordinators.call(call));
   }
 
-  /** How each coordinator that client.conf names is: serves, stands by or does not answer. */
+  /** Returns each configured coordinator's state: "serves", "stands by" or "does not answer". */
   public Map<String, String> coordinators() throws InterruptedException {
     Map<String, String> all = new LinkedHashMap<>();
     for (CoordinatorConnection line : coordinators.connections()) {
       String state;
       try {
-        byte[] unused = line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
+        byte[] unused =
+            line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
         state = "serves";
       } catch (ClientException e) {
         state =
@@ -83,10 +94,10 @@ public final class ApiClient {
   }
 
   /**
-   * Hands a request in; doing it again is harmless.
+   * Submits a request. Idempotent.
    *
-   * @param content the document, where the request's form is {@code content}
-   * @throws ApiException if it was not accepted
+   * @param content the document, if the request's form is {@code content}
+   * @throws ApiException if the request was not accepted
    */
   public RequestView submit(String signedRequest, @Nullable Octets content)
       throws InterruptedException {
@@ -94,9 +105,9 @@ public final class ApiClient {
   }
 
   /**
-   * The same; a request that ends soon needs no second question.
+   * Submits a request and waits briefly, so that a fast result needs no second call.
    *
-   * @param wait 0 to 60 s, as of {@link #show}
+   * @param wait 0 to 60 s
    */
   public RequestView submit(String signedRequest, @Nullable Octets content, Duration wait)
       throws InterruptedException {
@@ -104,27 +115,28 @@ public final class ApiClient {
   }
 
   /**
-   * The same for a request that people have approved before.
+   * Submits a request with approvals that were collected in advance.
    *
-   * @param approvals compact JWS; with one that does not count the request is not accepted
+   * @param approvals compact JWS; one invalid approval gets the request rejected
    */
   public RequestView submit(
       String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait)
       throws InterruptedException {
-    return read(translating(() -> coordinators.submit(signedRequest, content, approvals, wait)), RequestView.class);
+    return read(
+        translating(() -> coordinators.submit(signedRequest, content, approvals, wait)),
+        RequestView.class);
   }
 
   /**
-   * A request as it is, or as it is when it ends or the wait is over.
+   * Returns a request's state, as soon as it ends or the wait is over.
    *
    * @param wait 0 to 60 s
    */
   public RequestView show(String id, Duration wait) throws InterruptedException {
-    return read(
-        get("/v1/requests/" + id, wait), RequestView.class);
+    return read(get("/v1/requests/" + id, wait), RequestView.class);
   }
 
-  /** The same request after this requester has said that he does without it. */
+  /** Cancels one of this requester's requests and returns its state. */
   public RequestView cancel(String id) throws InterruptedException {
     return read(post("/v1/requests/" + id + "/cancel", Map.of()), RequestView.class);
   }
@@ -144,42 +156,45 @@ public final class ApiClient {
     return all;
   }
 
-  /** The signature of a request that is signed, not yet verified. */
+  /** Returns a signed request's signature, unverified. */
   public Octets signature(String id) throws InterruptedException {
     return Octets.of(get("/v1/requests/" + id + "/signature", Duration.ZERO));
   }
 
-  /** The same of what {@link #submit} or {@link #show} gave, which needs no further question. */
+  /** Extracts the unverified signature from a result of {@link #submit} or {@link #show}. */
   public static Octets signature(RequestView signed) {
     try {
       return Octets.of(Base64.getDecoder().decode(signed.signature()));
     } catch (IllegalArgumentException notBase64) {
-      return Octets.EMPTY; // Which verifies under no key.
+      return Octets.EMPTY; // The empty signature verifies under no key.
     }
   }
 
-  /** How a request that is signed came to be signed: an evidence file, not yet checked. */
+  /** Returns a signed request's evidence file, unverified. */
   public byte[] evidence(String id) throws InterruptedException {
     return get("/v1/requests/" + id + "/evidence", Duration.ZERO);
   }
 
   /**
-   * The record in force at a coordinator.
+   * A coordinator's current configuration record.
    *
-   * @param hash SHA-256 of its payload, hex
+   * @param hash SHA-256 of its payload, in hex
    */
   public record RecordTaken(long sequence, String hash) {}
 
   /**
-   * A record after number 0, which the caller checks.
+   * Returns a configuration record, which the caller must verify.
    *
-   * @param sequence from 1
-   * @return empty if there is none of that number yet
+   * @param sequence 1 or more
+   * @return empty if there is no record with that number yet
    */
   public Optional<String> record(long sequence) throws InterruptedException {
     try {
       return Optional.of(
-          read(get("/v1/records/" + sequence, Duration.ZERO), CoordinatorConnection.RecordBody.class).record());
+          read(
+                  get("/v1/records/" + sequence, Duration.ZERO),
+                  CoordinatorConnection.RecordBody.class)
+              .record());
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         return Optional.empty();
@@ -189,12 +204,13 @@ public final class ApiClient {
   }
 
   /**
-   * Brings the ring's next record; doing it again is harmless.
+   * Submits the ring's next configuration record. Idempotent.
    *
-   * @throws ApiException if it was not taken
+   * @throws ApiException if it was rejected
    */
   public RecordTaken take(String record) throws InterruptedException {
-    return read(post("/v1/records", new CoordinatorConnection.RecordBody(record)), RecordTaken.class);
+    return read(
+        post("/v1/records", new CoordinatorConnection.RecordBody(record)), RecordTaken.class);
   }
 
   /** The latest version of the ring's records that each node reads; unknown nodes are left out. */
@@ -210,10 +226,10 @@ public final class ApiClient {
   }
 
   /**
-   * Has a token count from now on; doing it again is harmless.
+   * Registers an access token. Idempotent.
    *
-   * @param hash SHA-256 of its text: the token itself stays here
-   * @param may what {@link TokenView#may} says
+   * @param hash SHA-256 of the token, which itself is never sent
+   * @param may the permission, as in {@link TokenView#may}
    */
   public TokenView makeToken(String name, Octets hash, String may, int days)
       throws InterruptedException {
@@ -221,7 +237,7 @@ public final class ApiClient {
     return read(post("/v1/tokens", body), TokenView.class);
   }
 
-  /** Ends a token of this requester. */
+  /** Revokes one of this requester's tokens. */
   public TokenView endToken(String name) throws InterruptedException {
     return read(post("/v1/tokens/" + name + "/end", Map.of()), TokenView.class);
   }
@@ -230,11 +246,9 @@ public final class ApiClient {
     return read(get("/v1/status", Duration.ZERO), StatusView.class);
   }
 
-
   private byte[] post(String path, Object body) throws InterruptedException {
     return translating(() -> coordinators.post(path, Duration.ZERO, body));
   }
-
 
   private byte[] get(String path, Duration wait) throws InterruptedException {
     return translating(() -> coordinators.get(path, wait));

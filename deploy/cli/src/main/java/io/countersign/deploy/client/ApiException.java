@@ -1,12 +1,10 @@
 package io.countersign.deploy.client;
 
 import io.countersign.client.ClientException;
-import java.util.concurrent.TimeoutException;
 
-/** {@code /v1} did not do what was asked: it was not reached, or it answered with a problem. */
+/** A failed API call: no coordinator was reachable, or it answered with an error. */
 public final class ApiException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-
 
   private final String code;
   private final int status;
@@ -16,7 +14,6 @@ public final class ApiException extends RuntimeException {
     this.code = code;
     this.status = status;
   }
-
 
   /** The HTTP status, or 0 if there was no answer. */
   public int status() {
@@ -28,13 +25,12 @@ public final class ApiException extends RuntimeException {
     return code;
   }
 
-  /** Whether the same request may be sent again with hope. */
+  /** Returns true if the same call may succeed later. */
   public boolean transientFailure() {
     return new ClientException(code, status, "").transientFailure();
   }
 
-
-  /** Whether the ring's rules refuse the request. */
+  /** Returns true if the ring's rules refuse the request. */
   public boolean refused() {
     return status == 422 || status == 403;
   }

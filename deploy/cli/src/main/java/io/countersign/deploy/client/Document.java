@@ -5,25 +5,19 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * A document read once as a stream, of any length: its digests, and its octets as long as they are
- * few enough to travel.
+ * A document of any length after one streaming pass: its digests, and its bytes if they are few
+ * enough to send.
  *
  * @param size bytes, or {@link SigningRequest#SIZE_UNKNOWN}
- * @param digests by the name of the hash function
- * @param content the octets, if there are at most {@link Wire#MAX_CONTENT}
+ * @param digests by name of the hash function
+ * @param content the bytes, if there are at most {@link Wire#MAX_CONTENT}
  */
 public record Document(long size, Map<String, Octets> digests, Optional<Octets> content) {
 
@@ -47,16 +41,16 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
   }
 
   /**
-   * Reads to the end of the stream.
+   * Reads the stream to its end.
    *
-   * @param hashes names of the hash functions wanted
+   * @param hashes the names of the hash functions to compute
    */
   public static Document read(InputStream in, Collection<String> hashes) throws IOException {
     DocumentDigests read = DocumentDigests.read(in, hashes);
     return new Document(read.size(), read.digests(), read.content());
   }
 
-  /** Its digest under an algorithm's hash function. */
+  /** Returns the digest under the algorithm's hash function. */
   public Octets digest(SignatureAlgorithm algorithm) {
     Octets digest = digests.get(algorithm.hashAlgorithm());
     if (digest == null) {
@@ -64,5 +58,4 @@ public record Document(long size, Map<String, Octets> digests, Optional<Octets> 
     }
     return digest;
   }
-
 }

@@ -1,7 +1,7 @@
 package io.countersign.deploy.client;
 
-import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.agent.Card;
+import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.AgentCall;
@@ -16,9 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * {@code /v1/inbox} as one person sees it (M6): his card signs each call, under a challenge that
- * the coordinator gave just before. The connection is that of the terminal's requester. Thread:
- * safe for concurrent use.
+ * One approver's inbox ({@code /v1/inbox}). Their card signs each call, over a fresh challenge from
+ * the coordinator. The TLS connection uses a requester's identity. Safe for concurrent use.
  */
 public final class Inbox {
   private static final String PATH = "/v1/inbox";
@@ -42,60 +41,65 @@ public final class Inbox {
     this.card = card;
   }
 
-  /** Requests that his device could sign, newest first, as the coordinator says. */
+  /**
+   * Lists the requests that the approver's device could sign, newest first, as the coordinator
+   * reports them.
+   */
   public List<RequestView> list() throws InterruptedException {
     return read(call(PATH, "", Duration.ZERO), Requests.class).requests();
   }
 
   /**
-   * A request as it is, or as it is when it ends or the wait is over.
+   * Returns a request's state, as soon as it ends or the wait is over.
    *
    * @param wait 0 to 60 s
-   * @throws ApiException {@code not-found} if there is none that his device could sign
+   * @throws ApiException {@code not-found} unless the approver's device could sign the request
    */
   public InboxView show(String id, Duration wait) throws InterruptedException {
     String query = wait.isZero() ? "" : "?wait=" + wait.toSeconds();
     return read(call(PATH + "/" + id + query, "", wait), InboxView.class);
   }
 
-  /** The document, which the caller checks. */
+  /** Returns the document, which the caller must check against the request's digest. */
   public Octets content(String id) throws InterruptedException {
     return Octets.of(call(PATH + "/" + id + "/content", "", Duration.ZERO));
   }
 
   /**
-   * Hands in an approval; doing it again is harmless.
+   * Submits an approval. Idempotent.
    *
-   * @throws ApiException if it does not count
+   * @throws ApiException if the approval is rejected
    */
   public InboxView approve(String id, String approval) throws InterruptedException {
     return read(call(PATH + "/" + id + "/approval", approval, Duration.ZERO), InboxView.class);
   }
 
   /**
-   * Hands in a refusal or a withdrawal.
+   * Submits a refusal or a withdrawal.
    *
-   * @throws ApiException if it does not count
+   * @throws ApiException if it is rejected
    */
   public InboxView dissent(String id, String dissent) throws InterruptedException {
     return read(call(PATH + "/" + id + "/dissent", dissent, Duration.ZERO), InboxView.class);
   }
 
   /**
-   * @param evidence what is handed in; empty for what only reads
+   * @param evidence the signed object to submit; empty for a read-only call
    */
   private byte[] call(String target, String evidence, Duration wait) throws InterruptedException {
     return api.ask(line -> call(line, target, evidence, wait));
   }
 
   /**
-   * Challenge and call are of one coordinator: a call that is signed for it is of no use to others.
+   * Gets the challenge from the coordinator that receives the call, so the signed call is useless
+   * at any other.
    */
   private byte[] call(CoordinatorConnection line, String target, String evidence, Duration wait)
       throws InterruptedException {
     byte[] nonce = new byte[NONCE_OCTETS];
     random.nextBytes(nonce);
-    byte[] given = line.send("/v1/challenge", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
+    byte[] given =
+        line.send("/v1/challenge", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
     AgentCall call =
         new AgentCall(
             AgentCall.VERSION,

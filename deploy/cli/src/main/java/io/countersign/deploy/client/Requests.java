@@ -1,52 +1,37 @@
 package io.countersign.deploy.client;
 
 import io.countersign.client.internal.PendingRequests;
-import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.policy.SigningRule;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.Optional;
 
 /**
- * Makes requests and remembers those that have not ended, so that asking again after a lost answer
- * or a crash is the same request with the same id (I6).
+ * Creates signing requests and stores the unfinished ones, so that asking again after a crash or a
+ * lost answer repeats the same request (I6).
  */
 public final class Requests {
   private static final Duration VALIDITY = Duration.ofDays(1);
 
-
   private final PendingRequests pending;
 
   /**
-   * @param folder where unfinished requests are kept
+   * @param folder the directory for unfinished requests
    */
   public Requests(Path folder, Ring ring, String requester, IdentitySigner identity, Clock clock) {
     this.pending = new PendingRequests(folder, ring, requester, identity, clock);
   }
 
   /**
-   * What is asked.
+   * The parameters of a signing request.
    *
-   * @param name of the document, as people see it
-   * @param validity how long the request is to be valid
+   * @param name the document's name, which approvers see
+   * @param validity how long the request stays valid
    * @param purpose the purpose that the request names
    */
   public record Wish(
@@ -57,7 +42,7 @@ public final class Requests {
       String mode,
       Duration validity,
       String purpose) {
-    /** A wish for the purpose of the key that fits the document. */
+    /** Uses the purpose of the key that fits the document. */
     public Wish(
         Document document,
         String name,
@@ -75,7 +60,7 @@ public final class Requests {
           SigningRule.purposeFor(key.record(), document.content()));
     }
 
-    /** A wish whose request is valid for a day. */
+    /** Uses a validity of one day. */
     public Wish(
         Document document,
         String name,
@@ -87,35 +72,42 @@ public final class Requests {
   }
 
   /**
-   * The request for a wish: the unfinished one, if there is one, else a new one. Two that wish the
-   * same at once, in one process or in two, get the same request.
+   * Returns the unfinished request with these parameters, or stores a new one. Concurrent callers,
+   * in one process or several, get the same request.
    */
   public SignedRequest of(Wish wish) throws IOException {
     return pending.of(spec(wish));
   }
 
-  /** A new request for a wish that nobody remembers. */
+  /** Returns a new request without storing it. */
   public SignedRequest fresh(Wish wish) {
     return pending.create(spec(wish));
   }
 
-  /** Forgets the request of a wish, because it has ended and its result is where it belongs. */
+  /** Forgets the request, once it has ended and its result is safe. */
   public void ended(Wish wish) throws IOException {
     pending.forget(spec(wish));
   }
 
-  /** A name that a request may carry: no path, nothing that could forge a line, 255 at most. */
+  /**
+   * Returns a document name that a request may carry: no slash, no control character, at most 255
+   * characters.
+   */
   public static String printable(String name) {
     return PendingRequests.printable(name);
   }
 
-
-
-
-
-
   static PendingRequests.Spec spec(Wish wish) {
     Document document = wish.document();
-    return new PendingRequests.Spec(wish.name(), document.size(), document.digest(wish.algorithm()), document.content(), wish.key(), wish.algorithm(), wish.mode(), wish.validity(), wish.purpose());
+    return new PendingRequests.Spec(
+        wish.name(),
+        document.size(),
+        document.digest(wish.algorithm()),
+        document.content(),
+        wish.key(),
+        wish.algorithm(),
+        wish.mode(),
+        wish.validity(),
+        wish.purpose());
   }
 }

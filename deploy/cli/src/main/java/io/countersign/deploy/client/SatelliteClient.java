@@ -20,12 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Brings an order to a satellite (M28): sends it again and again until a receipt of that satellite
- * for that order comes; anything else that comes is ignored. An order may be brought any number of
- * times.
+ * Delivers an order to a satellite over UDP. It resends the order until that satellite's receipt
+ * for it arrives, and ignores any other datagram. Orders are idempotent.
  */
 public final class SatelliteClient {
-  /** Waits after each try. */
+  /** The default timeout of each try. */
   public static final List<Duration> PATIENCE =
       List.of(
           Duration.ofMillis(400),
@@ -36,17 +35,17 @@ public final class SatelliteClient {
   private final List<Duration> patience;
 
   /**
-   * @param patience how long to wait after each try
+   * @param patience the timeout of each try
    */
   public SatelliteClient(List<Duration> patience) {
     this.patience = List.copyOf(patience);
   }
 
   /**
-   * Brings it.
+   * Delivers the order.
    *
-   * @return empty if no receipt came: the order may have been obeyed all the same
-   * @throws IOException if the satellite's host is unknown or no socket can be had
+   * @return empty if no receipt arrived; the satellite may still have applied the order
+   * @throws IOException if the satellite's host is unknown or no socket can be opened
    */
   public Optional<SatelliteReceipt> bring(SignedSatelliteOrder order, Ring.Party satellite)
       throws IOException {
@@ -89,7 +88,7 @@ public final class SatelliteClient {
       } catch (SocketTimeoutException e) {
         return Optional.empty();
       } catch (PortUnreachableException | EvidenceException ignored) {
-        // Nobody listens yet, or somebody else spoke: the try goes on until its time is over.
+        // The port is closed, or the datagram is not the receipt: keep waiting until the timeout.
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       }
     }

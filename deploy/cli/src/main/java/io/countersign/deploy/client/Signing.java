@@ -2,30 +2,22 @@ package io.countersign.deploy.client;
 
 import io.countersign.client.internal.RequestPoller;
 import io.countersign.coordinator.RequestView;
-import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Asks for one signature and waits for it. */
 public final class Signing {
 
-
-
-
-
   private final Requests requests;
   private final Clock clock;
   private final RequestPoller<RequestView> poller;
 
   /**
-   * @param seen is told each state of the request that is seen
+   * @param seen receives each state of the request that polling finds
    */
   public Signing(ApiClient api, Requests requests, Clock clock, Consumer<RequestView> seen) {
     this.requests = requests;
@@ -34,11 +26,11 @@ public final class Signing {
   }
 
   /**
-   * Hands the request in and waits. What cannot be reached is asked again until the wait is over. A
-   * request that is signed stays remembered until {@link Requests#ended}: who has put the signature
-   * where it belongs calls that, so that a full disk costs nobody a second yes.
+   * Submits the request and waits, retrying while the coordinator is unreachable. A signed request
+   * stays stored until the caller, having saved the signature, calls {@link Requests#ended}. A full
+   * disk therefore never makes approvers approve twice.
    *
-   * @throws ApiException if it was not accepted, or nothing was heard of it in all that time
+   * @throws ApiException if the request was rejected, or no coordinator could be reached
    */
   public SigningOutcome run(Requests.Wish wish, Duration wait)
       throws IOException, InterruptedException {
@@ -60,7 +52,6 @@ public final class Signing {
     return poller.await(accepted, clock.instant().plus(wait));
   }
 
-
   private SigningOutcome ended(Requests.Wish wish, RequestView view) throws IOException {
     if (!view.state().equals(RequestView.SIGNED)) {
       requests.ended(wish);
@@ -73,15 +64,10 @@ public final class Signing {
     return new SigningOutcome.Signed(view, signature);
   }
 
-
-
-
-
-
-
   private record Calls(ApiClient api) implements RequestPoller.Api<RequestView> {
     @Override
-    public RequestView submit(String signedRequest, @Nullable Octets content, Duration wait) throws InterruptedException {
+    public RequestView submit(String signedRequest, @Nullable Octets content, Duration wait)
+        throws InterruptedException {
       return api.submit(signedRequest, content, wait);
     }
 

@@ -3,23 +3,23 @@ package io.countersign.deploy.client;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.thresholdrsa.Octets;
 
-/** How asking for a signature went, by what the client can do next. */
+/** The result of asking for a signature, classified by what the caller can do next. */
 public sealed interface SigningOutcome {
-  /** The request as it was seen last. */
+  /** Returns the request's last known state. */
   RequestView view();
 
-  /** Done: the signature verified here, under the key of the pinned record. */
+  /** Signed. The client has verified the signature under the key in the pinned configuration. */
   record Signed(RequestView view, Octets signature) implements SigningOutcome {}
 
-  /** The wait is over; the request goes on. */
+  /** The wait is over, and the request is still open. */
   record Pending(RequestView view) implements SigningOutcome {}
 
-  /** The wait is over, and as things stand it cannot succeed; it goes on if they change. */
+  /** The wait is over, and too few devices or approvers are available. The request stays open. */
   record CannotSucceed(RequestView view) implements SigningOutcome {}
 
-  /** It was refused, or its validity is over. */
+  /** The request was refused or has expired. */
   record Refused(RequestView view) implements SigningOutcome {}
 
-  /** The coordinator gave octets that are no signature of the document. */
+  /** The coordinator returned bytes that are not a valid signature of the document. */
   record NotASignature(RequestView view) implements SigningOutcome {}
 }

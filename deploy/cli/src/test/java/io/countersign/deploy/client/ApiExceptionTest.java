@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class ApiExceptionTest {
-  /** 408: a body came too slowly, over a lossy link or from a stopped client (issue 7, chaos). */
+  /** 408: a body came too slowly, over a lossy link or from a stopped client. */
   @Test
   void asksAgainWhereTheSameRequestMaySucceedLater() {
     assertThat(problem(0).transientFailure()).isTrue();

@@ -13,8 +13,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The body of an answer, which fails and ends its connection if it is too long or too late (I8).
- * Thread: the HTTP client's; never blocks.
+ * A response body that fails, and closes its connection, if it is too long or too slow. Runs on the
+ * HTTP client's thread and never blocks.
  */
 final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
   private final int most;
@@ -22,7 +22,7 @@ final class BoundedBody implements HttpResponse.BodySubscriber<Octets> {
   private final CompletableFuture<Octets> body;
 
   /**
-   * @param most octets
+   * @param most the limit in bytes
    */
   BoundedBody(int most, Duration timeout) {
     this.most = most;

@@ -1,23 +1,32 @@
 package io.countersign.client.internal;
 
+import com.typesafe.config.Config;
+import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import io.countersign.deploy.config.internal.Hocon;
-import java.io.IOException;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
-import java.util.HexFormat;
-import com.typesafe.config.Config;
+
 /**
  * The contents of a requester's {@code client.conf}. Paths in it are relative to its directory.
  *
  * @param coordinators the API address, as {@code host:port}, by coordinator name
  */
-public record ClientSettings(Path directory, String requester, Path firstRecord, Octets firstRecordHash, Map<String, String> coordinators, Path identityKey, Path keystore, Path passphraseFile) {
+public record ClientSettings(
+    Path directory,
+    String requester,
+    Path firstRecord,
+    Octets firstRecordHash,
+    Map<String, String> coordinators,
+    Path identityKey,
+    Path keystore,
+    Path passphraseFile) {
 
   /**
    * Reads the file, and checks that other users can neither change it nor read the keys.
@@ -35,7 +44,8 @@ public record ClientSettings(Path directory, String requester, Path firstRecord,
       for (Path trusted : List.of(file, settings.firstRecord)) {
         requireMode(trusted, "....-..-.", "writable", "go-w");
       }
-      for (Path secret : List.of(settings.identityKey, settings.keystore, settings.passphraseFile)) {
+      for (Path secret :
+          List.of(settings.identityKey, settings.keystore, settings.passphraseFile)) {
         requireMode(secret, "...------", "accessible", "600");
         requireMode(secret.resolveSibling(""), "...------", "accessible", "700");
       }
@@ -52,17 +62,28 @@ public record ClientSettings(Path directory, String requester, Path firstRecord,
     Map<String, String> coordinators = new LinkedHashMap<>();
     boolean several = config.getAnyRef("api") instanceof List;
     for (Config api : several ? config.getConfigList("api") : List.of(config.getConfig("api"))) {
-      coordinators.put(api.getString("coordinator"), api.getString("host") + ":" + api.getInt("port"));
+      coordinators.put(
+          api.getString("coordinator"), api.getString("host") + ":" + api.getInt("port"));
     }
     if (coordinators.isEmpty()) {
       throw new IllegalArgumentException("api is empty: list at least one coordinator");
     }
-    return new ClientSettings(directory, config.getString("requester"), directory.resolve(config.getString("record.file")), Octets.of(HexFormat.of().parseHex(config.getString("record.sha256"))), coordinators, directory.resolve(config.getString("identity")), directory.resolve(config.getString("tls.keystore")), directory.resolve(config.getString("tls.passphrase-file")));
+    return new ClientSettings(
+        directory,
+        config.getString("requester"),
+        directory.resolve(config.getString("record.file")),
+        Octets.of(HexFormat.of().parseHex(config.getString("record.sha256"))),
+        coordinators,
+        directory.resolve(config.getString("identity")),
+        directory.resolve(config.getString("tls.keystore")),
+        directory.resolve(config.getString("tls.passphrase-file")));
   }
 
-  private static void requireMode(Path path, String pattern, String fault, String mode) throws IOException {
+  private static void requireMode(Path path, String pattern, String fault, String mode)
+      throws IOException {
     if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).matches(pattern)) {
-      throw new IOException(path + " is " + fault + " by other users: run chmod " + mode + " on it");
+      throw new IOException(
+          path + " is " + fault + " by other users: run chmod " + mode + " on it");
     }
   }
 }

@@ -1,15 +1,14 @@
 package io.countersign.client.internal;
 
-import io.countersign.deploy.config.internal.RecordFiles;
-import io.countersign.deploy.tls.TlsKeys;
-import io.countersign.client.ClientException;
-import java.util.concurrent.TimeoutException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.countersign.client.ClientException;
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.tls.AnyServer;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -24,16 +23,18 @@ import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 
 /**
- * {@code /v1} of one coordinator, over mutual TLS 1.3 with the certificate that the ring's record
- * pins for it. Thread: safe for concurrent use.
+ * The HTTP connection to one coordinator, over mutual TLS 1.3 with the certificate that the
+ * configuration record pins. Safe for concurrent use.
  */
 public final class CoordinatorConnection {
   /** The time that a coordinator has for a call that does not wait. */
   public static final Duration ANSWER = Duration.ofSeconds(15);
+
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final int OK = 200;
   private static final int MAX_ANSWER = EvidenceFile.MAX_OCTETS;
@@ -48,7 +49,13 @@ public final class CoordinatorConnection {
   private volatile HttpClient http;
 
   /** Prepares the connection to the named coordinator, whose API listens at {@code host:port}. */
-  public CoordinatorConnection(String coordinator, String address, Ring ring, TlsKeys keys, RecordFiles records, Clock clock) {
+  public CoordinatorConnection(
+      String coordinator,
+      String address,
+      Ring ring,
+      TlsKeys keys,
+      RecordFiles records,
+      Clock clock) {
     this.coordinator = coordinator;
     this.ring = ring;
     this.keys = keys;
@@ -58,7 +65,7 @@ public final class CoordinatorConnection {
     this.http = http(tls.context());
   }
 
-  /** Name of the coordinator. */
+  /** Returns the coordinator's name. */
   public String coordinator() {
     return coordinator;
   }
@@ -67,8 +74,7 @@ public final class CoordinatorConnection {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(CONNECT)
-        // Nothing of an exchange blocks, and to hand its steps to other threads was most of its
-        // cost.
+        // No step of an exchange blocks, and handing steps to other threads is most of its cost.
         .executor(Runnable::run)
         .sslContext(context)
         .sslParameters(tls.parameters())
@@ -88,7 +94,7 @@ public final class CoordinatorConnection {
     return send(complete.apply(request.timeout(timeout)).build());
   }
 
-  /** The body of a record, both ways. */
+  /** The JSON body that carries a configuration record, in requests and responses. */
   public record RecordBody(String record) {}
 
   record Answer(int status, Octets body) {}
@@ -115,7 +121,7 @@ public final class CoordinatorConnection {
 
   static Answer exchange(HttpClient http, HttpRequest request)
       throws InterruptedException, IOException {
-    // The request's own timeout is over when the head of the answer is there.
+    // The request's own timeout ends when the headers arrive, so the body needs its own.
     long end = System.nanoTime() + request.timeout().orElse(ANSWER).plus(CONNECT).toNanos();
     try {
       HttpResponse<Octets> response =
@@ -139,10 +145,10 @@ public final class CoordinatorConnection {
   }
 
   /**
-   * Takes what records there are after this party's own: the coordinator's certificate may have
-   * been renewed. Who answers need not be believed for that, as the swa key signs them.
+   * Fetches newer configuration records, in case the coordinator's certificate was renewed. The
+   * server need not be authenticated for this, because the admin key signs each record.
    *
-   * @return whether there was one
+   * @return true if there was a newer record
    */
   private synchronized boolean fetchRecords() throws InterruptedException {
     Optional<TlsIdentity> own = keys.inForce(ring);
@@ -162,7 +168,7 @@ public final class CoordinatorConnection {
         }
       }
     } catch (IOException | EvidenceException e) {
-      return false; // The first failure says it better: this was an attempt to mend it.
+      return false; // The caller reports the original failure, which is the more useful one.
     }
     http = http(tls.context());
     return ring.sequence() > before;
@@ -191,8 +197,16 @@ public final class CoordinatorConnection {
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    String message = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+    String message =
+        root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     String reason = root instanceof TimeoutException ? "no answer in time" : message;
-    return new ClientException("unreachable", 0, "the coordinator at " + base + " cannot be reached (" + reason + "): see countersign status, or start the ring with countersign up");
+    return new ClientException(
+        "unreachable",
+        0,
+        "the coordinator at "
+            + base
+            + " cannot be reached ("
+            + reason
+            + "): see countersign status, or start the ring with countersign up");
   }
 }

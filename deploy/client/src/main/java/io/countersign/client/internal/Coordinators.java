@@ -1,17 +1,18 @@
 package io.countersign.client.internal;
 
-import java.net.http.HttpRequest;
-import java.util.Map;
-import java.util.function.UnaryOperator;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import io.countersign.client.ClientException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.http.HttpRequest;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import io.countersign.protocol.evidence.Json;
 import java.util.List;
-import java.time.Duration;
-import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Sends API calls to whichever coordinator is serving. If one is unreachable or stands by, the call
  * goes to the next, so every call must be idempotent. Safe for concurrent use.
@@ -71,11 +72,19 @@ public final class Coordinators {
   /** Sends a POST with a JSON body; {@code wait} is as for {@link #get}. */
   public byte[] post(String path, Duration wait, Object body) throws InterruptedException {
     byte[] json = Json.write(body);
-    return send(path, wait, request -> request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofByteArray(json)));
+    return send(
+        path,
+        wait,
+        request ->
+            request
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(json)));
   }
 
   /** Submits a signed request, with its document and any approvals collected in advance. */
-  public byte[] submit(String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait) throws InterruptedException {
+  public byte[] submit(
+      String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait)
+      throws InterruptedException {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("request", signedRequest);
     if (!approvals.isEmpty()) {
@@ -87,8 +96,10 @@ public final class Coordinators {
     return post("/v1/requests", wait, body);
   }
 
-  private byte[] send(String path, Duration wait, UnaryOperator<HttpRequest.Builder> method) throws InterruptedException {
+  private byte[] send(String path, Duration wait, UnaryOperator<HttpRequest.Builder> method)
+      throws InterruptedException {
     String target = wait.toSeconds() == 0 ? path : path + "?wait=" + wait.toSeconds();
-    return call(connection -> connection.send(target, CoordinatorConnection.ANSWER.plus(wait), method));
+    return call(
+        connection -> connection.send(target, CoordinatorConnection.ANSWER.plus(wait), method));
   }
 }

@@ -1,18 +1,19 @@
 package io.countersign.client.internal;
 
-import java.util.Map;
-import java.security.NoSuchAlgorithmException;
-import java.util.LinkedHashMap;
-import java.io.ByteArrayOutputStream;
-import java.util.Collection;
-import java.util.ArrayList;
-import java.util.List;
-import java.security.MessageDigest;
-import io.countersign.protocol.wire.Wire;
-import java.io.IOException;
-import java.util.Optional;
-import java.io.InputStream;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * The result of one pass over a document of any length.
  *
@@ -23,9 +24,9 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
   private static final int BUFFER = 256 * 1024;
 
   /**
-   * Reads to the end of the stream.
+   * Reads the stream to its end.
    *
-   * @param hashes names of the hash functions wanted
+   * @param hashes the names of the hash functions to compute
    */
   public static DocumentDigests read(InputStream in, Collection<String> hashes) throws IOException {
     Map<String, MessageDigest> running = new LinkedHashMap<>();

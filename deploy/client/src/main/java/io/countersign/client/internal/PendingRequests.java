@@ -1,28 +1,29 @@
 package io.countersign.client.internal;
 
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.Name;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.StandardOpenOption;
-import java.time.Clock;
-import io.countersign.protocol.internal.io.DurableFiles;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.nio.file.NoSuchFileException;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.io.IOException;
-import java.util.HexFormat;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.SignatureVerifier;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+
 /**
  * Creates signing requests and stores the unfinished ones, so that asking again after a crash or a
  * lost answer repeats the same request and keeps its approvals (I6).
@@ -50,14 +51,25 @@ public final class PendingRequests {
    * @param name the document's name, which approvers see
    * @param content the document, unless it is too large to send
    */
-  public record Spec(String name, long size, Octets digest, Optional<Octets> content, Ring.KeySet key, SignatureAlgorithm algorithm, String mode, Duration validity, String purpose) {
+  public record Spec(
+      String name,
+      long size,
+      Octets digest,
+      Optional<Octets> content,
+      Ring.KeySet key,
+      SignatureAlgorithm algorithm,
+      String mode,
+      Duration validity,
+      String purpose) {
     /** Returns true if the bytes are a valid signature of the document under the key. */
     public boolean isSignedBy(Octets signature) {
-      return SignatureVerifier.verify(key.modulus(), key.publicExponent(), algorithm, digest, signature);
+      return SignatureVerifier.verify(
+          key.modulus(), key.publicExponent(), algorithm, digest, signature);
     }
   }
 
-  public PendingRequests(Path directory, Ring ring, String requester, IdentitySigner identity, Clock clock) {
+  public PendingRequests(
+      Path directory, Ring ring, String requester, IdentitySigner identity, Clock clock) {
     this.directory = directory;
     this.ring = ring;
     this.requester = requester;
@@ -73,9 +85,12 @@ public final class PendingRequests {
     Path file = file(spec);
     synchronized (IN_THIS_PROCESS) {
       Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
-      try (FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      try (FileChannel lock =
+          FileChannel.open(
+              directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         lock.lock(); // Released when the channel closes.
-        Optional<SignedRequest> pending = pending(file).filter(request -> isFor(spec, request.request()));
+        Optional<SignedRequest> pending =
+            pending(file).filter(request -> isFor(spec, request.request()));
         if (pending.isPresent()) {
           return pending.get();
         }
@@ -91,7 +106,10 @@ public final class PendingRequests {
     Files.deleteIfExists(file(spec));
   }
 
-  /** A name that a request may carry: no path, nothing that could forge a line, 255 at most. */
+  /**
+   * Returns a document name that a request may carry: no slash, no control character, at most 255
+   * characters.
+   */
   public static String printable(String name) {
     StringBuilder clean = new StringBuilder();
     name.codePoints()
@@ -110,7 +128,7 @@ public final class PendingRequests {
     try {
       SignedRequest request = SignedRequest.verified(Files.readString(file).strip(), ring);
       long now = clock.instant().getEpochSecond();
-      // One that was made while this clock was ahead was never accepted.
+      // A request created while this clock was ahead was never accepted.
       boolean usable =
           request.request().notAfter() > now + USABLE.toSeconds()
               && request.request().notBefore() <= now + SignedRequest.CLOCK_SKEW_SECONDS;
@@ -150,16 +168,15 @@ public final class PendingRequests {
   private static boolean isFor(Spec spec, SigningRequest pending) {
     return pending.form().equals(form(spec))
         && (pending.purpose().equals(spec.purpose())
-            || (pending.purpose().equals(Purposes.DOCUMENT) && spec.key().record().signsAnything()));
+            || (pending.purpose().equals(Purposes.DOCUMENT)
+                && spec.key().record().signsAnything()));
   }
 
   private static String form(Spec spec) {
-    return spec.content().isPresent()
-        ? SigningRequest.FORM_CONTENT
-        : SigningRequest.FORM_DIGEST;
+    return spec.content().isPresent() ? SigningRequest.FORM_CONTENT : SigningRequest.FORM_DIGEST;
   }
 
-  /** Named by everything that makes two wishes one. */
+  /** Names the file after all parameters that identify a request. */
   private Path file(Spec spec) {
     String all =
         String.join(
@@ -170,6 +187,7 @@ public final class PendingRequests {
             spec.mode(),
             spec.digest().hex(),
             printable(spec.name()));
-    return directory.resolve(Octets.of(all.getBytes(StandardCharsets.UTF_8)).sha256().hex() + ".jws");
+    return directory.resolve(
+        Octets.of(all.getBytes(StandardCharsets.UTF_8)).sha256().hex() + ".jws");
   }
 }

@@ -1,15 +1,16 @@
 package io.countersign.client.internal;
 
 import io.countersign.protocol.evidence.SignedRequest;
-import java.util.function.Consumer;
-import java.time.Instant;
-import java.util.concurrent.TimeUnit;
-import java.time.Clock;
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import java.util.Optional;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Submits a request and polls it until it ends or the wait is over, retrying transient failures
  * with exponential backoff. Not safe for concurrent use.
@@ -35,7 +36,8 @@ public final class RequestPoller<V> {
 
   /** The calls that the poller needs. */
   public interface Api<V> {
-    V submit(String signedRequest, @Nullable Octets content, Duration wait) throws InterruptedException;
+    V submit(String signedRequest, @Nullable Octets content, Duration wait)
+        throws InterruptedException;
 
     V refresh(V status, Duration wait) throws InterruptedException;
 
@@ -52,10 +54,12 @@ public final class RequestPoller<V> {
   }
 
   /** Submits the request, and returns its last known status. A signature in it is unverified. */
-  public V run(SignedRequest request, Optional<Octets> document, Duration wait) throws InterruptedException {
+  public V run(SignedRequest request, Optional<Octets> document, Duration wait)
+      throws InterruptedException {
     Instant deadline = clock.instant().plus(wait);
     Instant submitDeadline = clock.instant().plus(min(SUBMIT_TIMEOUT, wait));
-    Octets content = request.request().form().equals(SigningRequest.FORM_CONTENT) ? document.orElse(null) : null;
+    Octets content =
+        request.request().form().equals(SigningRequest.FORM_CONTENT) ? document.orElse(null) : null;
     Duration firstWait = wait.compareTo(FIRST_WAIT) < 0 ? Duration.ZERO : FIRST_WAIT;
     return await(submit(request.jws().text(), content, firstWait, submitDeadline), deadline);
   }
@@ -83,7 +87,8 @@ public final class RequestPoller<V> {
     }
   }
 
-  private V submit(String request, @Nullable Octets content, Duration wait, Instant deadline) throws InterruptedException {
+  private V submit(String request, @Nullable Octets content, Duration wait, Instant deadline)
+      throws InterruptedException {
     while (true) {
       try {
         V status = api.submit(request, content, wait);

@@ -64,7 +64,10 @@ class BoundedBodyTest {
   void aHeadThatIsNoneFailsAsTheNetworkDoes() {
     assertThatThrownBy(
             () ->
-                answered("many", "", (client, request) -> CoordinatorConnection.exchange(client, request).body()))
+                answered(
+                    "many",
+                    "",
+                    (client, request) -> CoordinatorConnection.exchange(client, request).body()))
         .hasCauseInstanceOf(IOException.class);
   }
 

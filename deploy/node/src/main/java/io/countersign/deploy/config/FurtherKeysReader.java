@@ -1,8 +1,8 @@
 package io.countersign.deploy.config;
 
-import io.countersign.deploy.config.internal.Hocon;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -69,8 +69,8 @@ public final class FurtherKeysReader {
     }
     if (hasSeveralOwners() && !keyFields.namesAgents()) {
       problems.add(
-          "keys: agents is missing: not everybody may approve for every key of this ring, so say who"
-              + " may for the new ones");
+          "keys: agents is missing: not everybody may approve for every key of this ring, so say"
+              + " who may for the new ones");
     }
     List<Plan.Agent> entitled =
         keyFields.entitled(agents(), keys).stream().filter(a -> !a.keys().isEmpty()).toList();

@@ -1,6 +1,5 @@
 package io.countersign.deploy.config;
 
-import io.countersign.deploy.config.internal.Hocon;
 import com.typesafe.config.Config;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.config.NodeConfig.AgentsPart;
@@ -12,6 +11,7 @@ import io.countersign.deploy.config.NodeConfig.HeartbeatPart;
 import io.countersign.deploy.config.NodeConfig.MessageServerPart;
 import io.countersign.deploy.config.NodeConfig.Part;
 import io.countersign.deploy.config.NodeConfig.TlsFiles;
+import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.Versions;

@@ -1,31 +1,19 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.RecordFiles;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.LocalizedNames;
 import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /**
  * The ring's records after number 0, as files of a party: {@code records/000001.jws} and so on
@@ -129,8 +117,4 @@ public final class RecordFolder implements RecordTaker.Keeper {
   public void keep(Ring.Next next) throws IOException {
     files.keep(next.sequence(), next.text());
   }
-
-
-
-
 }

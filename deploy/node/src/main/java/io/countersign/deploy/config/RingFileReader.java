@@ -1,8 +1,8 @@
 package io.countersign.deploy.config;
 
-import io.countersign.deploy.config.internal.Hocon;
 import com.typesafe.config.Config;
 import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;

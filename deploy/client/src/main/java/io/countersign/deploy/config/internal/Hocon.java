@@ -1,6 +1,5 @@
 package io.countersign.deploy.config.internal;
 
-import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
@@ -8,6 +7,7 @@ import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Reads a file of settings, bounded in length and depth (I8). */

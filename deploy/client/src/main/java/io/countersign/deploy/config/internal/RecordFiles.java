@@ -1,21 +1,22 @@
 package io.countersign.deploy.config.internal;
 
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
-import java.nio.file.DirectoryStream;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.LocalizedNames;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
-import java.nio.file.StandardOpenOption;
-import io.countersign.protocol.internal.io.DurableFiles;
-import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Files;
-import java.util.Optional;
-import io.countersign.protocol.evidence.internal.LocalizedNames;
-import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import io.countersign.protocol.evidence.EvidenceException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Locale;
+import java.util.Optional;
+
 /**
  * A party's copy of the ring's configuration records: record 0, and {@code records/000001.jws} and
  * so on beside it. Each record is signed with the admin key and names its predecessor, so the
@@ -44,7 +45,8 @@ public final class RecordFiles {
   public Path file(long sequence) {
     return sequence == 0
         ? first
-        : LocalizedNames.resolve(directory, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
+        : LocalizedNames.resolve(
+            directory, "", String.format(Locale.ROOT, "%06d", sequence), ".jws");
   }
 
   /**
@@ -91,7 +93,8 @@ public final class RecordFiles {
     Optional<String> stored = text(sequence);
     if (stored.isPresent()) {
       if (!stored.get().equals(text)) {
-        throw new FileSystemException(file.toString(), null, "is another record of number " + sequence);
+        throw new FileSystemException(
+            file.toString(), null, "is another record of number " + sequence);
       }
       return;
     }
@@ -103,7 +106,8 @@ public final class RecordFiles {
         throw removed;
       }
     }
-    try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory, file.getFileName() + ".*new")) {
+    try (DirectoryStream<Path> leftovers =
+        Files.newDirectoryStream(directory, file.getFileName() + ".*new")) {
       for (Path leftover : leftovers) {
         Files.deleteIfExists(leftover);
       }
@@ -117,7 +121,9 @@ public final class RecordFiles {
    */
   public void write(Path file, String line) throws IOException {
     Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
-    Path temporary = Files.createTempFile(directory, file.getFileName() + ".", ".new", DurableFiles.PRIVATE_FILE);
+    Path temporary =
+        Files.createTempFile(
+            directory, file.getFileName() + ".", ".new", DurableFiles.PRIVATE_FILE);
     try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       DurableFiles.writeAndSync(channel, (line + "\n").getBytes(StandardCharsets.US_ASCII));
     }

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# The program in docs/java-client.md signs a file, with no Akka, database driver or server code on its class path.
+set -euo pipefail
+deploy=$(cd "$(dirname "$0")/../.." && pwd)
+
+fail() {
+  echo "   FAILED: $*" >&2
+  exit 1
+}
+
+# shellcheck disable=SC2016 # The backticks are Markdown's.
+sed -n '/^```java$/,/^```$/p' "$deploy/docs/java-client.md" | sed '/^```/d' >Sign.java
+path=$deploy/client/target/classes:$deploy/../protocol/target/classes
+for library in config bcprov bcpkix bcutil jackson-core jackson-databind jackson-annotations jackson-dataformat-cbor jna conscrypt slf4j-api jspecify; do
+  path=$path$(printf ':%s' "$deploy/target/lib/$library"-*.jar)
+done
+conf=$(find "$COUNTERSIGN_HOME/rings/local/clients" -name client.conf | sort | head -n 1)
+
+"$CS" key public main >main.pem
+echo small >small
+# Too large to travel with the request, so only its digest is sent.
+head -c 3000000 /dev/zero >large
+for file in small large; do
+  java -XX:TieredStopAtLevel=1 -cp "$path" Sign.java "$conf" "$file" 2>log || fail "$file: $(cat log)"
+  openssl dgst -sha256 -verify main.pem -signature "$file.sig" "$file" >/dev/null || fail "the signature of $file"
+done
+
+cp -a "$(dirname "$conf")" exposed
+chmod 644 exposed/keys/identity.pem
+if java -XX:TieredStopAtLevel=1 -cp "$path" Sign.java exposed/client.conf small 2>log; then fail "it used a key that others can read"; fi
+grep -q 'identity.pem is accessible by other users' log || fail "a readable key: $(cat log)"
