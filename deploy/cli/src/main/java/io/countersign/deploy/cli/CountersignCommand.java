@@ -1,11 +1,15 @@
 package io.countersign.deploy.cli;
 
+import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.admin.AdminCommands;
 import io.countersign.deploy.cli.internal.audit.AuditCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
 import io.countersign.deploy.cli.internal.demo.DemoCommand;
-import io.countersign.deploy.cli.internal.help.VersionProvider;
+import io.countersign.deploy.cli.internal.help.CompletionCommand;
+import io.countersign.deploy.cli.internal.help.HelpCommand;
+import io.countersign.deploy.cli.internal.help.HelpLayout;
+import io.countersign.deploy.cli.internal.help.ManPagesCommand;
 import io.countersign.deploy.cli.internal.inbox.ApproveCommand;
 import io.countersign.deploy.cli.internal.inbox.InboxCommand;
 import io.countersign.deploy.cli.internal.inbox.RefuseCommand;
@@ -29,8 +33,10 @@ import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.token.TokenCommands;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -38,38 +44,58 @@ import picocli.CommandLine.Command;
 @Command(
     name = "countersign",
     description = {
-      "Sign with an RSA key that exists nowhere: any t of n devices, each with its people's yes.",
-      "Begin with: countersign demo FILE"
+      "Sign with an RSA key that is split among n devices. Any t of them can sign, each"
+          + " only with its approvers' consent.",
+      "To try it, run: countersign demo FILE"
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class)
+    mixinStandardHelpOptions = true)
 public final class CountersignCommand implements Runnable {
-  private static final List<Class<?>> COMMANDS =
+  /** Top-level commands that the help lists under one heading. */
+  private record Group(String heading, List<Class<?>> commands) {}
+
+  private static final List<Group> GROUPS =
       List.of(
-          DemoCommand.class,
-          UpCommand.class,
-          StatusCommand.class,
-          DoctorCommand.class,
-          SignCommand.class,
-          DownloadCommand.class,
-          CancelCommand.class,
-          InboxCommand.class,
-          ApproveCommand.class,
-          RefuseCommand.class,
-          WithdrawCommand.class,
-          WatchCommand.class,
-          VerifyCommand.class,
-          CombineCommand.class,
-          DownCommand.class,
-          KeyCommands.class,
-          TokenCommands.class,
-          NodeCommands.class,
-          AdminCommands.class,
-          AuditCommands.class,
-          SatelliteCommands.class,
-          RingCommand.class,
-          CeremonyCommands.class,
-          JoinCommand.class);
+          new Group(
+              "Get started",
+              List.of(
+                  DemoCommand.class,
+                  UpCommand.class,
+                  StatusCommand.class,
+                  DoctorCommand.class,
+                  DownCommand.class)),
+          new Group(
+              "Sign and verify",
+              List.of(
+                  SignCommand.class,
+                  DownloadCommand.class,
+                  CancelCommand.class,
+                  WatchCommand.class,
+                  VerifyCommand.class,
+                  CombineCommand.class,
+                  KeyCommands.class)),
+          new Group(
+              "Approve",
+              List.of(
+                  InboxCommand.class,
+                  ApproveCommand.class,
+                  RefuseCommand.class,
+                  WithdrawCommand.class)),
+          new Group(
+              "Create a ring",
+              List.of(CeremonyCommands.class, JoinCommand.class, RingCommand.class)),
+          new Group(
+              "Operate a ring",
+              List.of(
+                  AdminCommands.class,
+                  NodeCommands.class,
+                  TokenCommands.class,
+                  SatelliteCommands.class,
+                  AuditCommands.class)));
+
+  /** Commands that describe the others, and therefore need all of them loaded. */
+  private static final Group HELP =
+      new Group(
+          "Get help", List.of(HelpCommand.class, CompletionCommand.class, ManPagesCommand.class));
 
   @SuppressWarnings("NullAway.Init") // Picocli sets it before anything runs.
   @CommandLine.Spec
@@ -99,12 +125,13 @@ public final class CountersignCommand implements Runnable {
   public static CommandLine commandLine(String... arguments) {
     FailureHandler failing = new FailureHandler();
     CommandLine line = new CommandLine(new CountersignCommand());
-    List<Class<?>> named =
-        arguments.length == 0 ? List.of() : COMMANDS.stream().filter(is(arguments[0])).toList();
-    (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
-    if (named.isEmpty()) {
-      CommandProviders.load().forEach(provider -> provider.commands().forEach(line::addSubcommand));
+    Map<String, List<String>> headings = new LinkedHashMap<>();
+    for (Group group : groupsFor(arguments.length == 0 ? "" : arguments[0])) {
+      group.commands().forEach(line::addSubcommand);
+      headings.put(
+          group.heading(), group.commands().stream().map(CountersignCommand::name).toList());
     }
+    HelpLayout.apply(line, headings);
     return line
         // A file may be called '@x'; what stands in it must not become options.
         .setExpandAtFiles(false)
@@ -118,8 +145,25 @@ public final class CountersignCommand implements Runnable {
         .setParameterExceptionHandler(failing);
   }
 
-  private static Predicate<Class<?>> is(String name) {
-    return command -> command.getAnnotation(Command.class).name().equals(name);
+  /** Returns only the built-in command that {@code word} names, or else all commands. */
+  private static List<Group> groupsFor(String word) {
+    for (Group group : GROUPS) {
+      for (Class<?> command : group.commands()) {
+        if (name(command).equals(word)) {
+          return List.of(new Group(group.heading(), List.of(command)));
+        }
+      }
+    }
+    List<Group> all = new ArrayList<>(GROUPS);
+    for (CommandProvider provider : CommandProviders.load()) {
+      all.add(new Group(provider.heading(), provider.commands()));
+    }
+    all.add(HELP);
+    return all;
+  }
+
+  private static String name(Class<?> command) {
+    return command.getAnnotation(Command.class).name();
   }
 
   @Override

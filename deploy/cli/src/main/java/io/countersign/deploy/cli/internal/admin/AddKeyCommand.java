@@ -36,10 +36,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add-key",
     description = {
-      "Give the ring further keys, or another swa key: its devices get shares by a ceremony while"
-          + " they run,",
-      "then the swa key signs the ring's next record, which has the keys.",
-      "Example: countersign admin add-key keys.conf; see deploy/docs/administration.md.",
+      "Add keys to a running ring, or replace its admin key.",
+      "The devices receive their shares in a ceremony while they run. The admin key (swa)"
+          + " then signs a configuration record that lists the new keys. See"
+          + " docs/administration.md.",
+      "Example: countersign admin add-key keys.conf",
       AdminCommands.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -49,16 +50,17 @@ final class AddKeyCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE",
-      description = {
-        "What the keys shall be: the ceremony takes place here, for devices of this machine.",
-        "Or the transcript of a ceremony between machines that is over."
-      })
+      description =
+          "A description of the keys, if the devices are on this machine, or the transcript"
+              + " of a finished ceremony between machines.")
   private Path file = Path.of("");
 
   @Option(
       names = "--output",
       paramLabel = "PLAN",
-      description = "Write the plan of a ceremony between machines, and what its people do.")
+      description =
+          "Write the plan for a ceremony between machines, and print the steps for its"
+              + " participants.")
   private Optional<Path> output = Optional.empty();
 
   @Override
@@ -131,8 +133,8 @@ final class AddKeyCommand implements Callable<Integer> {
     CeremonyResult.require(further.deal(plan));
     Path transcript = further.transcript(plan);
     Console.say(
-        "the devices have their shares; if this ends before the keys are in the ring's record, go on"
-            + " with "
+        "the devices have their shares; if this ends before the keys are in the ring's record, go"
+            + " on with "
             + Shell.line("countersign", "admin", "add-key", transcript.toString()));
     return FurtherKeys.ofTranscript(transcript);
   }

@@ -34,7 +34,11 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "admin",
-    description = "Change the ring while it runs: every change is signed by the swa key.",
+    description = {
+      "Change the configuration of a running ring.",
+      "Each change is a new configuration record that the admin key (swa) must sign, so"
+          + " it needs approval like any other signature."
+    },
     mixinStandardHelpOptions = true,
     subcommands = {
       AddKeyCommand.class,
@@ -44,23 +48,25 @@ import picocli.CommandLine.Parameters;
     })
 public final class AdminCommands {
   static final String EXITS =
-      "Exit codes: 0 done, 2 not reached, 3 refused, 4 waits for people, 5 cannot succeed, 6"
-          + " integrity.";
+      "Exit codes: 0 done; 2 coordinator unreachable; 3 refused; 4 waiting for approval;"
+          + " 5 cannot succeed at present; 6 integrity failure.";
 
   private final Clock clock = Clock.systemUTC();
 
   @Command(
       name = "revoke",
       description = {
-        "Revoke a node, requester, agent, heartbeat source or satellite, for good.",
-        "It is refused from the moment the record is in force, also in the middle of an attempt.",
+        "Revoke a party or an approver permanently.",
+        "NAME is a node, requester, approver, heartbeat source or satellite. It is refused"
+            + " as soon as the new configuration record applies, even during a signing attempt.",
         EXITS
       },
       mixinStandardHelpOptions = true)
   int revoke(
       @Mixin RingOptions options,
       @Mixin AdminOptions admin,
-      @Parameters(paramLabel = "NAME", description = "Whom.") String name)
+      @Parameters(paramLabel = "NAME", description = "The party or approver to revoke.")
+          String name)
       throws IOException, InterruptedException {
     return changed(options, admin, ring -> Changes.revoke(ring, name), name + " is revoked");
   }
@@ -68,7 +74,9 @@ public final class AdminCommands {
   @Command(
       name = "extend",
       description = {
-        "Extend cards, also after they have expired. 'admin renew --all' extends certificates too.",
+        "Extend the validity of approvers' cards.",
+        "This also works after they have expired. 'admin renew --all' extends TLS"
+            + " certificates too.",
         EXITS
       },
       mixinStandardHelpOptions = true)
@@ -80,9 +88,12 @@ public final class AdminCommands {
               paramLabel = "DURATION",
               defaultValue = "825d",
               converter = DurationConverter.Days.class,
-              description = "How long from now on (default: 825d; a bare number is days).")
+              description = "Validity from now (default: 825d; a bare number is days).")
           Duration validity,
-      @Parameters(paramLabel = "AGENT", arity = "0..*", description = "Whose (default: all).")
+      @Parameters(
+              paramLabel = "AGENT",
+              arity = "0..*",
+              description = "The approvers whose cards to extend (default: all).")
           @Nullable List<String> agents)
       throws IOException, InterruptedException {
     if (validity.toDays() < 1) {
@@ -103,10 +114,9 @@ public final class AdminCommands {
   @Command(
       name = "guard",
       description = {
-        "Change what devices need to hear in order to go on: from all, or from those that are"
-            + " named.",
-        "Each obeys at once, without a restart; the silence so far counts on.",
-        "It shows the change, and asks first at a terminal.",
+        "Change the heartbeat and satellite rules of devices.",
+        "The command shows the change and, at a terminal, asks for confirmation. Devices"
+            + " apply it without a restart. Time already spent without heartbeats still counts.",
         EXITS
       },
       mixinStandardHelpOptions = true)
@@ -115,7 +125,10 @@ public final class AdminCommands {
       @Mixin AdminOptions admin,
       @Mixin GuardOptions guard,
       @Mixin Confirmation confirmation,
-      @Parameters(paramLabel = "DEVICE", arity = "0..*", description = "Whose (default: all).")
+      @Parameters(
+              paramLabel = "DEVICE",
+              arity = "0..*",
+              description = "The devices to change (default: all).")
           @Nullable List<String> devices)
       throws IOException, InterruptedException {
     List<String> whose = devices == null ? List.of() : devices;
@@ -131,8 +144,9 @@ public final class AdminCommands {
   @Command(
       name = "delete-key",
       description = {
-        "Delete a key, for good: it signs nothing any more, and its devices destroy their shares.",
-        "What it signed can still be verified. At a terminal it asks first.",
+        "Delete a key and destroy its shares.",
+        "This cannot be undone. Existing signatures can still be verified. At a terminal,"
+            + " the command asks for confirmation.",
         EXITS
       },
       mixinStandardHelpOptions = true)
@@ -140,7 +154,10 @@ public final class AdminCommands {
       @Mixin RingOptions options,
       @Mixin AdminOptions admin,
       @Mixin Confirmation confirmation,
-      @Parameters(paramLabel = "KEY", description = "Which; never swa.") String name)
+      @Parameters(
+              paramLabel = "KEY",
+              description = "The key to delete. The admin key (swa) cannot be deleted.")
+          String name)
       throws IOException, InterruptedException {
     return changed(
         options,
@@ -166,8 +183,8 @@ public final class AdminCommands {
   @Command(
       name = "record",
       description = {
-        "Fetch what is new of the ring's record and show the one in force.",
-        "Exit codes: 0 done, 2 not reached, 6 integrity."
+        "Fetch and show the current configuration record.",
+        "Exit codes: 0 done; 2 coordinator unreachable; 6 integrity failure."
       },
       mixinStandardHelpOptions = true)
   int record(@Mixin RingOptions options) throws IOException, InterruptedException {
@@ -217,13 +234,17 @@ public final class AdminCommands {
   @Command(
       name = "take",
       description = {
-        "Take records of the ring from files, where the coordinator cannot be asked.",
-        "Exit codes: 0 done, 1 a file cannot be read, 6 one is not the next record."
+        "Import configuration records from files.",
+        "Use this when the coordinator cannot be reached.",
+        "Exit codes: 0 done; 1 a file cannot be read; 6 a file is not the next record."
       },
       mixinStandardHelpOptions = true)
   int take(
       @Mixin RingOptions options,
-      @Parameters(paramLabel = "FILE", arity = "1..*", description = "In the records' order.")
+      @Parameters(
+              paramLabel = "FILE",
+              arity = "1..*",
+              description = "The record files, oldest first.")
           List<Path> files)
       throws IOException {
     try (Session session = Session.open(options.existing())) {

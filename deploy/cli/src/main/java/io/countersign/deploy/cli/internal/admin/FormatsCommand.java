@@ -24,9 +24,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "formats",
     description = {
-      "Show which version of the ring's records each node reads. A change that needs a later"
-          + " version is refused until all nodes read it.",
-      "Exit codes: 0 done, 1 local error, 2 not reached."
+      "Show which record format version each node can read.",
+      "A change that needs a newer format of configuration record is refused until every"
+          + " node can read it.",
+      "Exit codes: 0 done; 1 local error; 2 coordinator unreachable."
     },
     mixinStandardHelpOptions = true)
 final class FormatsCommand implements Callable<Integer> {

@@ -30,10 +30,13 @@ public final class GuardOptions {
       names = "--sources",
       split = ",",
       paramLabel = "NAME",
-      description = "The heartbeat sources that count.")
+      description = "The heartbeat sources that a device listens to.")
   private @Nullable List<String> sources;
 
-  @Option(names = "--need", paramLabel = "K", description = "How many of them have to be heard.")
+  @Option(
+      names = "--need",
+      paramLabel = "K",
+      description = "Number of sources that a device must hear.")
   private @Nullable Integer need;
 
   @Option(
@@ -41,7 +44,8 @@ public final class GuardOptions {
       paramLabel = "DURATION",
       converter = DurationConverter.Millis.class,
       description =
-          "Silence after which a device signs nothing, such as 30s; a satellite's answer lasts as long (a bare number is milliseconds).")
+          "Time without heartbeats after which a device stops signing, such as 30s. A"
+              + " satellite's permission lasts equally long (a bare number is milliseconds).")
   private @Nullable Duration disarmAfter;
 
   @Option(
@@ -49,26 +53,29 @@ public final class GuardOptions {
       paramLabel = "DURATION|never",
       converter = DurationConverter.EraseAfter.class,
       description =
-          "Silence after which a running device destroys its shares for good, such as 3d (a bare number is milliseconds).")
+          "Time without heartbeats after which a running device permanently destroys its"
+              + " shares, such as 3d (a bare number is milliseconds).")
   private @Nullable Duration eraseAfter;
 
   @Option(
       names = "--satellites",
       split = ",",
       paramLabel = "NAME",
-      description = "The satellites that are asked; 'none' for nobody.")
+      description = "The satellites that a device asks for permission, or 'none'.")
   private @Nullable List<String> satellites;
 
   @Option(
       names = "--need-satellites",
       paramLabel = "K",
-      description = "How many of them must say that the device may go on.")
+      description = "Number of satellites whose permission a device needs.")
   private @Nullable Integer needSatellites;
 
   @Option(
       names = "--erase-when-off",
       paramLabel = "true|false",
-      description = "Whether it destroys its shares when as many say that it is switched off.")
+      description =
+          "If true, a device destroys its shares when that many satellites report it switched"
+              + " off.")
   private @Nullable Boolean eraseWhenOff;
 
   /**

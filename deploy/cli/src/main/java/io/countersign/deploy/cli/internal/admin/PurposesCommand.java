@@ -37,9 +37,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purposes",
     description = {
-      "Replace the purposes of a key. Its public key and shares stay.",
-      "The key's own approvers agree first, then those of the admin key.",
-      "Example: countersign admin purposes ca x509 crl; see deploy/docs/keys.md.",
+      "Change what a key may sign.",
+      "The public key and the shares stay the same. The key's own approvers must agree"
+          + " first, then those of the admin key. See docs/keys.md.",
+      "Example: countersign admin purposes ca x509 crl",
       AdminCommands.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -53,7 +54,10 @@ final class PurposesCommand implements Callable<Integer> {
   @Mixin private AdminOptions admin = new AdminOptions();
   @Mixin private Confirmation confirmation = new Confirmation();
 
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key; never swa.")
+  @Parameters(
+      index = "0",
+      paramLabel = "KEY",
+      description = "The key to change. The admin key (swa) cannot be changed.")
   private String name = "";
 
   @Parameters(
@@ -69,7 +73,8 @@ final class PurposesCommand implements Callable<Integer> {
       arity = "1",
       defaultValue = "true",
       description =
-          "With false, a document key signs only content that its devices inspect, at most 1 MiB (default: true).")
+          "With false, a document key signs only content that its devices inspect, at most 1 MiB"
+              + " (default: true).")
   private boolean digestOnly = true;
 
   @Override

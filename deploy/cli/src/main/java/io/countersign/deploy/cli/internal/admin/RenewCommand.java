@@ -31,9 +31,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "renew",
     description = {
-      "With --all: extend every card and TLS certificate of the ring, also after they have expired.",
-      "With NAME: give one party a new TLS key and certificate. Without --certificate the key is made"
-          + " here, in the folder of the local ring's node.",
+      "Renew TLS certificates and approvers' cards.",
+      "With --all, extend every card and TLS certificate of the ring, even after they"
+          + " have expired.",
+      "With NAME, give one party a new TLS key and certificate. Without --certificate,"
+          + " the key is generated in that node's directory on this machine.",
       "Nodes apply the change without a restart.",
       AdminCommands.EXITS
     },

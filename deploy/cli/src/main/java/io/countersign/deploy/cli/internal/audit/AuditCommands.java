@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code countersign audit}: for auditors. */
 @Command(
     name = "audit",
-    description = "Check what nodes wrote, independently of them.",
+    description = "Check audit logs and extract evidence offline.",
     mixinStandardHelpOptions = true,
     subcommands = {AuditVerifyCommand.class, AuditEvidenceCommand.class})
 public final class AuditCommands {}

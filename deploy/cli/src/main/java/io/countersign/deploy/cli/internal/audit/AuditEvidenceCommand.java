@@ -27,11 +27,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "evidence",
     description = {
-      "Write the evidence of an old signature: who asked, approved and signed. The coordinator",
-      "gives that of the last ones itself; older requests are in archives beside its journal.",
-      "Nothing is checked here: countersign verify FILE FILE.sig --evidence does.",
+      "Extract the evidence of an old signature from an archive.",
+      "Evidence shows who requested, approved and signed. The coordinator serves it for"
+          + " recent requests and moves older ones to archives beside its journal. To check the"
+          + " result, run 'countersign verify FILE FILE.sig --evidence EVIDENCE'.",
       "Example: countersign audit evidence 9c41e0b2 archive-20261223T123153126Z.journal",
-      "Exit codes: 0 written, 1 local error, or the archive has no such signature."
+      "Exit codes: 0 written; 1 local error, or the archive has no such signature."
     },
     mixinStandardHelpOptions = true)
 final class AuditEvidenceCommand implements Callable<Integer> {
@@ -57,7 +58,7 @@ final class AuditEvidenceCommand implements Callable<Integer> {
       description = "Where to write the evidence (default: REQUEST.evidence).")
   private String output = "";
 
-  @Option(names = "--force", description = "Replace a differing file.")
+  @Option(names = "--force", description = "Replace an existing file that has different content.")
   private boolean force;
 
   @Override

@@ -19,10 +19,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Check a node's log folder and name the first bad record. Changes nothing; the node may run.",
-      "Keys come from the ring's record: that of --ring, or --record with its --pin.",
+      "Verify a node's audit log and report the first bad entry.",
+      "The command changes nothing, so the node may be running. Public keys come from the"
+          + " configuration record of --ring, or from --record with --pin.",
       "Example: countersign audit verify ~/.countersign/rings/local/nodes/amber",
-      "Exit codes: 0 sound, 1 usage or local error, 6 not what the node wrote."
+      "Exit codes: 0 the log is intact; 1 usage or local error; 6 the log is not what the"
+          + " node wrote."
     },
     mixinStandardHelpOptions = true)
 final class AuditVerifyCommand implements Callable<Integer> {
@@ -33,21 +35,21 @@ final class AuditVerifyCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "FOLDER",
-      description = "The log's folder, or the node's folder that has 'log' in it.")
+      description = "The log directory, or the node directory that contains 'log'.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--node",
       paramLabel = "NAME",
-      description = "Whose log it must be (default: whose it says it is).")
+      description = "The node that the log must belong to (default: the node that the log names).")
   private String node = "";
 
   @Option(
       names = "--witness",
       paramLabel = "FOLDER",
       description =
-          "Log folder of another node that recorded this one's heads; may be given again. Without"
-              + " any, a log cut off or rolled back to an older state looks sound.")
+          "Log directory of another node that recorded this node's checkpoints. May be"
+              + " repeated. Without a witness, truncation and rollback cannot be detected.")
   private List<Path> witnesses = List.of();
 
   @Override

@@ -36,8 +36,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ceremony",
     description = {
-      "Make a ring from one reviewed file, with a transcript that anybody can check.",
-      "Begin with: countersign ceremony plan FILE"
+      "Create a ring from a reviewed plan, with a transcript.",
+      "Anyone can verify the transcript afterwards. See docs/ceremony.md.",
+      "Example: countersign ceremony plan ring.conf"
     },
     mixinStandardHelpOptions = true,
     subcommands = {
@@ -50,13 +51,13 @@ public final class CeremonyCommands {
   @Command(
       name = "plan",
       description = {
-        "Check the file and print the numbered script for the room. All that is wrong is named.",
-        "With --output also write the plan that all parties of one ceremony share."
+        "Check a ring description and print the ceremony's steps.",
+        "Every problem in the file is reported. With --output, the command also writes the"
+            + " plan that all parties of the ceremony share."
       },
       mixinStandardHelpOptions = true)
   int plan(
-      @Parameters(paramLabel = "FILE", description = "What the ring shall be, or a plan.")
-          Path file,
+      @Parameters(paramLabel = "FILE", description = "A ring description or a plan.") Path file,
       @Option(names = "--output", paramLabel = "PLAN", description = "Where to write the plan.")
           Optional<Path> output)
       throws IOException, InterruptedException {
@@ -72,8 +73,9 @@ public final class CeremonyCommands {
   @Command(
       name = "table",
       description = {
-        "Be the table of a ceremony between machines: pass messages on, keep the transcript.",
-        "It learns no secret and can change nothing; it can end the ceremony.",
+        "Run the relay (the table) of a ceremony between machines.",
+        "The relay forwards messages and keeps the transcript. It learns no secret and"
+            + " cannot alter a message, but it can abort the ceremony.",
         "Example: countersign ceremony table ring.plan --listen 0.0.0.0:7400"
       },
       mixinStandardHelpOptions = true)
@@ -84,7 +86,7 @@ public final class CeremonyCommands {
               names = "--listen",
               required = true,
               paramLabel = "HOST:PORT",
-              description = "Where parties call.")
+              description = "Address on which the relay accepts parties.")
           String listen)
       throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
@@ -111,7 +113,7 @@ public final class CeremonyCommands {
 
   @Command(
       name = "status",
-      description = "Say how far a ceremony has come, and for whom it waits.",
+      description = "Show a ceremony's progress and whom it is waiting for.",
       mixinStandardHelpOptions = true)
   int status(@Mixin RingOptions options) throws IOException {
     CeremonyFolder folder = begun(options);
@@ -128,11 +130,12 @@ public final class CeremonyCommands {
   @Command(
       name = "abort",
       description = {
-        "End a ceremony whose table is on this machine. Every party that hears it destroys what it"
-            + " made.",
-        "Where the table is elsewhere, clear up after parties that are installed; they stay. A device"
-            + " that was",
-        "to get further keys leaves their ceremony: without its word the ring does not get them."
+        "Abort a ceremony.",
+        "If the relay is on this machine, every party that receives the abort destroys what"
+            + " it generated.",
+        "If the relay is elsewhere, the command cleans up after parties that are already"
+            + " installed, and they stay installed. A device that was to receive additional keys"
+            + " leaves that ceremony, and without its confirmation the ring does not get the keys."
       },
       mixinStandardHelpOptions = true)
   int abort(
@@ -141,7 +144,7 @@ public final class CeremonyCommands {
               names = "--reason",
               paramLabel = "TEXT",
               defaultValue = "its person ended it",
-              description = "Told to all parties, and kept in the transcript.")
+              description = "The reason, which is sent to all parties and kept in the transcript.")
           String reason)
       throws IOException, InterruptedException {
     CeremonyFolder folder = begun(options);
@@ -167,11 +170,15 @@ public final class CeremonyCommands {
   @Command(
       name = "deal",
       hidden = true,
-      description = "Deal the keys of a ceremony for the seat that started this, then end.",
+      description = "Generate and split a ceremony's keys for the parent process.",
       mixinStandardHelpOptions = true)
   int deal(
       @Mixin RingOptions options,
-      @Option(names = "--seat", required = true, paramLabel = "NAME", description = "The lead.")
+      @Option(
+              names = "--seat",
+              required = true,
+              paramLabel = "NAME",
+              description = "The lead device.")
           String lead)
       throws IOException, InterruptedException {
     BufferedReader input =

@@ -23,24 +23,25 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rehearse",
     description = {
-      "Run the whole ceremony on this machine with throw-away keys, then let every set of devices",
-      "that can sign do so, with each key in each of its modes, and every card approve. Nothing is"
-          + " left.",
+      "Test a plan on this machine with throwaway keys.",
+      "After the ceremony, every signer set signs with each key in each of its modes, and"
+          + " every card approves. Nothing is kept.",
       "Example: countersign ceremony rehearse ring.conf",
-      "Exit codes: 0 all of them signed, 1 usage or local error, 6 something did not, and is named."
+      "Exit codes: 0 everything signed; 1 usage or local error; 6 something failed and is"
+          + " named."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyRehearseCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
-      description = "What the ring shall be, or a plan; see deploy/docs/ceremony.md.")
+      description = "A ring description or a plan; see docs/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(
       names = "--format",
       paramLabel = "text|json",
       defaultValue = "text",
-      description = "Form of the result on standard output (default: text).")
+      description = "Format of the result on standard output (default: text).")
   private RingOptions.Format format = RingOptions.Format.text;
 
   @Override

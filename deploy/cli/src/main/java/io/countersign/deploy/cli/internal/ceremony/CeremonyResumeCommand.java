@@ -20,10 +20,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "resume",
     description = {
-      "Go on with a ceremony whose parties are all on this machine and that was interrupted. (The"
-          + " command",
-      "that began it does the same; between machines each party runs its own again.)",
-      "Exit codes: 0 it came to its end, 1 there is none, 3 a person stopped it, 6 a party did wrong."
+      "Resume an interrupted ceremony on this machine.",
+      "All parties must be on this machine. Repeating the original command has the same"
+          + " effect. Between machines, each party repeats its own command.",
+      "Exit codes: 0 completed; 1 no ceremony is under way; 3 a person stopped it; 6 a"
+          + " party violated the protocol."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyResumeCommand implements Callable<Integer> {

@@ -24,37 +24,34 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "run",
     description = {
-      "Make a ring on this machine: the table, and each party's seat in processes of their own.",
-      "Interrupted at any moment, the same command goes on. Example:",
-      "countersign ceremony run ring.conf --home DIR --accept-roster && countersign up --home DIR"
-          + " --ring NAME",
-      "Exit codes: 0 the ring is there, 1 usage or local error, 3 a person stopped it, 6 a party"
-          + " did",
-      "wrong and is named."
+      "Run a whole ceremony on this machine.",
+      "The relay and the parties run in separate processes. After an interruption, run"
+          + " the same command to resume. Then start the ring with 'countersign up --home DIR"
+          + " --ring NAME'.",
+      "Example: countersign ceremony run ring.conf --home DIR --accept-roster",
+      "Exit codes: 0 the ring was created; 1 usage or local error; 3 a person stopped it;"
+          + " 6 a party violated the protocol and is named."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyRunCommand implements Callable<Integer> {
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
 
-  @Parameters(
-      paramLabel = "FILE",
-      description = "What the ring shall be; see deploy/docs/ceremony.md.")
+  @Parameters(paramLabel = "FILE", description = "The ring description; see docs/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(
       names = "--apart",
-      description = "A process for each seat, instead of one for the devices and one for the rest.")
+      description =
+          "Use one process per party, instead of one for the devices and one for the rest.")
   private boolean apart;
 
   @Option(
       names = "--made",
       paramLabel = "DIR",
-      description = {
-        "Keys that manufacturers made and certified, instead of new ones: DEVICE.pem and"
-            + " DEVICE.made.pem,",
-        "AGENT.p12 and AGENT.pin."
-      })
+      description =
+          "Use manufacturer-certified keys from DIR instead of new ones: DEVICE.pem,"
+              + " DEVICE.made.pem, AGENT.p12 and AGENT.pin.")
   private Optional<Path> made = Optional.empty();
 
   @Override

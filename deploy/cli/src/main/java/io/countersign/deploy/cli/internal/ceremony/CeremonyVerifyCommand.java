@@ -31,32 +31,31 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Check a ceremony's transcript with nothing but the file, and say what it proves.",
+      "Verify a ceremony's transcript and list what it proves.",
+      "The command needs nothing but the file.",
       "Example: countersign ceremony verify ceremonies/harbour-1a2b3c4d/transcript",
-      "Exit codes: 0 it is sound and the ceremony came to its end, 1 usage or local error, 5 it is"
-          + " sound",
-      "and the ceremony did not, 6 it was changed."
+      "Exit codes: 0 valid and complete; 1 usage or local error; 5 valid, but the"
+          + " ceremony did not complete; 6 the transcript was altered."
     },
     mixinStandardHelpOptions = true)
 final class CeremonyVerifyCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
 
-  @Parameters(paramLabel = "TRANSCRIPT", description = "The file that the table kept.")
+  @Parameters(paramLabel = "TRANSCRIPT", description = "The transcript that the relay wrote.")
   private Path file = Path.of("");
 
   @Option(
       names = "--plan",
       paramLabel = "PLAN",
-      description = {
-        "The plan that people compared, or the file that they reviewed: the transcript must be of",
-        "it. Whose keys these are only the record's hash tells, which all parties saw."
-      })
+      description =
+          "Require the transcript to match this plan or ring description. To confirm whose"
+              + " keys it holds, also compare the record hash that all parties saw.")
   private Optional<Path> plan = Optional.empty();
 
   @Option(
       names = "--certificates",
       paramLabel = "DIR",
-      description = "Write all certificates there, also the temporary ones.")
+      description = "Write all certificates to DIR, including the temporary ones.")
   private Path certificates = Path.of("");
 
   @Override

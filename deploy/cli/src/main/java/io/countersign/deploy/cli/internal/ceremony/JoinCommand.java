@@ -34,13 +34,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "join",
     description = {
-      "Take a party's seat in a ceremony: make its keys here, and stay until the ring is there.",
-      "Shows who takes part as a hash and as words, and asks. Interrupted, the same command goes"
-          + " on.",
+      "Take part in a ceremony from this machine.",
+      "The command generates the party's keys here, shows the roster's fingerprint for"
+          + " confirmation, and runs until the ring is created. After an interruption, run the"
+          + " same command to resume.",
       "Example: countersign join ring.plan --seat amber --table 192.0.2.7:7400",
-      "Exit codes: 0 the party is installed, 1 usage or local error, 3 a person stopped it, 6 a"
-          + " party",
-      "did wrong and is named."
+      "Exit codes: 0 the party is installed; 1 usage or local error; 3 a person stopped"
+          + " the ceremony; 6 a party violated the protocol and is named."
     },
     mixinStandardHelpOptions = true)
 public final class JoinCommand implements Callable<Integer> {
@@ -57,31 +57,30 @@ public final class JoinCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "NAME",
-      description = "Whose seat; several with commas between them share this process.")
+      description =
+          "The party to act as. Several parties, separated by commas, share this process.")
   private List<String> names = List.of();
 
   @Option(
       names = "--table",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "Where the table listens.")
+      description = "Address of the relay ('countersign ceremony table').")
   private String table = "";
 
   @Option(
       names = "--made",
       paramLabel = "DIR",
-      description = {
-        "Keys that manufacturers made and certified, instead of new ones: DEVICE.pem and"
-            + " DEVICE.made.pem,",
-        "AGENT.p12 and AGENT.pin."
-      })
+      description =
+          "Use manufacturer-certified keys from DIR instead of new ones: DEVICE.pem,"
+              + " DEVICE.made.pem, AGENT.p12 and AGENT.pin.")
   private Optional<Path> made = Optional.empty();
 
   @Option(
       names = "--until-input-ends",
       description =
-          "End when standard input ends, and read the person's answer from it without asking: for a"
-              + " program that starts this and may die.")
+          "Read the roster confirmation from standard input without a prompt, and exit when"
+              + " the input ends. For use by a parent process.")
   private boolean untilInputEnds;
 
   @Override

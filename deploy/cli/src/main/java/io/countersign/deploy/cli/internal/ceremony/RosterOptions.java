@@ -22,7 +22,7 @@ final class RosterOptions {
 
   @Option(
       names = "--accept-roster",
-      description = "Agree to whatever roster comes: where one person makes all keys himself.")
+      description = "Accept any roster. Use this only if one person generates all the keys.")
   private boolean accept;
 
   @Option(
@@ -30,18 +30,18 @@ final class RosterOptions {
       paramLabel = "HASH",
       defaultValue = "${env:COUNTERSIGN_ROSTER:-}",
       description =
-          "Agree to the roster of this hash alone (default: $COUNTERSIGN_ROSTER, or ask).")
+          "Accept only the roster with this hash (default: $COUNTERSIGN_ROSTER, or a prompt).")
   private String hash = "";
 
   @Option(
       names = "--roster-file",
       paramLabel = "FILE",
-      description = "The same, from the first line of a file.")
+      description = "Like --roster, with the hash on the first line of FILE.")
   private Path file = Path.of("");
 
   @Option(
       names = "--non-interactive",
-      description = "Never ask: without one of the above the ceremony is refused.")
+      description = "Never prompt. Decline the roster unless an option accepts it.")
   private boolean nonInteractive;
 
   /** Who answers. */

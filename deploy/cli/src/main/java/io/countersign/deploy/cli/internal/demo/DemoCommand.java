@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.ring.NewRingOptions;
 import io.countersign.deploy.cli.internal.ring.Readiness;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.Compilers;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.LocalPlan;
@@ -34,21 +35,24 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "demo",
     description = {
-      "Show everything at once: make a throw-away ring of separate processes, sign FILE in"
-          + " parallel",
-      "and serially, sign again with devices killed, and leave FILE.sig and FILE.public.pem.",
+      "Sign a file with a temporary ring, to see how it works.",
+      "The demo starts a ring of separate processes, signs FILE in parallel and serial"
+          + " mode, and signs again after killing devices. It leaves only FILE.sig and"
+          + " FILE.public.pem.",
       "Example: countersign demo README.md",
-      "Exit codes: 0 all of it worked, 1 local error, 2 a step failed."
+      "Exit codes: 0 every step worked; 1 local error; 2 a step failed."
     },
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
   private static final String RING = "demo";
   private static final Duration START = Duration.ofMinutes(3);
 
-  @Parameters(paramLabel = "FILE", description = "What to sign.")
+  @Parameters(paramLabel = "FILE", description = "The file to sign.")
   private String file = "";
 
   @Mixin private NewRingOptions shape = new NewRingOptions();
+
+  @Mixin private Stages.Options progress = new Stages.Options();
 
   @Option(names = "--force", description = "Replace FILE.sig and FILE.public.pem.")
   private boolean force;
@@ -62,34 +66,33 @@ public final class DemoCommand implements Callable<Integer> {
     Cleanup cleanup = new Cleanup(home);
     Thread atExit = new Thread(cleanup, "clean");
     Runtime.getRuntime().addShutdownHook(atExit);
-    try {
-      run(files, home, plan, cleanup);
+    try (Stages stages = progress.open()) {
+      run(files, home, plan, cleanup, stages);
     } finally {
       cleanup.run();
     }
     return ExitCode.DONE.code();
   }
 
-  private static void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup)
+  private static void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup, Stages stages)
       throws IOException, InterruptedException {
-    Console.say("== 1. a throw-away ring in " + home);
-    RingFolder ring = cleanup.made(() -> make(home, plan));
+    stages.begin("== 1. a throw-away ring in " + home);
+    RingFolder ring = cleanup.made(() -> make(home, plan, stages));
     Supervisor supervisor =
-        new Supervisor(
-            ring, new JavaCommand(true).with(Compilers.brief), line -> Console.say("   " + line));
+        new Supervisor(ring, new JavaCommand(true).with(Compilers.brief), stages::detail);
     try (Session session = Session.open(ring)) {
-      Console.say("== 2. " + ring.nodeNames().size() + " processes on loopback");
+      stages.begin("== 2. " + ring.nodeNames().size() + " processes on loopback");
       DemoProcesses.lines(session.ring()).forEach(line -> Console.say("   " + line));
       cleanup.supervise(supervisor);
       supervisor.start();
-      new Readiness(session.api(), line -> Console.say("   " + line)).await(List.of(), START);
-      new DemoSteps(session, ring, files).run();
+      new Readiness(session.api(), stages::detail).await(List.of(), START);
+      new DemoSteps(session, ring, files, stages).run();
     }
   }
 
-  private static RingFolder make(Path home, RingPlan plan)
+  private static RingFolder make(Path home, RingPlan plan, Stages stages)
       throws IOException, InterruptedException {
-    return new RingMaking(home, line -> Console.say("   " + line), Clock.systemUTC())
+    return new RingMaking(home, stages::detail, Clock.systemUTC())
         .make(plan, LocalPlan.Main.fresh(plan));
   }
 

@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.session.RequestProgress;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
 import io.countersign.deploy.client.SigningOutcome;
@@ -36,10 +37,12 @@ final class DemoSteps {
   private final Session session;
   private final RingFolder ring;
   private final DemoFiles files;
+  private final Stages stages;
   private final Ring.KeySet key;
   private final List<String> killed = new ArrayList<>();
 
-  DemoSteps(Session session, RingFolder ring, DemoFiles files) {
+  DemoSteps(Session session, RingFolder ring, DemoFiles files, Stages stages) {
+    this.stages = stages;
     this.session = session;
     this.ring = ring;
     this.files = files;
@@ -47,36 +50,37 @@ final class DemoSteps {
   }
 
   void run() throws IOException, InterruptedException {
-    Console.say("== 3. signing " + name() + " in parallel mode: all signers at the same time");
+    stages.begin("== 3. signing " + name() + " in parallel mode: all signers at the same time");
     Octets parallel = signed(sign("parallel", name(), WAIT));
-    Console.say("== 4. signing it in serial mode: one signer after another");
+    stages.begin("== 4. signing it in serial mode: one signer after another");
     Octets serial = signed(sign("serial", name(), WAIT));
     if (!parallel.equals(serial)) {
       throw new CommandFailure(ExitCode.INTEGRITY, "the two modes gave different signatures");
     }
     Console.say(
-        "   both modes gave the same " + parallel.length() + " octets: one key, one signature");
+        "   both modes gave the same " + parallel.length() + " bytes: one key, one signature");
     files.output(files.signature()).write(parallel);
     files
         .output(files.publicKey())
         .write(Octets.of(PublicKeyFile.pem(key).getBytes(StandardCharsets.US_ASCII)));
     loseDevices(parallel);
+    stages.finish();
     verify();
   }
 
   private void loseDevices(Octets expected) throws IOException, InterruptedException {
     int spare = key.n() - key.record().threshold();
     if (spare > 0) {
-      Console.say("== 5. killing " + spare + " devices (SIGKILL) as it is asked to sign once more");
+      stages.begin("== 5. killing " + spare + " devices (SIGKILL) and signing again");
       // Sooner than it could be signed; the coordinator has not noticed, and may plan with them.
       killUpTo(spare);
       Octets again = signed(sign("parallel", name() + " (again)", WAIT));
       if (!again.equals(expected)) {
         throw new CommandFailure(ExitCode.INTEGRITY, "the signature differs");
       }
-      Console.say("   signed all the same, without " + String.join(" and ", killed));
+      Console.say("   signed without " + String.join(" and ", killed));
     }
-    Console.say("== 6. killing one device more: too few are left");
+    stages.begin("== 6. killing one more device, which leaves too few");
     killUpTo(spare + 1);
     SigningOutcome outcome;
     int waits = 0;
@@ -89,12 +93,12 @@ final class DemoSteps {
           ExitCode.REMOTE,
           "with too few devices the answer must be exit 5, it is exit " + exit.code());
     }
-    Console.say("   refused as it must be (exit 5): " + outcome.view().missing());
+    Console.say("   cannot sign, as expected (exit 5): " + outcome.view().missing());
   }
 
   private SigningOutcome sign(String mode, String name, Duration wait)
       throws IOException, InterruptedException {
-    RequestProgress progress = new RequestProgress(line -> Console.say("   " + line));
+    RequestProgress progress = new RequestProgress(stages::detail);
     Signing signing = new Signing(session.api(), session.requests(), Clock.systemUTC(), progress);
     return signing.run(
         new Requests.Wish(files.document(), name, key, DemoFiles.ALGORITHM, mode), wait);
@@ -125,7 +129,7 @@ final class DemoSteps {
       throw new UncheckedIOException(e);
     }
     killed.add(device);
-    Console.say("   " + device + " is killed");
+    stages.detail("killed " + device);
   }
 
   private void verify() throws IOException, InterruptedException {
@@ -139,13 +143,13 @@ final class DemoSteps {
       DemoFiles.argument(files.signature()),
       DemoFiles.argument(files.file())
     };
-    Console.say("== 7. anybody verifies it:");
+    Console.say("== 7. verifying the signature with OpenSSL:");
     Console.print(Shell.line(command));
     Process openssl;
     try {
       openssl = new ProcessBuilder(command).inheritIO().start();
     } catch (IOException e) {
-      Console.say("   openssl is not there; countersign verify does the same");
+      Console.say("   openssl is not installed; use countersign verify instead");
       return;
     }
     if (openssl.waitFor() != 0) {

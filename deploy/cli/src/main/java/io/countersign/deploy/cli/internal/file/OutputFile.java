@@ -4,10 +4,10 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -286,11 +286,7 @@ public final class OutputFile {
     Path temporary = temporary();
     try {
       try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-        ByteBuffer left = ByteBuffer.wrap(result.toByteArray());
-        while (left.hasRemaining()) {
-          channel.write(left);
-        }
-        channel.force(true);
+        DurableFiles.writeAndSync(channel, result.toByteArray());
       }
       if (Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));

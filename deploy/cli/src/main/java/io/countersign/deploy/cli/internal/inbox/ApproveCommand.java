@@ -24,31 +24,32 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "approve",
     description = {
-      "Approve a request with your card, after its document was fetched and hashed here.",
+      "Approve a request with your card.",
+      "The document is fetched and hashed on this machine before your card signs the"
+          + " approval.",
       "Example: countersign approve REQUEST --card ada.p12 --pin-file ada.pin",
-      "Exit codes: 0 approved, 1 local error, 2 not reached or no such request, 3 it cannot be",
-      "approved (any more) or your card does not count, 6 what was shown is not what was asked."
+      "Exit codes: 0 approved; 1 local error; 2 coordinator unreachable or no such"
+          + " request; 3 the request cannot be approved, or your card is not accepted; 6 the"
+          + " data shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class ApproveCommand implements Callable<Integer> {
   @Mixin private Approver.Options options = new Approver.Options();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
 
   @Option(
       names = "--document",
       paramLabel = "FILE",
-      description = {
-        "Your own copy, which is hashed instead of the coordinator's. Needed where the document"
-            + " was",
-        "too long to be enclosed, or only its digest was sent."
-      })
+      description =
+          "Hash your own copy of the document instead of the coordinator's. Required if the"
+              + " document was too large to enclose, or only its digest was sent.")
   private String document = "";
 
   @Option(
       names = "--yes",
-      description = "Do not ask after the sheet was shown (only a terminal is asked).")
+      description = "Do not ask for confirmation. Without a terminal, the command never asks.")
   private boolean yes;
 
   @Override

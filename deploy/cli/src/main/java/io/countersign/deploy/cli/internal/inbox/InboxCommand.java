@@ -21,10 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "inbox",
     description = {
-      "Show what waits for your decision, or one request, and fetch its document to read it.",
+      "List the requests that await your decision.",
+      "With REQUEST, show that request. With --output, also fetch its document so that"
+          + " you can read it.",
       "Example: countersign inbox REQUEST --output charter.txt --card ada.p12",
-      "Exit codes: 0 shown, 1 local error, 2 not reached or no such request, 3 your card does not",
-      "count, 6 what the coordinator shows is not what was asked."
+      "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable or no such request;"
+          + " 3 your card is not accepted; 6 the data shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class InboxCommand implements Callable<Integer> {
@@ -36,13 +38,15 @@ public final class InboxCommand implements Callable<Integer> {
       description = "Id of one request, or a unique prefix (default: list them).")
   private String request = "";
 
-  @Option(names = "--all", description = "List also what you decided and what has ended.")
+  @Option(
+      names = "--all",
+      description = "Also list requests that you have decided or that have ended.")
   private boolean all;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "Write the document of REQUEST to this new file, once its hash is right.")
+      description = "Write the document of REQUEST to this new file, after checking its hash.")
   private String output = "";
 
   @Override

@@ -11,23 +11,25 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "refuse",
     description = {
-      "Refuse a request with your card, for good. The reason is kept and shown to its requester.",
+      "Refuse a request with your card.",
+      "A refusal is final. The reason is stored and shown to the requester.",
       "Example: countersign refuse REQUEST --reason 'wrong draft' --card ada.p12",
-      "Exit codes: 0 refused, 1 local error, 2 not reached or no such request, 3 too late, or your",
-      "card does not count, 6 what was shown is not what was asked."
+      "Exit codes: 0 refused; 1 local error; 2 coordinator unreachable or no such"
+          + " request; 3 too late, or your card is not accepted; 6 the data shown does not match"
+          + " the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class RefuseCommand implements Callable<Integer> {
   @Mixin private Approver.Options options = new Approver.Options();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
 
   @Option(
       names = "--reason",
       required = true,
       paramLabel = "TEXT",
-      description = "Why, in at most 256 characters.")
+      description = "The reason, at most 256 characters.")
   private String reason = "";
 
   @Override

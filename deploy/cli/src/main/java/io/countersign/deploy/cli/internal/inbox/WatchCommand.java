@@ -26,13 +26,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description = {
-      "Follow a request, or all open ones of your own, until they end. With your card these are"
-          + " the",
-      "requests that your device could sign, without it those that this terminal asked for.",
+      "Follow requests until they end.",
+      "Without REQUEST, the command follows all your open requests: with a card, those"
+          + " that your device could sign; without one, those of this requester.",
       "Example: countersign watch REQUEST --wait 1h",
-      "Exit codes: 0 all signed, 1 local error, 2 not reached or no such request, 3 one was refused"
-          + " or",
-      "has expired, 4 the wait is over and one is still open."
+      "Exit codes: 0 all signed; 1 local error; 2 coordinator unreachable or no such"
+          + " request; 3 one was refused or expired; 4 one is still open after --wait."
     },
     mixinStandardHelpOptions = true)
 public final class WatchCommand implements Callable<Integer> {
@@ -56,7 +55,7 @@ public final class WatchCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "0",
       converter = DurationConverter.Seconds.class,
-      description = "How long at most (default: 0, until they end; a bare number is seconds).")
+      description = "Time limit (default: 0, no limit; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
 
   private final Clock clock = Clock.systemUTC();

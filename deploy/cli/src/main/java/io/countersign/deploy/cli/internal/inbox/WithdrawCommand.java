@@ -11,20 +11,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "withdraw",
     description = {
-      "Take your approval back, as long as no device was asked to sign. You may approve once more.",
+      "Withdraw your approval of a request.",
+      "This is possible until a device is asked to sign. You may approve once more"
+          + " afterwards.",
       "Example: countersign withdraw REQUEST --card ada.p12",
-      "Exit codes: 0 taken back, 1 local error, 2 not reached or no such request, 3 too late,"
-          + " nothing",
-      "to take back, or your card does not count, 6 what was shown is not what was asked."
+      "Exit codes: 0 withdrawn; 1 local error; 2 coordinator unreachable or no such"
+          + " request; 3 too late, nothing to withdraw, or your card is not accepted; 6 the data"
+          + " shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class WithdrawCommand implements Callable<Integer> {
   @Mixin private Approver.Options options = new Approver.Options();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
 
-  @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for those who ask later.")
+  @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit trail.")
   private String reason = "";
 
   @Override

@@ -33,10 +33,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "accept-rollback",
     description = {
-      "Let a node run again that halted because its folder is an older copy.",
-      "The lost log entries stay lost. The decision is recorded in the node's log.",
-      "Example: countersign node accept-rollback amber --reason 'disk failed, backup of 3 May'",
-      "Exit codes: 0 accepted or nothing to accept, 1 usage or local error, 6 damaged log."
+      "Let a node run again after a restore from an old backup.",
+      "A node halts when it finds that its directory is an older copy. The lost log"
+          + " entries stay lost, and the decision is written to the node's audit log.",
+      "Example: countersign node accept-rollback amber --reason 'disk failed, backup of 3"
+          + " May'",
+      "Exit codes: 0 accepted or nothing to accept; 1 usage or local error; 6 damaged" + " log."
     },
     mixinStandardHelpOptions = true)
 final class AcceptRollbackCommand implements Callable<Integer> {
@@ -59,7 +61,7 @@ final class AcceptRollbackCommand implements Callable<Integer> {
       names = "--reason",
       required = true,
       paramLabel = "TEXT",
-      description = "Why the newest folder cannot be put back; auditors will read it.")
+      description = "Why the latest directory cannot be restored. Auditors will read this.")
   private String reason = "";
 
   @Override

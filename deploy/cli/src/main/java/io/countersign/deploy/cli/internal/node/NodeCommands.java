@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign node}: one node, for operators. */
 @Command(
     name = "node",
-    description = "Run, kill and start single nodes.",
+    description = "Run, stop and repair a single node.",
     subcommands = AcceptRollbackCommand.class,
     mixinStandardHelpOptions = true)
 public final class NodeCommands {
@@ -36,9 +36,10 @@ public final class NodeCommands {
       name = "run",
       description = {
         "Run one node in the foreground.",
-        "Exit codes: 0 stopped, 64 configuration, 65 damaged share, card or log, or a rolled-back",
-        "folder, 69 address taken, 70 fault, 74 log not writable, 75 left the cluster (restart it),",
-        "76 deposed coordinator (restart it), 77 permissions, 78 erased, 79 revoked."
+        "Exit codes: 0 stopped; 64 bad configuration; 65 damaged share, card or log, or a"
+            + " rolled-back directory; 69 address in use; 70 internal error; 74 log not writable;"
+            + " 75 left the cluster (restart it); 76 coordinator lost leadership (restart it); 77"
+            + " file permissions; 78 erased; 79 revoked."
       },
       mixinStandardHelpOptions = true)
   int run(
@@ -52,14 +53,18 @@ public final class NodeCommands {
               names = "--parent",
               paramLabel = "PID",
               defaultValue = "0",
-              description = "End when this process has ended, however it did.")
+              description = "Exit when the process with this id ends, for any reason.")
           long parent) {
     return NodeRunner.run(conf, parent);
   }
 
   @Command(
       name = "kill",
-      description = "SIGKILL a node of the local ring and hold it down, as a crash for good would.",
+      description = {
+        "Kill a node of the local ring and keep it down.",
+        "The node gets SIGKILL, which simulates a crash. 'countersign node start' brings it"
+            + " back."
+      },
       mixinStandardHelpOptions = true)
   int kill(
       @Mixin RingOptions options,
@@ -74,7 +79,10 @@ public final class NodeCommands {
 
   @Command(
       name = "start",
-      description = "Let the supervisor start a node that was held down or given up.",
+      description = {
+        "Start a node that was killed or that kept failing.",
+        "The local ring's supervisor starts the node."
+      },
       mixinStandardHelpOptions = true)
   int start(
       @Mixin RingOptions options,
@@ -89,8 +97,9 @@ public final class NodeCommands {
   @Command(
       name = "software",
       description = {
-        "Print the SHA-256 of this installation, as devices and heartbeat sources compare it.",
-        "Before devices are updated, name the new one in heartbeat.software of their sources."
+        "Print the SHA-256 hash of this installation.",
+        "Devices and heartbeat sources compare this hash. Before you upgrade devices, add"
+            + " the new hash to heartbeat.software on their sources."
       },
       mixinStandardHelpOptions = true)
   int software() throws IOException {
@@ -101,8 +110,9 @@ public final class NodeCommands {
   @Command(
       name = "new-certificate",
       description = {
-        "Make a node's next TLS key beside the one in use and print its certificate as PEM.",
-        "It is used once 'countersign admin renew NAME --certificate FILE' put it into the record."
+        "Generate a node's next TLS key and print its certificate.",
+        "The current key stays in use until 'countersign admin renew NAME --certificate"
+            + " FILE' adds the PEM certificate to the configuration record."
       },
       mixinStandardHelpOptions = true)
   int newCertificate(
@@ -117,7 +127,7 @@ public final class NodeCommands {
               paramLabel = "DURATION",
               defaultValue = "825d",
               converter = DurationConverter.Days.class,
-              description = "How long it lasts (default: 825d; a bare number is days).")
+              description = "Validity of the certificate (default: 825d; a bare number is days).")
           Duration validity)
       throws IOException {
     NodeConfig config = NodeConfigReader.read(conf);

@@ -22,20 +22,20 @@ public final class CardOptions {
       names = "--card",
       paramLabel = "FILE",
       defaultValue = "${env:COUNTERSIGN_CARD}",
-      description = "Your card, PKCS#12 (or $COUNTERSIGN_CARD).")
+      description = "Your card, a PKCS#12 file (default: $COUNTERSIGN_CARD).")
   private Path card = Path.of("");
 
   @Option(
       names = "--pin-file",
       paramLabel = "FILE",
       defaultValue = "${env:COUNTERSIGN_PIN_FILE}",
-      description = "File of its PIN (or $COUNTERSIGN_PIN_FILE; without either you are asked).")
+      description = "File that holds the card's PIN (default: $COUNTERSIGN_PIN_FILE, or a prompt).")
   private Path pinFile = Path.of("");
 
   @Option(
       names = "--agent",
       paramLabel = "NAME",
-      description = "Name of the agent (default: that of the card's file without .p12).")
+      description = "Your approver name (default: the card's file name without .p12).")
   private String agent = "";
 
   public boolean isGiven() {

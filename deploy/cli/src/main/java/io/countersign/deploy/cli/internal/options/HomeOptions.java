@@ -8,14 +8,15 @@ public final class HomeOptions {
   @Option(
       names = "--home",
       paramLabel = "DIR",
-      description = "Where rings are kept (default: $COUNTERSIGN_HOME, or ~/.countersign).")
+      description =
+          "Directory that holds the rings (default: $COUNTERSIGN_HOME, or ~/.countersign).")
   private Path home = Path.of("");
 
   @Option(
       names = "--format",
       paramLabel = "text|json",
       defaultValue = "text",
-      description = "Form of the result on standard output (default: text).")
+      description = "Format of the result on standard output (default: text).")
   private RingOptions.Format format = RingOptions.Format.text;
 
   public Path home() {

@@ -22,13 +22,13 @@ public final class RecordOptions {
   @Option(
       names = "--record",
       paramLabel = "FILE",
-      description = "The ring's record (default: that of the local ring, see --ring).")
+      description = "The ring's first configuration record (default: that of --ring).")
   private Path record = Path.of("");
 
   @Option(
       names = "--pin",
       paramLabel = "HEX",
-      description = "SHA-256 of the record's payload, 64 digits; goes with --record.")
+      description = "SHA-256 of the record's payload, 64 hex digits. Required with --record.")
   private String pin = "";
 
   /**

@@ -14,7 +14,8 @@ public final class RingOptions {
   @Option(
       names = "--home",
       paramLabel = "DIR",
-      description = "Where rings are kept (default: $COUNTERSIGN_HOME, or ~/.countersign).")
+      description =
+          "Directory that holds the rings (default: $COUNTERSIGN_HOME, or ~/.countersign).")
   private Path home = Path.of("");
 
   @Option(
@@ -28,10 +29,12 @@ public final class RingOptions {
       names = "--format",
       paramLabel = "text|json",
       defaultValue = "text",
-      description = "Form of the result on standard output (default: text).")
+      description = "Format of the result on standard output (default: text).")
   private Format format = Format.text;
 
-  @Option(names = "--non-interactive", description = "Never ask anything: refuse instead.")
+  @Option(
+      names = "--non-interactive",
+      description = "Never prompt. Fail if required input is missing.")
   private boolean nonInteractive;
 
   /** Forms of a result. */

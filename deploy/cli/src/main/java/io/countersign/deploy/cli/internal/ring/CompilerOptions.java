@@ -9,7 +9,8 @@ final class CompilerOptions {
       names = "--compilers",
       paramLabel = "HOW",
       description =
-          "Java's compilers in the nodes: quick (default); brief starts soonest; both starts later and costs least after some ten thousand signatures.")
+          "JIT compilers of the nodes: quick (default), brief (fastest start) or both"
+              + " (slowest start, cheapest after some ten thousand signatures).")
   private Compilers compilers = Compilers.quick;
 
   Compilers compilers() {

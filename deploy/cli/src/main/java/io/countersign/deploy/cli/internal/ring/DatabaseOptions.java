@@ -21,20 +21,19 @@ final class DatabaseOptions {
       names = "--coordinators",
       paramLabel = "N",
       defaultValue = "1",
-      description = {
-        "Coordinators: 1, with a journal of its own, or 3 to 9, of which any minority may be lost;",
-        "those share a PostgreSQL database (default: 1)."
-      })
+      description =
+          "Number of coordinators (default: 1, with an embedded journal). 3 to 9 share a"
+              + " PostgreSQL database and survive the loss of any minority.")
   private int coordinators;
 
-  @Option(names = URL, paramLabel = "URL", description = "The database, for JDBC.")
+  @Option(names = URL, paramLabel = "URL", description = "JDBC URL of the database.")
   private @Nullable String url;
 
   @Option(
       names = "--database-user",
       paramLabel = "NAME",
       defaultValue = "countersign",
-      description = "Who uses it (default: countersign).")
+      description = "Database user (default: countersign).")
   private String user = "countersign";
 
   @Option(

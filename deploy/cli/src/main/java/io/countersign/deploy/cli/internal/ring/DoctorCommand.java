@@ -18,17 +18,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Look at a ring's nodes on this machine, running or not, and at what the ring answers; say"
-          + " what",
-      "is wrong and what to do. Changes nothing.",
-      "Exit codes: 0 all is good, 1 something on this machine is wrong, 2 only what answers from",
-      "elsewhere is."
+      "Diagnose a ring and suggest fixes.",
+      "The command checks the nodes on this machine, running or not, and the ring's"
+          + " answers. It changes nothing.",
+      "Exit codes: 0 no problems; 1 a problem on this machine; 2 problems only on other"
+          + " machines."
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
 
-  @Option(names = "--all", description = "Show also what is good.")
+  @Option(names = "--all", description = "Also show the checks that passed.")
   private boolean all;
 
   @Override

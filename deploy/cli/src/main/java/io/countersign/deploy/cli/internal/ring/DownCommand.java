@@ -21,7 +21,10 @@ import picocli.CommandLine.Mixin;
 /** {@code countersign down}. */
 @Command(
     name = "down",
-    description = "Stop every process of the local ring. Its folder stays.",
+    description = {
+      "Stop the local ring.",
+      "Every process of the ring is stopped. Its directory is kept."
+    },
     mixinStandardHelpOptions = true)
 public final class DownCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();

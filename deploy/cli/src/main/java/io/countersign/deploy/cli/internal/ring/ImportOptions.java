@@ -22,19 +22,16 @@ final class ImportOptions {
   @Option(
       names = KEY,
       paramLabel = "FILE",
-      description = {
-        "RSA private key that the ring's key main shall be, so that its public key stays: PKCS#8"
-            + " or",
-        "PKCS#1 (PEM or DER) or PKCS#12, 2048, 3072 or 4096 bits, e = 65537. The file is left as it is:"
-            + " whoever",
-        "has a copy of it signs without the ring."
-      })
+      description =
+          "Use this RSA private key as the key 'main', keeping its public key. Accepts PKCS#8"
+              + " or PKCS#1 (PEM or DER) and PKCS#12, with 2048, 3072 or 4096 bits and e = 65537."
+              + " The file is not deleted, and anyone with a copy can sign without the ring.")
   private @Nullable Path key;
 
   @Option(
       names = PASSPHRASE,
       paramLabel = "FILE",
-      description = "File whose first line opens an encrypted key.")
+      description = "File whose first line is the imported key's passphrase.")
   private @Nullable Path passphrase;
 
   private final List<MemoryFile> copies = new ArrayList<>();

@@ -21,7 +21,7 @@ public final class NewRingOptions {
       names = "--bits",
       paramLabel = "2048|3072|4096",
       defaultValue = "3072",
-      description = "Bits of the keys' modulus (default: 3072).")
+      description = "RSA key size in bits (default: 3072).")
   private int bits;
 
   @Option(
@@ -35,27 +35,26 @@ public final class NewRingOptions {
       names = "--devices",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Devices, at most 16 (default: 5).")
+      description = "Number of devices, at most 16 (default: 5).")
   private int devices;
 
   @Option(
       names = "--heartbeat-sources",
       paramLabel = "M",
       defaultValue = "3",
-      description = {
-        "Heartbeat sources, at most 9, of which every device must hear a majority (default: 3).",
-        "0 makes devices without a guard: their shares are open whatever they hear."
-      })
+      description =
+          "Number of heartbeat sources, at most 9 (default: 3). A device signs only while it"
+              + " hears a majority. With 0, devices have no guard and their shares are always"
+              + " usable.")
   private int sources;
 
   @Option(
       names = "--satellites",
       paramLabel = "M",
       defaultValue = "0",
-      description = {
-        "Satellites, at most 9, of which a majority must say that a device may go on; they come",
-        "beside heartbeat sources (default: 0)."
-      })
+      description =
+          "Number of satellites, at most 9 (default: 0). A device needs the permission of a"
+              + " majority, in addition to heartbeats.")
   private int satellites;
 
   @Option(
@@ -64,7 +63,8 @@ public final class NewRingOptions {
       defaultValue = "30s",
       converter = DurationConverter.Millis.class,
       description =
-          "Silence after which a device signs nothing (default: 30s; a bare number is milliseconds).")
+          "Time without heartbeats after which a device stops signing (default: 30s; a bare"
+              + " number is milliseconds).")
   private Duration disarmAfter = Duration.ZERO;
 
   @Option(
@@ -73,17 +73,17 @@ public final class NewRingOptions {
       defaultValue = "never",
       converter = DurationConverter.EraseAfter.class,
       description =
-          "Silence after which a running device destroys its shares for good, such as 3d (default: never; a bare number is milliseconds).")
+          "Time without heartbeats after which a running device permanently destroys its"
+              + " shares, such as 3d (default: never; a bare number is milliseconds).")
   private Duration eraseAfter = HeartbeatPolicy.NEVER;
 
   @Option(
       names = "--split",
       paramLabel = "on|off",
       defaultValue = OFF,
-      description = {
-        "on: each device's message server is a process of its own, and the device listens to",
-        "nobody else (default: off, one process)."
-      })
+      description =
+          "With 'on', each device's message server is a separate process, and the device"
+              + " accepts no other peer (default: off).")
   private String split = OFF;
 
   @Mixin private DatabaseOptions database = new DatabaseOptions();

@@ -12,14 +12,14 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign ring}: for operators. */
 @Command(
     name = "ring",
-    description = "Make and supervise a local ring.",
+    description = "Create or supervise a local ring as separate steps.",
     mixinStandardHelpOptions = true,
     subcommands = {RingCreateCommand.class, RingSuperviseCommand.class})
 public final class RingCommand {
   @Command(
       name = "look",
       hidden = true,
-      description = "Look at a key that a ring shall import, for the process that asks; then end.",
+      description = "Inspect a key to be imported, for the parent process.",
       mixinStandardHelpOptions = true)
   int look(
       @Parameters(paramLabel = "FILE", description = "The key.") String key,

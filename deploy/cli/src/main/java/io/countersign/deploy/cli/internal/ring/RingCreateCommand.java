@@ -4,6 +4,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import java.io.IOException;
@@ -17,8 +18,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     description = {
-      "Make a local ring by a ceremony in which all parties are on this machine; its transcript is",
-      "kept in ceremonies. Interrupted, it leaves nothing."
+      "Create a local ring without starting it.",
+      "The keys come from a ceremony with all parties on this machine, whose transcript"
+          + " is kept under 'ceremonies'. An interrupted run leaves no ring."
     },
     mixinStandardHelpOptions = true)
 final class RingCreateCommand implements Callable<Integer> {
@@ -28,14 +30,14 @@ final class RingCreateCommand implements Callable<Integer> {
 
   @Option(
       names = "--if-missing",
-      description =
-          "Do nothing if the ring exists already, also when another process makes it now.")
+      description = "Do nothing if the ring exists or another process is creating it.")
   private boolean ifMissing;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    RingCreation creation = new RingCreation(options, shape, existing);
+    RingCreation creation =
+        new RingCreation(options, shape, existing, new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {
       return report(ring, "is there already");
     }

@@ -2,7 +2,8 @@ package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.deploy.ceremony.RingMaking;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Stages;
+import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import java.io.IOException;
@@ -14,8 +15,10 @@ final class RingCreation {
   private final RingOptions options;
   private final NewRingOptions shape;
   private final ImportOptions existing;
+  private final Stages stages;
 
-  RingCreation(RingOptions options, NewRingOptions shape, ImportOptions existing) {
+  RingCreation(RingOptions options, NewRingOptions shape, ImportOptions existing, Stages stages) {
+    this.stages = stages;
     this.options = options;
     this.shape = shape;
     this.existing = existing;
@@ -29,9 +32,10 @@ final class RingCreation {
   void run() throws IOException, InterruptedException {
     RingPlan plan = shape.plan(options.ring());
     try {
+      LocalPlan.Main main = existing.main(plan);
+      stages.begin("creating ring " + options.ring() + " and generating its keys");
       RingFolder made =
-          new RingMaking(options.home(), Console::say, Clock.systemUTC())
-              .make(plan, existing.main(plan));
+          new RingMaking(options.home(), stages::detail, Clock.systemUTC()).make(plan, main);
       shape.database().giveTo(made);
     } finally {
       existing.forget();

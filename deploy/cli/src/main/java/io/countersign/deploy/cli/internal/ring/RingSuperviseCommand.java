@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
  */
 @Command(
     name = "supervise",
-    description = "Keep the nodes of a local ring running, in the foreground, until this is ended.",
+    description = "Run a local ring in the foreground and restart failed nodes.",
     mixinStandardHelpOptions = true)
 final class RingSuperviseCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();

@@ -21,8 +21,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "status",
     description = {
-      "Show devices, agents, keys and requests by name.",
-      "Exit codes: 0 shown, 1 local error, 2 the coordinator is not reached."
+      "Show the ring's devices, approvers, keys and requests.",
+      "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable."
     },
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {

@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
@@ -27,13 +28,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "up",
     description = {
-      "Make the local ring if there is none, and start all of it in the background. Its devices",
-      "sign only while they hear two of its three heartbeat sources.",
-      "Doing it again is harmless. Example: countersign up && countersign sign FILE",
-      "A node that ends with a code that a restart does not mend is given up and named; after",
-      "'countersign node start NAME', or down and up, it is tried again.",
-      "Exit codes: 0 all is up, 1 local error, 2 a node was given up, or not all came up in time",
-      "(the others go on starting)."
+      "Start the local ring, creating it if necessary.",
+      "The nodes run in the background, and repeating the command is safe. By default,"
+          + " devices sign only while they hear two of three heartbeat sources.",
+      "A node that fails in a way that a restart cannot fix is reported and left down."
+          + " Retry it with 'countersign node start NAME', or with down and up.",
+      "Example: countersign up && countersign sign FILE",
+      "Exit codes: 0 all nodes are up; 1 local error; 2 a node failed or was not up in"
+          + " time (the others keep starting)."
     },
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
@@ -60,24 +62,33 @@ public final class UpCommand implements Callable<Integer> {
 
   @Mixin private CompilerOptions compiling = new CompilerOptions();
 
+  @Mixin private Stages.Options progress = new Stages.Options();
+
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
       defaultValue = "3m",
       converter = DurationConverter.Seconds.class,
-      description = "How long to wait until all is up (default: 3m; a bare number is seconds).")
+      description = "How long to wait for all nodes (default: 3m; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
+    try (Stages stages = progress.open()) {
+      run(stages);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private void run(Stages stages) throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    if (!new RingCreation(options, shape, existing).runIfMissing()) {
+    if (!new RingCreation(options, shape, existing, stages).runIfMissing()) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
     }
     LocalRing local = new LocalRing(ring);
     boolean started = start(local);
-    Console.say(
+    stages.begin(
         started
             ? "starting " + ring.nodeNames().size() + " nodes of ring " + options.ring()
             : "ring " + options.ring() + " is running already");
@@ -88,13 +99,14 @@ public final class UpCommand implements Callable<Integer> {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
-      Readiness readiness = new Readiness(session.api(), Console::say);
+      Readiness readiness = new Readiness(session.api(), stages::detail);
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
+      stages.finish();
+      Console.say("ring " + options.ring() + " is up");
       if (options.json()) {
         Console.json(status);
       }
     }
-    return ExitCode.DONE.code();
   }
 
   /** Says which options do nothing: what a ring is was settled when it was made. */

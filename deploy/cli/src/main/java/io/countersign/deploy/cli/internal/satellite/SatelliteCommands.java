@@ -30,7 +30,11 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign satellite}: operators stop a stolen device from afar (M28). */
 @Command(
     name = "satellite",
-    description = "Switch devices off and on at satellites, under an operator's card.",
+    description = {
+      "Switch devices off and on remotely.",
+      "Orders are signed with an operator's card and sent to the ring's satellites. See"
+          + " docs/satellites.md."
+    },
     mixinStandardHelpOptions = true)
 public final class SatelliteCommands {
   /** An order of one of several operators counts so long. */
@@ -44,7 +48,7 @@ public final class SatelliteCommands {
         names = "--satellite",
         paramLabel = "NAME|all",
         defaultValue = "all",
-        description = "Which satellite (default: all).")
+        description = "The satellite to contact (default: all).")
     private String name = "";
 
     List<Ring.Party> of(Ring ring) {
@@ -59,7 +63,7 @@ public final class SatelliteCommands {
     @Mixin private CardOptions card = new CardOptions();
     @Mixin private SatelliteOption satellite = new SatelliteOption();
 
-    @Parameters(paramLabel = "DEVICE|all", description = "Which device.")
+    @Parameters(paramLabel = "DEVICE|all", description = "The device to switch.")
     private String device = "";
   }
 
@@ -69,9 +73,10 @@ public final class SatelliteCommands {
   @Command(
       name = "off",
       description = {
-        "Switch a device off: it signs nothing once a quorum of its satellites says so.",
-        "Exit codes: 0 all satellites obeyed, 2 one did not answer, 3 refused, 4 more operators"
-            + " needed."
+        "Switch a device off.",
+        "The device stops signing once a quorum of its satellites reports it off.",
+        "Exit codes: 0 every satellite applied the order; 2 one did not answer; 3 refused;"
+            + " 4 more operators are needed."
       },
       mixinStandardHelpOptions = true)
   int off(@Mixin SwitchOptions options) throws IOException {
@@ -81,9 +86,9 @@ public final class SatelliteCommands {
   @Command(
       name = "on",
       description = {
-        "Let a device go on that was switched off.",
-        "Exit codes: 0 all satellites obeyed, 2 one did not answer, 3 refused, 4 more operators"
-            + " needed."
+        "Switch a device back on.",
+        "Exit codes: 0 every satellite applied the order; 2 one did not answer; 3 refused;"
+            + " 4 more operators are needed."
       },
       mixinStandardHelpOptions = true)
   int on(@Mixin SwitchOptions options) throws IOException {
@@ -93,8 +98,9 @@ public final class SatelliteCommands {
   @Command(
       name = "list",
       description = {
-        "Ask the satellites what they say of each device, as the ring's requester.",
-        "Exit codes: 0 all answered, 2 one did not."
+        "Show each device's state at each satellite.",
+        "The query is signed by the ring's requester.",
+        "Exit codes: 0 every satellite answered; 2 one did not."
       },
       mixinStandardHelpOptions = true)
   int list(@Mixin RingOptions options, @Mixin SatelliteOption satellite) {

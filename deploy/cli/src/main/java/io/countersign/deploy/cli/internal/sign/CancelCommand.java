@@ -15,16 +15,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cancel",
     description = {
-      "Cancel a pending request of this requester: nobody is asked any more.",
+      "Cancel a pending request.",
+      "Only the requester who submitted it can cancel it.",
       "Example: countersign cancel REQUEST",
-      "Exit codes: 0 it will not be signed, 1 local error, 2 not reached or no such request, 3 it is",
-      "signed already."
+      "Exit codes: 0 it will not be signed; 1 local error; 2 coordinator unreachable or"
+          + " no such request; 3 it is already signed."
     },
     mixinStandardHelpOptions = true)
 public final class CancelCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
 
   @Override

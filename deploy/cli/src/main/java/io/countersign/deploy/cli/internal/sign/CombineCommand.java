@@ -30,13 +30,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "combine",
     description = {
-      "Make the signature of a file from a bundle of partial signatures, offline and with no"
-          + " secret.",
-      "Checks all that verify --evidence checks, then writes FILE.sig. A bundle comes from",
-      "countersign sign FILE --combine later --output BUNDLE; any evidence file is one too.",
+      "Combine partial signatures into a signature offline.",
+      "The command needs no secret. It runs the checks of 'verify --evidence' and writes"
+          + " FILE.sig. A bundle comes from 'countersign sign FILE --combine later --output"
+          + " BUNDLE'; any evidence file is also a bundle.",
       "Example: countersign combine release.bundle release.jar",
-      "Exit codes: 0 made, 1 local error, 6 the bundle was altered or a value in it is wrong,",
-      "12 it is incomplete, 13 something in it had expired or was revoked."
+      "Exit codes: 0 written; 1 local error; 6 the bundle was altered or holds a wrong"
+          + " value; 12 it is incomplete; 13 something in it had expired or was revoked."
     },
     mixinStandardHelpOptions = true)
 public final class CombineCommand implements Callable<Integer> {
@@ -52,7 +52,9 @@ public final class CombineCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "FILE", description = "The document.")
   private String file = "";
 
-  @Option(names = "--force", description = "Replace a differing signature file.")
+  @Option(
+      names = "--force",
+      description = "Replace an existing signature file that has different content.")
   private boolean force;
 
   @Option(

@@ -38,18 +38,19 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "download",
     description = {
-      "Fetch the signature of a request, on any machine that has the requester's credentials.",
-      "It is verified with its evidence before it is written.",
+      "Fetch the signature of an earlier request.",
+      "This works on any machine that has the requester's credentials. The signature is"
+          + " verified against its evidence before it is written.",
       "Example: countersign download 9c41e0b2 --document release.jar --wait 10m",
-      "Exit codes: 0 written, 1 local error, 2 not reached or no such request, 3 refused or"
-          + " expired, 4 pending, 5 cannot succeed as things stand, 6 the answer is not the"
-          + " signature of this request or document."
+      "Exit codes: 0 written; 1 local error; 2 coordinator unreachable or no such"
+          + " request; 3 refused or expired; 4 pending; 5 cannot succeed at present; 6 the"
+          + " answer is not the signature of this request or document."
     },
     mixinStandardHelpOptions = true)
 public final class DownloadCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
 
-  @Parameters(paramLabel = "REQUEST", description = "Its id, or a unique prefix of it.")
+  @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
 
   @Option(
@@ -68,10 +69,10 @@ public final class DownloadCommand implements Callable<Integer> {
 
   @Option(
       names = "--evidence",
-      description = "Write NAME.evidence too: who asked, approved and signed (names people).")
+      description = "Also write NAME.evidence, which names who requested, approved and signed.")
   private boolean evidence;
 
-  @Option(names = "--force", description = "Replace differing files.")
+  @Option(names = "--force", description = "Replace existing files that have different content.")
   private boolean force;
 
   @Option(

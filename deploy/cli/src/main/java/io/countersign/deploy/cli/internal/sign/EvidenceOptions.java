@@ -14,17 +14,16 @@ final class EvidenceOptions {
 
   @Option(
       names = "--evidence",
-      description = "Write FILE.evidence too: who asked, approved and signed (names people).")
+      description = "Also write FILE.evidence, which names who requested, approved and signed.")
   private boolean evidence;
 
   @Option(
       names = "--combine",
       paramLabel = "now|later",
       defaultValue = "now",
-      description = {
-        "later: write a bundle of partial signatures to --output instead of the signature;",
-        "countersign combine makes the signature from it, offline (default: now)."
-      })
+      description =
+          "With 'later', write a bundle of partial signatures to --output, for 'countersign"
+              + " combine' to finish offline (default: now).")
   private String combine = "now";
 
   /** Whether the signature is made by whoever gets the bundle. */

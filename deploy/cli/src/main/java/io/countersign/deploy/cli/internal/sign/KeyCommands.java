@@ -19,12 +19,15 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign key}: what is public about the ring's keys. */
 @Command(
     name = "key",
-    description = "Show what is public about the ring's keys.",
+    description = "Export the ring's public keys.",
     mixinStandardHelpOptions = true)
 public final class KeyCommands {
   @Command(
       name = "public",
-      description = "Print a key's public key as PEM, from the pinned record.",
+      description = {
+        "Print a public key as PEM.",
+        "The key comes from the pinned configuration record."
+      },
       mixinStandardHelpOptions = true)
   int publicKey(
       @Mixin RingOptions options,
@@ -35,7 +38,10 @@ public final class KeyCommands {
               defaultValue = OutputFile.STANDARD_OUTPUT,
               description = "Where to write it (default: standard output).")
           String output,
-      @Option(names = "--force", description = "Replace a differing file.") boolean force)
+      @Option(
+              names = "--force",
+              description = "Replace an existing file that has different content.")
+          boolean force)
       throws InterruptedException {
     OutputFile target =
         OutputFile.of(output, OutputFile.Existing.forced(force), CommandInputs.of(options));

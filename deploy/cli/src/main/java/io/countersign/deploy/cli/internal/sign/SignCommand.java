@@ -41,14 +41,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "sign",
     description = {
-      "Sign a file, or standard input when FILE is '-' (the signature goes to standard output"
-          + " then).",
-      "Writes FILE.sig, an ordinary RSA signature. Asking again after a lost answer is the same",
-      "request. Example: countersign sign release.jar --evidence",
-      "Any machine of the same requester can fetch the result with countersign download ID.",
-      "Exit codes: 0 signed, 1 local error, 2 remote error, 3 refused, 4 pending (the id is",
-      "printed; ask again later), 5 cannot succeed as things stand (it stays accepted),",
-      "6 the answer is no signature of this file."
+      "Sign a file.",
+      "The result is FILE.sig, an ordinary RSA signature. If FILE is '-', the command"
+          + " signs standard input and writes to standard output.",
+      "Repeating an unfinished command resumes the same request. Any machine of the same"
+          + " requester can fetch the result with 'countersign download ID'.",
+      "Example: countersign sign release.jar --evidence",
+      "Exit codes: 0 signed; 1 local error; 2 remote error; 3 refused; 4 pending (the id"
+          + " is printed; repeat the command later); 5 cannot succeed at present (the request"
+          + " stays open); 6 the answer is not a signature of this file."
     },
     mixinStandardHelpOptions = true)
 public final class SignCommand implements Callable<Integer> {
@@ -66,7 +67,7 @@ public final class SignCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "What to sign; '-' is standard input.")
+      description = "The file to sign; '-' is standard input.")
   private String file = "";
 
   @Option(
@@ -109,10 +110,12 @@ public final class SignCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "24h",
       converter = DurationConverter.Hours.class,
-      description = "How long people may take to agree (default: 24h; a bare number is hours).")
+      description = "Time that approvers have to decide (default: 24h; a bare number is hours).")
   private Duration valid = Duration.ZERO;
 
-  @Option(names = "--force", description = "Replace a differing signature file.")
+  @Option(
+      names = "--force",
+      description = "Replace an existing signature file that has different content.")
   private boolean force;
 
   @Option(

@@ -34,15 +34,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Verify a signature file offline. Finds scheme and hash by itself.",
-      "Example: countersign verify release.jar release.jar.sig --public-key release.jar.public.pem",
-      "With --evidence it checks as well who asked, who approved and which devices signed, and"
-          + " says",
-      "so; --ring says which ring is trusted: the SHA-256 of its record number 0, or a file with"
-          + " it.",
-      "Exit codes: 0 good, 1 local error, 6 the evidence was altered or is of something else,",
-      "10 bad signature, 11 made with another key, 12 evidence incomplete, 13 expired or revoked"
-          + " then."
+      "Verify a signature offline.",
+      "The scheme and hash function are detected automatically.",
+      "With --evidence, the command also checks and shows who requested, approved and"
+          + " signed. --ring then names the trusted ring: a local ring, the SHA-256 of its first"
+          + " configuration record, or a file with that record.",
+      "Example: countersign verify release.jar release.jar.sig --public-key"
+          + " release.jar.public.pem",
+      "Exit codes: 0 valid; 1 local error; 6 the evidence was altered or is for something"
+          + " else; 10 bad signature; 11 signed with another key; 12 incomplete evidence; 13"
+          + " something had expired or was revoked at signing time."
     },
     mixinStandardHelpOptions = true)
 public final class VerifyCommand implements Callable<Integer> {
@@ -69,7 +70,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--evidence",
       paramLabel = "EVIDENCE",
-      description = "The evidence file; the key is the ring's then (see --ring).")
+      description = "The evidence file. The public key then comes from the trusted ring (--ring).")
   private Path evidence = Path.of("");
 
   @Override

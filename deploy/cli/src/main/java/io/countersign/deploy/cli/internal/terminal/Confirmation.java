@@ -22,7 +22,7 @@ public final class Confirmation {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Do not ask for confirmation (only a terminal is asked).")
+      description = "Do not ask for confirmation. Without a terminal, the command never asks.")
   private boolean yes;
 
   private final Optional<Terminal> terminal;

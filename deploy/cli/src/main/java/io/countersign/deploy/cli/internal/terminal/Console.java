@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
@@ -23,15 +24,46 @@ public final class Console {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final PrintStream ERR = new PrintStream(System.err, true, StandardCharsets.UTF_8);
 
+  /** Moves to the start of the line and erases it. */
+  private static final String ERASE_LINE = "\r\033[K";
+
+  /** A longer live line would wrap on an 80-column terminal and could not be erased. */
+  private static final int LIVE_WIDTH = 79;
+
+  private static boolean liveLineShown;
+
   private Console() {}
 
+  /** Replaces the live line on standard error, which must be a terminal. Empty text erases it. */
+  static synchronized void showLive(String text) {
+    if (liveLineShown || !text.isEmpty()) {
+      String line = shown(text).replaceAll("\\s", " ");
+      ERR.print(ERASE_LINE + line.substring(0, Math.min(line.length(), LIVE_WIDTH)));
+      ERR.flush();
+      liveLineShown = !text.isEmpty();
+    }
+  }
+
+  /** Returns true if standard error is a terminal that can erase a line. */
+  static boolean supportsLiveLine() {
+    try {
+      String device = Path.of("/dev/fd/2").toRealPath().toString();
+      return (device.startsWith("/dev/pts/") || device.startsWith("/dev/tty"))
+          && !"dumb".equals(System.getenv("TERM"));
+    } catch (IOException notATerminal) {
+      return false;
+    }
+  }
+
   /** A line of talk. */
-  public static void say(String line) {
+  public static synchronized void say(String line) {
+    showLive("");
     ERR.println(shown(line));
   }
 
   /** A line of the result. */
-  public static void print(String line) {
+  public static synchronized void print(String line) {
+    showLive("");
     OUT.println(shown(line));
   }
 

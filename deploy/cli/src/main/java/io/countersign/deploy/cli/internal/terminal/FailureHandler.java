@@ -37,11 +37,31 @@ public final class FailureHandler
   @Override
   public int handleParseException(CommandLine.ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
-    int exit =
-        report(
-            String.valueOf(failure.getMessage()), ExitCode.LOCAL, json(Arrays.asList(arguments)));
+    String message = String.valueOf(failure.getMessage());
+    List<String> suggestions = List.of();
+    if (failure instanceof CommandLine.UnmatchedArgumentException unknown && !unknown.getUnmatched().isEmpty()) {
+      suggestions = unknown.getSuggestions();
+      if (!unknown.isUnknownOption() && !command.getSubcommands().isEmpty()) {
+        String typed = unknown.getUnmatched().get(0);
+        message = "unknown command '" + typed + "'";
+        List<String> anagrams = anagrams(typed, command);
+        suggestions = anagrams.isEmpty() ? suggestions : anagrams;
+      }
+    }
+    int exit = report(message, ExitCode.LOCAL, json(Arrays.asList(arguments)));
+    if (!suggestions.isEmpty()) {
+      Console.say("Did you mean: " + String.join(", ", suggestions) + "?");
+    }
     Console.say("Try: " + command.getCommandSpec().qualifiedName() + " --help");
     return exit;
+  }
+
+  /** Finds the commands that differ only by swapped letters, which picocli's suggestions miss. */
+  private static List<String> anagrams(String typed, CommandLine parent) {
+    int[] letters = typed.chars().sorted().toArray();
+    return parent.getSubcommands().keySet().stream()
+        .filter(name -> Arrays.equals(name.chars().sorted().toArray(), letters))
+        .toList();
   }
 
   /** The sentence to people, and where a program asked for it, to the program as well. */

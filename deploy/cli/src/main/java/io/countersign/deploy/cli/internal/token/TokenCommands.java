@@ -38,9 +38,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "token",
     description = {
-      "Give programs access to /v1 that have no client certificate, such as a monitor or a build.",
-      "A token reads what this requester may read; one that may submit hands in requests that he",
-      "signed. Coordinators take them with coordinator.tokens = on in their node.conf."
+      "Manage bearer tokens for the HTTP API.",
+      "Tokens are for programs without a client certificate, such as monitors and builds."
+          + " A token can read what its requester can read; with '--may submit' it can also"
+          + " submit requests that the requester signed. Coordinators accept tokens only with"
+          + " 'coordinator.tokens = on' in node.conf."
     },
     mixinStandardHelpOptions = true)
 public final class TokenCommands {
@@ -51,9 +53,12 @@ public final class TokenCommands {
   @Command(
       name = "create",
       description = {
-        "Make a token and write it to a file of mode 0600; the ring keeps only its hash.",
-        "Doing it again with the same file is harmless. Example: countersign token create monitor",
-        "Exit codes: 0 it counts, 1 local error, 2 not reached or refused."
+        "Create a token and write it to a private file.",
+        "The file has mode 0600, and the ring stores only the token's hash. Repeating the"
+            + " command with the same file is safe.",
+        "Example: countersign token create monitor",
+        "Exit codes: 0 the token is active; 1 local error; 2 coordinator unreachable, or"
+            + " refused."
       },
       mixinStandardHelpOptions = true)
   int create(
@@ -63,14 +68,14 @@ public final class TokenCommands {
               names = "--may",
               paramLabel = "read|submit",
               defaultValue = TokenView.READ,
-              description = "What it is good for (default: read).")
+              description = "The token's permission (default: read).")
           String may,
       @Option(
               names = "--days",
               paramLabel = "DURATION",
               converter = DurationConverter.Days.class,
               defaultValue = "90",
-              description = "How long it counts, 1 to 366 whole days (default: 90).")
+              description = "Validity, 1 to 366 whole days (default: 90).")
           Duration validity,
       @Option(
               names = "--output",
@@ -141,7 +146,7 @@ public final class TokenCommands {
 
   @Command(
       name = "list",
-      description = "List this requester's tokens that count.",
+      description = "List this requester's active tokens.",
       mixinStandardHelpOptions = true)
   int list(@Mixin RingOptions options) throws InterruptedException {
     try (Session session = Session.open(options.existing())) {
@@ -155,10 +160,7 @@ public final class TokenCommands {
     return ExitCode.DONE.code();
   }
 
-  @Command(
-      name = "end",
-      description = "End a token: it counts no more.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "end", description = "Revoke a token.", mixinStandardHelpOptions = true)
   int end(
       @Mixin RingOptions options,
       @Parameters(paramLabel = "NAME", description = "Name of the token.") String name)
@@ -178,9 +180,9 @@ public final class TokenCommands {
   @Command(
       name = "certificates",
       description = {
-        "Print the certificates of the ring's coordinators as PEM: what a program has to trust,"
-            + " and",
-        "nothing else. Each has its coordinator's name."
+        "Print the coordinators' TLS certificates as PEM.",
+        "An API client should trust these and no others. Each is issued to its"
+            + " coordinator's name."
       },
       mixinStandardHelpOptions = true)
   int certificates(@Mixin RingOptions options) {

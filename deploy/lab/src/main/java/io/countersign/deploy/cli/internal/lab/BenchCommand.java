@@ -38,11 +38,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "bench",
     description = {
-      "Measure the arithmetic, then what signatures cost on the running local ring, how many it",
-      "makes and how long they take, as ratios to bare exponentiations. Start the ring with",
-      "countersign up before. It takes some minutes, kills each device once, and runs a demo.",
-      "Its requests are approved before it measures, with the cards in the ring's folder.",
-      "Exit codes: 0 measured, whatever came out, 1 local error, 2 remote error."
+      "Measure the cost, throughput and latency of signing.",
+      "Start a local ring with 'countersign up' first. Results are ratios to a bare"
+          + " modular exponentiation. The run takes several minutes, kills each device once and"
+          + " runs a demo. Requests are approved in advance with the cards in the ring's"
+          + " directory.",
+      "Exit codes: 0 measured, whatever the result; 1 local error; 2 remote error."
     },
     mixinStandardHelpOptions = true,
     subcommands = {BenchPrimesCommand.class, BenchPrimitivesCommand.class})
@@ -69,7 +70,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--count",
       paramLabel = "N",
       defaultValue = "1500",
-      description = "Signatures whose cost is measured (default: 1500).")
+      description = "Number of signatures to measure (default: 1500).")
   private int count;
 
   @Option(
@@ -77,8 +78,8 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "-1",
       description =
-          "Signatures made before (default: until one costs no less than those before, at most"
-              + " 4000; a ring that has just been started compiles itself for some minutes).")
+          "Number of warm-up signatures (default: until the cost stops falling, at most"
+              + " 4000). A new ring spends some minutes on JIT compilation.")
   private int warmUp;
 
   @Option(
@@ -86,8 +87,8 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "64",
       description =
-          "Requests open at once, 1 to 128 (default: 64, which keeps a ring busy; with few,"
-              + " nothing is done in batches and a signature costs more).")
+          "Concurrent requests, 1 to 128 (default: 64, which keeps a ring busy). Fewer"
+              + " requests mean less batching and a higher cost per signature.")
   private int inFlight;
 
   @Option(
@@ -95,20 +96,20 @@ public final class BenchCommand implements Callable<Integer> {
       converter = DurationConverter.Seconds.class,
       paramLabel = "N",
       defaultValue = "20",
-      description = "How long each load lasts that latencies are measured at (default: 20).")
+      description = "Duration of each load level in the latency measurements (default: 20).")
   private Duration each = Duration.ZERO;
 
   @Option(
       names = "--only",
       split = ",",
       paramLabel = "PART",
-      description = "Measure these alone: ${COMPLETION-CANDIDATES} (default: all).")
+      description = "Measure only these parts: ${COMPLETION-CANDIDATES} (default: all).")
   private List<Part> only = List.of(Part.values());
 
   @Option(
       names = "--plot",
       paramLabel = "FILE.svg",
-      description = "Also offer seven loads and draw throughput and latencies over them.")
+      description = "Also run seven load levels, and plot throughput and latency.")
   private @Nullable Path plot;
 
   @Override
@@ -133,7 +134,8 @@ public final class BenchCommand implements Callable<Integer> {
       // good.
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "there is no native exponentiation to compare with: install libcrypto 3 (Debian: apt-get install libssl3)");
+          "there is no native exponentiation to compare with: install libcrypto 3 (Debian: apt-get"
+              + " install libssl3)");
     }
     List<Row> rows = new ArrayList<>();
     try (Session session = Session.open(folder);

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "primes",
     description = {
-      "Measure the search for the two safe primes of a key, on all cores. It is a matter of luck:",
-      "look at the median of many."
+      "Measure the search for a key's two safe primes.",
+      "The search uses all cores. Its duration is random, so compare the medians of many" + " runs."
     },
     mixinStandardHelpOptions = true)
 final class BenchPrimesCommand implements Callable<Integer> {
@@ -40,7 +40,7 @@ final class BenchPrimesCommand implements Callable<Integer> {
       names = "--times",
       paramLabel = "N",
       defaultValue = "9",
-      description = "How many keys are searched (default: 9).")
+      description = "Number of keys to search for (default: 9).")
   private int times;
 
   @Override

@@ -20,9 +20,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "primitives",
     description = {
-      "Measure partial signatures, proofs and their verification as ratios to one bare",
-      "constant-time exponentiation of libcrypto. No ring is needed; it takes some ten seconds.",
-      "Exit codes: 0 measured, whatever came out, 1 local error."
+      "Measure partial signatures, proofs and their verification.",
+      "Results are ratios to one constant-time exponentiation in libcrypto. The run needs"
+          + " no ring and takes about ten seconds.",
+      "Exit codes: 0 measured, whatever the result; 1 local error."
     },
     mixinStandardHelpOptions = true)
 final class BenchPrimitivesCommand implements Callable<Integer> {
@@ -43,13 +44,13 @@ final class BenchPrimitivesCommand implements Callable<Integer> {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "60",
-      description = "How often each step is taken at 2048 bits, fewer at more (default: 60).")
+      description = "Repetitions of each step at 2048 bits; larger sizes use fewer (default: 60).")
   private int rounds;
 
   @Option(
       names = "--engine",
       paramLabel = "openssl|conscrypt|java",
-      description = "What computes (default: the engine that devices of this host use).")
+      description = "Arithmetic engine (default: the one that devices on this host use).")
   private String engine = "";
 
   @Override

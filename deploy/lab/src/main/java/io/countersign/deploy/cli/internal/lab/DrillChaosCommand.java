@@ -30,13 +30,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "chaos",
     description = {
-      "Make a throw-away ring of processes, harm it in many ways while documents are signed and",
-      "people decide, heal it, and judge what is left: clients' history, logs, every signature.",
-      "As root on Linux each node gets a network namespace and a disk of its own; elsewhere all are",
-      "on loopback, and the faults that need more are left out and named.",
+      "Inject faults into a temporary ring while it signs.",
+      "Afterwards the drill heals the ring and checks the clients' history, the audit"
+          + " logs and every signature. As root on Linux, each node gets its own network"
+          + " namespace and disk. Otherwise all nodes use loopback, and the faults that need"
+          + " isolation are skipped and listed.",
       "Example: countersign drill chaos --minutes 2 --output /tmp/chaos",
-      "Exit codes: 0 nothing was lost, 1 local error, 6 something was lost, doubled or signed without",
-      "its people."
+      "Exit codes: 0 nothing was lost; 1 local error; 6 something was lost, duplicated or"
+          + " signed without approval."
     },
     mixinStandardHelpOptions = true)
 final class DrillChaosCommand implements Callable<Integer> {
@@ -50,30 +51,29 @@ final class DrillChaosCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.Minutes.class,
       defaultValue = "2",
-      description = "How long the ring is harmed (default: 2m; a bare number is minutes).")
+      description = "How long to inject faults (default: 2m; a bare number is minutes).")
   private Duration minutes = Duration.ZERO;
 
   @Option(
       names = "--documents",
       paramLabel = "N",
       defaultValue = "0",
-      description = "End earlier, after so many documents (default: no limit).")
+      description = "Stop after this many documents (default: no limit).")
   private int documents;
 
   @Option(
       names = "--seed",
       paramLabel = "NUMBER",
-      description = "Repeats the choices of a drill (default: another each time).")
+      description = "Random seed, to repeat a drill's choices (default: a new one).")
   private Long seed = new SecureRandom().nextLong() >>> 1;
 
   @Option(
       names = "--faults",
       split = ",",
       paramLabel = "KIND",
-      description = {
-        "Kinds of faults, of kill, pause, clock, deaf, cut, split, loss, delay, disk-full, io-error,",
-        "power-cut, old-disk (default: all)."
-      })
+      description =
+          "Faults to inject: kill, pause, clock, deaf, cut, split, loss, delay, disk-full,"
+              + " io-error, power-cut, old-disk (default: all).")
   private List<String> kinds = Settings.KINDS;
 
   @Option(
@@ -96,7 +96,7 @@ final class DrillChaosCommand implements Callable<Integer> {
       names = "--clients",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Documents in work at the same time, 1 to 64 (default: 4).")
+      description = "Concurrent clients, 1 to 64 (default: 4).")
   private int clients;
 
   @Option(
@@ -105,7 +105,8 @@ final class DrillChaosCommand implements Callable<Integer> {
       converter = DurationConverter.Millis.class,
       defaultValue = "300",
       description =
-          "Pause of a client between two documents (default: 300ms; a bare number is milliseconds).")
+          "Pause of a client between two documents (default: 300ms; a bare number is"
+              + " milliseconds).")
   private Duration pause = Duration.ZERO;
 
   @Option(
@@ -125,15 +126,13 @@ final class DrillChaosCommand implements Callable<Integer> {
   @Option(
       names = "--output",
       paramLabel = "DIR",
-      description = {
-        "New folder for what the judge reads, and report.html (default: chaos-SEED in the current",
-        "folder)."
-      })
+      description =
+          "New directory for the recorded history and report.html (default: ./chaos-SEED).")
   private Path output = Path.of("");
 
   @Option(
       names = "--loopback",
-      description = "Give no node a host or disk of its own, although this machine could.")
+      description = "Use loopback even if this machine could isolate the nodes.")
   private boolean loopback;
 
   /** Folder for the ring; given to the process that has network and mounts for itself. */

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code countersign drill}: what a ring promises, measured. */
 @Command(
     name = "drill",
-    description = "Measure and try what a ring promises.",
+    description = "Test a ring's guarantees under faults and load.",
     mixinStandardHelpOptions = true,
     subcommands = {
       DrillHeartbeatCommand.class,

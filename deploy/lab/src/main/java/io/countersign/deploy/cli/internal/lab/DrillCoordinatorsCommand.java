@@ -21,10 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "coordinators",
     description = {
-      "Kill coordinators of the running local ring, one at a time at random moments, while",
-      "documents are signed; then look whether a request was lost or answered twice differently.",
-      "The ring needs three: countersign up --coordinators 3 --database-url URL ...",
-      "Exit codes: 0 nothing was lost, 1 local error, 6 something was."
+      "Kill coordinators of the local ring while it signs.",
+      "Coordinators are killed one at a time at random moments. The drill then checks"
+          + " that no request was lost or got two different answers. The ring needs at least"
+          + " three coordinators; see 'countersign up --coordinators'.",
+      "Exit codes: 0 nothing was lost; 1 local error; 6 something was lost."
     },
     mixinStandardHelpOptions = true)
 final class DrillCoordinatorsCommand implements Callable<Integer> {
@@ -37,20 +38,20 @@ final class DrillCoordinatorsCommand implements Callable<Integer> {
       names = "--kills",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How often one is killed (default: 10).")
+      description = "Number of kills (default: 10).")
   private int kills;
 
   @Option(
       names = "--clients",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Documents in work at the same time, 1 to 64 (default: 4).")
+      description = "Concurrent clients, 1 to 64 (default: 4).")
   private int clients;
 
   @Option(
       names = "--seed",
       paramLabel = "NUMBER",
-      description = "Repeats the choices of a drill (default: another each time).")
+      description = "Random seed, to repeat a drill's choices (default: a new one).")
   private Long seed = new SecureRandom().nextLong() >>> 1;
 
   @Override

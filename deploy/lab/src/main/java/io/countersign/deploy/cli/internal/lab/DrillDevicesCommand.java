@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     name = "devices",
     hidden = true,
     description = {
-      "Run the throw-away devices of a folder until they are erased or standard input ends.",
-      "Exit codes: 75 standard input ended, 78 all are erased."
+      "Run a drill's devices until they are erased or standard input ends.",
+      "Exit codes: 75 standard input ended; 78 all devices are erased."
     },
     mixinStandardHelpOptions = true)
 final class DrillDevicesCommand implements Callable<Integer> {
@@ -22,13 +22,13 @@ final class DrillDevicesCommand implements Callable<Integer> {
       names = "--folder",
       required = true,
       paramLabel = "DIR",
-      description = "Its folders are the devices.")
+      description = "Directory with one subdirectory per device.")
   private Path folder = Path.of("");
 
-  @Option(names = "--idle", description = "Nothing acts under the devices.")
+  @Option(names = "--idle", description = "Run no workload on the devices.")
   private boolean idle;
 
-  @Option(names = "--bare", description = "Without guards.")
+  @Option(names = "--bare", description = "Run without guards.")
   private boolean bare;
 
   @Override

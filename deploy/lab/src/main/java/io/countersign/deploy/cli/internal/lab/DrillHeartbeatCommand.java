@@ -26,10 +26,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "heartbeat",
     description = {
-      "Measure on throw-away devices, in real processes, how long after the loss of their beats"
-          + " they",
-      "are disarmed and erased, whether lost packets disarm them, and what guarding costs.",
-      "Exit codes: 0 all as promised, 1 local error, 6 something was late, false or too dear."
+      "Measure how devices react to lost heartbeats.",
+      "The drill runs temporary devices in real processes. It measures how soon they are"
+          + " disarmed and erased, whether packet loss disarms them, and the CPU cost of the"
+          + " guard.",
+      "Exit codes: 0 all guarantees held; 1 local error; 6 a late reaction, a false"
+          + " disarm or too high a cost."
     },
     mixinStandardHelpOptions = true)
 final class DrillHeartbeatCommand implements Callable<Integer> {
@@ -42,31 +44,28 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
       names = "--trials",
       paramLabel = "N",
       defaultValue = "96",
-      description = "How often beats are lost, each time to another device (default: 96).")
+      description = "Number of heartbeat losses, each on a new device (default: 96).")
   private int trials;
 
   @Option(
       names = "--seed",
       paramLabel = "NUMBER",
-      description = "Repeats the choices of a drill (default: another each time).")
+      description = "Random seed, to repeat a drill's choices (default: a new one).")
   private Long seed = new SecureRandom().nextLong() >>> 1;
 
   @Option(
       names = "--kinds",
       split = ",",
       paramLabel = "KIND",
-      description = {
-        "What happens besides, of silence, stop (SIGSTOP), restart (SIGKILL), clock (the wall"
-            + " clock",
-        "jumps by hours), clocks (the monotonic clock too); the last two need libfaketime"
-            + " (default:",
-        "all)."
-      })
+      description =
+          "Kinds of trial: silence, stop (SIGSTOP), restart (SIGKILL), clock (the wall clock"
+              + " jumps by hours), clocks (the monotonic clock jumps too). The last two need"
+              + " libfaketime (default: all).")
   private List<String> kinds = Arrays.stream(Kind.values()).map(Kind::label).toList();
 
   @Option(
       names = "--require-faketime",
-      description = "Fail if libfaketime is not installed, instead of leaving its kinds out.")
+      description = "Fail if libfaketime is missing, instead of skipping the trials that need it.")
   private boolean requireFakeTime;
 
   @Option(
@@ -74,10 +73,9 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.Minutes.class,
       defaultValue = "12",
-      description = {
-        "Minutes of devices with the default settings at 30 %% packet loss, all devices counted",
-        "together; 0 leaves that out (default: 12m; a bare number is minutes)."
-      })
+      description =
+          "Total device time at 30 percent packet loss with default settings; 0 skips this"
+              + " test (default: 12m; a bare number is minutes).")
   private Duration lossMinutes = Duration.ZERO;
 
   @Option(
@@ -90,7 +88,7 @@ final class DrillHeartbeatCommand implements Callable<Integer> {
   @Option(names = "--no-steady", description = "Measure neither packet loss nor cost.")
   private boolean noSteady;
 
-  @Option(names = "--keep", description = "Leave the folders of the throw-away devices behind.")
+  @Option(names = "--keep", description = "Keep the directories of the temporary devices.")
   private boolean keep;
 
   @Override

@@ -18,14 +18,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "judge",
     description = {
-      "Judge the folder of a chaos drill again, and write its report.html anew.",
-      "Exit codes: 0 nothing was lost, 1 local error, 6 something was."
+      "Check a chaos drill's results again and rewrite its report.",
+      "Exit codes: 0 nothing was lost; 1 local error; 6 something was lost."
     },
     mixinStandardHelpOptions = true)
 final class DrillJudgeCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
 
-  @Parameters(paramLabel = "DIR", description = "What drill chaos wrote to --output.")
+  @Parameters(paramLabel = "DIR", description = "The --output directory of 'drill chaos'.")
   private Path folder = Path.of("");
 
   @Override

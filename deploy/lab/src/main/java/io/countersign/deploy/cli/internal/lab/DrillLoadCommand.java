@@ -21,13 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "load",
     description = {
-      "Hand many requests in to the running local ring while nobody approves, then let all"
-          + " approve;",
-      "look whether one was lost, and what memory the coordinator needed. Its agents' nodes are",
-      "ended meanwhile.",
-      "Exit codes: 0 nothing was lost and the coordinator stayed below 512 MiB, 1 local error, 6"
-          + " not",
-      "so."
+      "Queue many requests on the local ring, then approve them all.",
+      "The ring's approver nodes are stopped while the requests are submitted. The drill"
+          + " checks that none is lost and measures the coordinator's memory.",
+      "Exit codes: 0 nothing was lost and the coordinator stayed below 512 MiB; 1 local"
+          + " error; 6 otherwise."
     },
     mixinStandardHelpOptions = true)
 final class DrillLoadCommand implements Callable<Integer> {
@@ -47,7 +45,7 @@ final class DrillLoadCommand implements Callable<Integer> {
       names = "--clients",
       paramLabel = "N",
       defaultValue = "20",
-      description = "Clients that hand them in, 1 to 256 (default: 20).")
+      description = "Concurrent clients, 1 to 256 (default: 20).")
   private int clients;
 
   @Option(
@@ -56,7 +54,7 @@ final class DrillLoadCommand implements Callable<Integer> {
       converter = DurationConverter.Seconds.class,
       defaultValue = "3600",
       description =
-          "How long the signing of all may take (default: 3600s; a bare number is seconds).")
+          "Time limit for signing all requests (default: 3600s; a bare number is seconds).")
   private Duration wait = Duration.ZERO;
 
   @Override

@@ -17,13 +17,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "simulate",
     description = {
-      "Run a whole ring in this process, on virtual time: clients ask while nodes are killed,",
-      "disks lose what was not synced, and the network drops, delays, doubles and reorders. After",
-      "every message it is checked what always has to hold. The same seed is the same run.",
-      "Exit codes: 0 everything held, 1 local error, 6 something did not: the seeds are printed."
+      "Simulate a whole ring deterministically on virtual time.",
+      "Clients submit requests while nodes are killed, disks lose unsynced data, and the"
+          + " network drops, delays, duplicates and reorders messages. The invariants are"
+          + " checked after every message. The same seed gives the same run.",
+      "Example: countersign drill simulate --seeds 1000 --from 1",
+      "Exit codes: 0 all invariants held; 1 local error; 6 one was violated, and the"
+          + " seeds are printed."
     },
-    mixinStandardHelpOptions = true,
-    footer = {"", "Example: countersign drill simulate --seeds 1000 --from 1"})
+    mixinStandardHelpOptions = true)
 final class DrillSimulateCommand implements Callable<Integer> {
   private static final int MOST_THREADS = 256;
 
@@ -58,7 +60,7 @@ final class DrillSimulateCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationConverter.Seconds.class,
       description =
-          "Begin no further run after so long (default: run all; a bare number is seconds).")
+          "Start no new run after this time (default: no limit; a bare number is seconds).")
   private Duration seconds = Duration.ofDays(365);
 
   @Option(

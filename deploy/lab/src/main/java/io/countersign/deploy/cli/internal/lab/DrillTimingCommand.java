@@ -21,9 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "timing",
     description = {
-      "Compare how long partial signatures take with shares as different as can be, in turns, and",
-      "with a control: the same share twice. No ring is needed.",
-      "Exit codes: 0 no difference above the control, 1 local error, 6 the time shows the share."
+      "Test whether signing time leaks information about a share.",
+      "The drill alternates partial signatures with very different shares, and uses the"
+          + " same share twice as a control. It needs no ring.",
+      "Exit codes: 0 no difference beyond the control; 1 local error; 6 the timing"
+          + " depends on the share."
     },
     mixinStandardHelpOptions = true)
 final class DrillTimingCommand implements Callable<Integer> {
@@ -49,10 +51,9 @@ final class DrillTimingCommand implements Callable<Integer> {
   @Option(
       names = "--engine",
       paramLabel = "openssl|conscrypt|java",
-      description = {
-        "What computes (default: the engine that devices of this host use). java is not constant",
-        "in time: with it the drill shows what it would find."
-      })
+      description =
+          "Arithmetic engine (default: the one that devices on this host use). 'java' is not"
+              + " constant-time, so it shows what a leak looks like.")
   private String engine = "";
 
   @Override
