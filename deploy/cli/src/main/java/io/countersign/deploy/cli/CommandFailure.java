@@ -1,6 +1,9 @@
 package io.countersign.deploy.cli;
 
-/** A command ends with an exit code other than 0 and one sentence that says what to do next. */
+/**
+ * An expected failure of a command, with a non-zero exit code and a message that names the cause
+ * and the next step.
+ */
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

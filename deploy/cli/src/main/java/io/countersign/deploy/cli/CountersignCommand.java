@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli;
 
-import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.admin.AdminCommands;
 import io.countersign.deploy.cli.internal.audit.AuditCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
@@ -28,6 +27,7 @@ import io.countersign.deploy.cli.internal.sign.DownloadCommand;
 import io.countersign.deploy.cli.internal.sign.KeyCommands;
 import io.countersign.deploy.cli.internal.sign.SignCommand;
 import io.countersign.deploy.cli.internal.sign.VerifyCommand;
+import io.countersign.deploy.cli.internal.spi.CommandProvider;
 import io.countersign.deploy.cli.internal.spi.CommandProviders;
 import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -40,7 +40,10 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command itself. */
+/**
+ * The root of the command line. It assembles the subcommands and sets the parsing rules that they
+ * share.
+ */
 @Command(
     name = "countersign",
     description = {
@@ -102,7 +105,7 @@ public final class CountersignCommand implements Runnable {
   private CommandLine.Model.CommandSpec spec;
 
   /**
-   * Carries a command out.
+   * Runs a command.
    *
    * @return the exit code; not 0 if a part of the result could not be written, unless its reader
    *     closed the pipe
@@ -117,10 +120,10 @@ public final class CountersignCommand implements Runnable {
   }
 
   /**
-   * A command line that parses and runs it.
+   * Builds the picocli command line.
    *
-   * @param arguments as they were given: if they begin with a command's name, it has that command
-   *     alone, since looking at all of them takes half a second
+   * @param arguments if they start with a built-in command's name, only that command is loaded,
+   *     because loading all of them takes half a second
    */
   public static CommandLine commandLine(String... arguments) {
     FailureHandler failing = new FailureHandler();

@@ -1,27 +1,30 @@
 package io.countersign.deploy.cli;
 
-/** Exit codes of the command line (DESIGN.md, "How it behaves"); fixed. */
+/** Exit codes of the command line. Scripts rely on the numbers, which never change. */
 public enum ExitCode {
   DONE(0),
-  /** Usage, or something on this machine. */
+  /** A usage error, or a problem on this machine. */
   LOCAL(1),
-  /** The other side failed or was not reached. */
+  /** A remote node failed or was unreachable. */
   REMOTE(2),
   /** Refused by the ring's rules. */
   REFUSED(3),
-  /** Accepted; the wait is over; the id is printed. */
+  /** The request was accepted but not signed within the wait. Its id is printed. */
   PENDING(4),
-  /** Cannot succeed as things stand. */
+  /** The request cannot succeed at present, for example because too few devices are up. */
   CANNOT_SUCCEED(5),
-  /** Something is not what it must be. */
+  /** An integrity check failed: data was altered or does not match. */
   INTEGRITY(6),
-  /** verify: no signature of this document. */
+  /** From verify: the signature is not valid for this document. */
   BAD_SIGNATURE(10),
-  /** verify: a signature of another key. */
+  /** From verify: the signature was made with another key. */
   WRONG_KEY(11),
-  /** verify, combine: the evidence lacks something. */
+  /** From verify and combine: the evidence is incomplete. */
   INCOMPLETE(12),
-  /** verify, combine: somebody or something had expired or was revoked when it was signed. */
+  /**
+   * From verify and combine: a party, key, request or approval had expired or was revoked at
+   * signing time.
+   */
   OVER(13);
 
   private final int code;

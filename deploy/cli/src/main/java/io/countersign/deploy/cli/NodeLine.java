@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The words with which supervisors start nodes, {@code node run --conf FILE [--parent PID]}, read
- * by hand: to load Picocli for them takes each node a fifth of a second. All others are for {@link
- * CountersignCommand}.
+ * Fast-path parser for {@code node run --conf FILE [--parent PID]}, the command line with which
+ * supervisors start nodes. Loading picocli would cost each node a fifth of a second. All other
+ * command lines go to {@link CountersignCommand}.
  */
 public final class NodeLine {
   private static final List<String> RUN = List.of("node", "run", "--conf");
@@ -16,7 +16,7 @@ public final class NodeLine {
 
   private NodeLine() {}
 
-  /** Whether these are the words. */
+  /** Returns true if the arguments have exactly this form. */
   public static boolean is(String... arguments) {
     int words = arguments.length;
     return (words == 4 || words == 6 && arguments[4].equals(PARENT) && isNumber(arguments[5]))

@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin add-key}: further keys for a ring that runs (M26). */
+/** {@code countersign admin add-key}: adds keys to a running ring. */
 @Command(
     name = "add-key",
     description = {
@@ -101,7 +101,9 @@ final class AddKeyCommand implements Callable<Integer> {
     return "keys of the ring are now also " + String.join(", ", keys);
   }
 
-  /** Refuses, before any share is dealt, a plan whose keys the ring's record could not take. */
+  /**
+   * Rejects a plan whose keys would not fit in the configuration record, before any share is dealt.
+   */
   private static Plan checked(Plan plan, Ring ring, RingUpdater updater)
       throws IOException, InterruptedException {
     List<PlanKey> added =

@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign admin}: changes of the ring while it runs (I3). Each is its next record,
- * signed by the swa key as any document is, so that people at t devices have to say yes.
+ * {@code countersign admin}: changes to a running ring. Each change is a new configuration record,
+ * signed by the admin key like any document, so it needs approvals at t devices (I3).
  */
 @Command(
     name = "admin",
@@ -169,8 +169,8 @@ public final class AdminCommands {
   }
 
   /**
-   * The consequences of deleting a key. Empty for a key that cannot be deleted: the change says
-   * why.
+   * Returns the warning to confirm before deleting a key. It is empty if the key cannot be deleted,
+   * since the change itself then reports why.
    */
   private static List<String> deletion(Ring ring, String name) {
     return name.equals(RingRecord.SWA) || ring.key(name).filter(key -> !key.deleted()).isEmpty()
@@ -265,7 +265,9 @@ public final class AdminCommands {
   }
 
   /**
-   * @param consequences shown and confirmed first, unless there are none
+   * Applies a change and returns the exit code.
+   *
+   * @param consequences lines to show and confirm first; if there are none, nothing is asked
    */
   private int changed(
       RingOptions options,

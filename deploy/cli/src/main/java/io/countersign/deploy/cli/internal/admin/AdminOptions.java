@@ -4,7 +4,7 @@ import io.countersign.deploy.cli.internal.options.DurationConverter;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** How long a change is waited for. */
+/** The {@code --wait} option of the {@code admin} commands. */
 final class AdminOptions {
   @Option(
       names = "--wait",

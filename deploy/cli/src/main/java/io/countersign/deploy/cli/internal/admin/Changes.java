@@ -9,8 +9,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The changes of the {@code admin} commands in a form that can be repeated: whatever is already so
- * is left out, and {@link RingUpdater} reports an empty change as done.
+ * Idempotent forms of the {@code admin} commands' changes. Whatever already holds is left out, and
+ * {@link RingUpdater} reports an empty change as done.
  */
 final class Changes {
   private Changes() {}
@@ -21,6 +21,8 @@ final class Changes {
   }
 
   /**
+   * Replaces a party's TLS certificate.
+   *
    * @param keepFormer as in {@link RingChange#renew}
    */
   static RingChange renew(Ring ring, String name, X509Certificate certificate, boolean keepFormer) {
@@ -34,7 +36,9 @@ final class Changes {
   }
 
   /**
-   * @param agents empty for all who are not revoked
+   * Extends the cards that expire before {@code until}.
+   *
+   * @param agents the approvers, or empty for all who are not revoked
    */
   static RingChange extend(Ring ring, List<String> agents, Instant until) {
     RingRecord record = ring.record();

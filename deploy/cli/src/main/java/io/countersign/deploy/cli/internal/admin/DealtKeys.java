@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A note of the keys that were dealt for one file of further keys, by which {@code admin add-key}
- * recognises that it is being repeated. The note is named by the hash of that file.
+ * A file that lists the keys dealt for one key description, so that {@code admin add-key} can tell
+ * that it is being repeated. It is named after the description's hash.
  */
 final class DealtKeys {
   private static final int MAX_BYTES = 1024 * 1024;
@@ -30,7 +30,9 @@ final class DealtKeys {
   }
 
   /**
-   * @param own the requester's folder of records
+   * Returns the list that belongs to a key description.
+   *
+   * @param own the requester's directory of configuration records
    */
   static DealtKeys of(Path file, RecordFolder own) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -39,7 +41,10 @@ final class DealtKeys {
     }
   }
 
-  /** A successor of the admin key is not noted: the same file may ask for another one. */
+  /**
+   * Stores the keys. A new admin key is left out, because the same description may be used to
+   * replace it again.
+   */
   void remember(List<Outcome.FurtherKey> keys) throws IOException {
     PrivateFiles.folder(note.resolveSibling(""));
     PrivateFiles.replace(
@@ -51,7 +56,7 @@ final class DealtKeys {
             .collect(Collectors.joining()));
   }
 
-  /** The names of the noted keys, if there are some and the ring has them all. */
+  /** Returns the names of the listed keys, if there are any and the ring has them all. */
   Optional<List<String>> namesIn(Ring ring) throws IOException {
     List<String> noted =
         Files.exists(note) ? Files.readAllLines(note, StandardCharsets.ISO_8859_1) : List.of();
@@ -63,7 +68,7 @@ final class DealtKeys {
     return Optional.of(found).filter(names -> !names.isEmpty() && names.size() == noted.size());
   }
 
-  /** Tells whether the ring signs with this very key. */
+  /** Returns true if the ring currently has exactly this key. */
   static boolean isIn(Ring ring, KeyRecord key) {
     return ring.key(key.name())
         .filter(own -> !own.deleted() && own.record().families().equals(key.families()))

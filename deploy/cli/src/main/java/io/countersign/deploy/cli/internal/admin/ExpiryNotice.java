@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 
-/** The expiry warnings of everyday commands, on standard error. */
+/**
+ * Warnings about expiring cards and certificates, which everyday commands print to standard error.
+ */
 public final class ExpiryNotice {
   private ExpiryNotice() {}
 

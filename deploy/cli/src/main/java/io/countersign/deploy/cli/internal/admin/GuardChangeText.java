@@ -14,7 +14,10 @@ import java.util.Map;
 final class GuardChangeText {
   private GuardChangeText() {}
 
-  /** The settings that differ, then what can erase a device afterwards. Empty if none differs. */
+  /**
+   * Lists the settings that differ, then the conditions that can erase a device afterwards. Empty
+   * if none differs.
+   */
   static List<String> lines(GuardPolicy old, GuardPolicy next) {
     Map<String, String> before = settings(old);
     List<String> lines = new ArrayList<>();

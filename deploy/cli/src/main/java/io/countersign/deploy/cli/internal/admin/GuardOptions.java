@@ -18,9 +18,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What guards shall need to hear from now on; what is not said stays as it is. */
+/** The options of {@code admin guard}. A setting that is not given keeps its value. */
 public final class GuardOptions {
-  /** Between two questions to a satellite: this, and a fiftieth of its word's time at least. */
+  /**
+   * Preferred interval between queries to a satellite. It is clamped so that each permission's
+   * lifetime sees 10 to 50 queries.
+   */
   private static final long ASK_MILLIS = 1000;
 
   private static final int PER_WORD_LEAST = 10;
@@ -79,10 +82,10 @@ public final class GuardOptions {
   private @Nullable Boolean eraseWhenOff;
 
   /**
-   * The change.
+   * Returns the change that the options describe.
    *
-   * @param devices whose guards; empty for all
-   * @throws CommandFailure if a device has no guard, or no guard can be like that
+   * @param devices the devices to change, or empty for all
+   * @throws CommandFailure if a device has no guard, or the resulting policy is invalid
    */
   public RingChange of(Ring ring, List<String> devices) {
     RingChange change = RingChange.of(ring);
@@ -91,7 +94,7 @@ public final class GuardOptions {
   }
 
   /**
-   * A description of the change that {@link #of} would make. Empty if it changes nothing.
+   * Describes the change that {@link #of} would make. Empty if it changes nothing.
    *
    * @throws CommandFailure as {@link #of}
    */

@@ -33,7 +33,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin purposes}: a {@link KeyRevision}, then the ring record that has it. */
+/**
+ * {@code countersign admin purposes}: has a key sign its own {@link KeyRevision}, then has the
+ * admin key sign a configuration record that contains it.
+ */
 @Command(
     name = "purposes",
     description = {

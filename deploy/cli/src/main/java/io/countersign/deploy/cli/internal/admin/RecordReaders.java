@@ -45,6 +45,8 @@ final class RecordReaders {
   }
 
   /**
+   * The newest record format that a node reads, and how that is known.
+   *
    * @param source {@code reported}, {@code folder}, {@code confirmed} or {@code unknown}
    */
   record Reader(int version, String source) {}
@@ -52,7 +54,9 @@ final class RecordReaders {
   private record Confirmed(int v, Map<String, Integer> nodes) {}
 
   /**
-   * @param own the requester's folder of records, where confirmations are kept
+   * Creates the survey for a ring on this machine.
+   *
+   * @param own the requester's directory of configuration records, where confirmations are kept
    */
   RecordReaders(RingFolder folder, RecordFolder own, Announcements announcements) {
     this.folder = folder;
@@ -65,7 +69,10 @@ final class RecordReaders {
         folder, session.keys().records(), () -> session.api().formatVersions());
   }
 
-  /** The nodes that have to read a record: not those that it revokes, nor their message servers. */
+  /**
+   * Returns the nodes that must read a configuration record: all but revoked nodes and their
+   * message servers.
+   */
   static List<RingRecord.PartyEntry> nodes(RingRecord record) {
     Set<String> idle =
         record.parties().stream()
@@ -78,7 +85,7 @@ final class RecordReaders {
         .toList();
   }
 
-  /** The record version that each node is known to read, in the record's order. */
+  /** Returns the format version that each node is known to read, in the record's order. */
   Map<String, Reader> survey(RingRecord record) throws IOException, InterruptedException {
     Map<String, Integer> reported = announcements.fetch();
     Map<String, Integer> confirmed = confirmed();
@@ -138,7 +145,9 @@ final class RecordReaders {
     throw new CommandFailure(ExitCode.CANNOT_SUCCEED, text.toString());
   }
 
-  /** Keeps an operator's word that nodes read what this build reads, or will never run again. */
+  /**
+   * Stores an operator's statement that the nodes read this build's format or will never run again.
+   */
   void confirm(Collection<String> nodes) throws IOException {
     Map<String, Integer> all = new HashMap<>(confirmed());
     nodes.forEach(node -> all.put(node, Versions.RECORDS));

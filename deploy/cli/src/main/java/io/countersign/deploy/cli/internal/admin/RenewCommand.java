@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign admin renew}. */
+/** {@code countersign admin renew}: renews TLS certificates and cards. */
 @Command(
     name = "renew",
     description = {

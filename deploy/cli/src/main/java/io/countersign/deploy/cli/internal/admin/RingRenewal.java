@@ -75,7 +75,10 @@ final class RingRenewal {
     return new RingRenewal(ring, draft);
   }
 
-  /** A draft that was abandoned long ago would renew for much less than was asked. */
+  /**
+   * Returns true if more than half of the draft's validity remains. An older draft would renew for
+   * much less than was asked.
+   */
   private static boolean isFirstHalf(Draft draft, Instant now) {
     long left = draft.until() - now.getEpochSecond();
     long asked = Duration.ofDays(draft.days()).toSeconds();
@@ -107,8 +110,9 @@ final class RingRenewal {
   }
 
   /**
-   * The certificate whose key gets the new one. The current certificate becomes the former one, so
-   * choosing it drops the former key: that needs a sign that the party holds the current key.
+   * Chooses the certificate whose key is recertified. The current certificate becomes the former
+   * one, so choosing it drops the former key. That requires proof that the party holds the current
+   * key.
    */
   private static X509Certificate toKeep(Ring.Party party, Optional<X509Certificate> held) {
     X509Certificate current = party.tls();
@@ -134,7 +138,7 @@ final class RingRenewal {
     return Instant.ofEpochSecond(draft.until());
   }
 
-  /** Tells whether everything lasts that long already. */
+  /** Returns true if every card and certificate already lasts that long. */
   boolean isEmpty() {
     return draft.certificates().isEmpty() && cards().isEmpty();
   }

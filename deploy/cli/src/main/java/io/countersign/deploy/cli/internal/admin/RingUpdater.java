@@ -47,8 +47,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Carries a change of the ring out: writes the next record, has the swa key sign it by the ordinary
- * flow, brings it to the coordinator, and waits until the nodes obey it (I3).
+ * Applies a change to a ring: drafts the next configuration record, has the admin key sign it like
+ * any document, submits it to the coordinator, and waits until the nodes apply it (I3).
  */
 final class RingUpdater {
   /** The usual reason for records of version 2. */
@@ -67,14 +67,16 @@ final class RingUpdater {
   private List<String> behind = List.of();
   private int earliestVersion = RingRecord.VERSION;
 
-  /** What is to be changed of the record in force. */
+  /** A change to the current configuration record. */
   @FunctionalInterface
   interface Change {
     RingChange of(Ring ring);
   }
 
   /**
-   * @param sentence to people, where it is not done
+   * The result of signing and submitting a record.
+   *
+   * @param sentence the error message, or empty on success
    */
   record Result(ExitCode exit, String sentence) {}
 
@@ -84,7 +86,7 @@ final class RingUpdater {
     this.clock = clock;
   }
 
-  /** Names of all parties and agents that are revoked. */
+  /** Returns the names of all revoked parties and approvers. */
   static List<String> revoked(Ring ring) {
     List<String> names = new ArrayList<>();
     ring.parties().stream().filter(Ring.Party::revoked).map(Ring.Party::name).forEach(names::add);
@@ -95,13 +97,16 @@ final class RingUpdater {
     return names;
   }
 
-  /** Takes the records that the coordinator has and this requester has not. */
+  /** Fetches and applies the configuration records that this requester lacks. */
   void fetch() throws IOException, InterruptedException {
     RecordSync.fetch(session);
     copyRecordsToNodes();
   }
 
-  /** Takes a record that the swa key signed, whoever brings it. */
+  /**
+   * Verifies, stores and applies a configuration record. The admin key's signature makes its source
+   * irrelevant.
+   */
   void accept(String text) throws IOException {
     RecordFolder kept = session.keys().records();
     if (kept.text(session.ring().sequence()).filter(text::equals).isPresent()) {
@@ -114,7 +119,10 @@ final class RingUpdater {
     copyRecordsToNodes();
   }
 
-  /** Nodes that listen to nobody find all records in their folders. */
+  /**
+   * Copies all configuration records to local heartbeat sources and satellites, which read them
+   * only from files.
+   */
   void copyRecordsToNodes() throws IOException {
     for (String name : folder.nodeNames()) {
       boolean readsFiles =
@@ -146,7 +154,10 @@ final class RingUpdater {
     earliestVersion = Math.max(earliestVersion, version);
   }
 
-  /** A version that the ring has written before is never in question, whoever is down now. */
+  /**
+   * Checks that all nodes read a format version. A version that the ring already uses passes, even
+   * if nodes are down.
+   */
   private void requireReaders(RingRecord record, int version, String reason)
       throws IOException, InterruptedException {
     if (version > Math.max(earliestVersion, session.ring().formatVersion())) {
@@ -157,7 +168,7 @@ final class RingUpdater {
     }
   }
 
-  /** Has a record's changes signed and brings them, in as many records as they need. */
+  /** Has the changes signed and submits them, split over as many records as they need. */
   private Result signAndSubmit(RingRecord wanted, Duration timeout)
       throws IOException, InterruptedException {
     Ring ring = session.ring();
@@ -212,14 +223,17 @@ final class RingUpdater {
     return new Result(ExitCode.DONE, "");
   }
 
-  /** As long as he waits, for devices that voted for it vote for no other meanwhile (I3). */
+  /**
+   * Returns the request's validity: the timeout, within limits. It is kept short because a device
+   * that voted for this record votes for no other until it expires (I3).
+   */
   private static Duration validity(Duration timeout) {
     Duration most = Duration.ofSeconds(AdminDocument.MAX_VALIDITY_SECONDS);
     Duration wanted = timeout.compareTo(SHORTEST) < 0 ? SHORTEST : timeout;
     return wanted.compareTo(most) > 0 ? most : wanted;
   }
 
-  /** The ring as it shall be; empty if it is so already. */
+  /** Returns the changed configuration record, or empty if nothing would change. */
   private Optional<RingRecord> wanted(Change change) {
     try {
       RingChange made = change.of(session.ring());
@@ -230,8 +244,9 @@ final class RingUpdater {
   }
 
   /**
-   * The same octets again, if this change was begun before and its end was not seen: the swa key is
-   * never asked to sign two records of one number for one wish.
+   * Returns the stored draft if it is an unfinished attempt at the same change, and otherwise
+   * stores the new one. Repeating a command thus never asks the admin key to sign two different
+   * records with one number.
    */
   private RingRecord begun(RingRecord wanted) throws IOException {
     Path file = draftFile();
@@ -259,7 +274,9 @@ final class RingUpdater {
     return wanted;
   }
 
-  /** False for a record that devices now refuse, such as one made while the clock was ahead. */
+  /**
+   * Returns false for a record that devices now refuse, such as one made while the clock was ahead.
+   */
   private boolean hasAcceptableDates(RingRecord begun) {
     try {
       ProposedRecord.check(begun, session.ring(), clock.instant(), /* asIssued= */ true);
@@ -270,10 +287,10 @@ final class RingUpdater {
   }
 
   /**
-   * Whether the same is wished for people's cards. How long they are to last is counted from the
-   * day of the command, so that a later one wishes as much more.
+   * Returns true if two drafts make the same change to approvers' cards. Validity counts from the
+   * day of the command, so a later draft may extend a card by correspondingly more.
    *
-   * @param current the record before both, with the same agents in the same order
+   * @param current the record that both drafts follow, with the same approvers in the same order
    */
   static boolean isSameCardChange(RingRecord current, RingRecord begun, RingRecord wanted) {
     long since = wanted.issued() - begun.issued();
@@ -297,9 +314,9 @@ final class RingUpdater {
   }
 
   /**
-   * Brings the record and obeys it. Where the answer is lost it is brought again, with the keys
-   * that this requester had and with those that the record gives him in turn: which of them count
-   * depends on whether it came through.
+   * Submits the signed record to the coordinator and applies it locally. If the answer is lost,
+   * retries alternate between the old TLS keys and those of the new record, because which ones are
+   * valid depends on whether the record arrived.
    */
   private void submit(String text) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + SUBMIT_TIMEOUT.toNanos();
@@ -327,10 +344,10 @@ final class RingUpdater {
   }
 
   /**
-   * Has a change signed, waits until it is obeyed, and says what came of it. A change that changes
-   * nothing, as when a command is repeated, is done.
+   * Has a change signed, waits until the nodes apply it, and prints the result. An empty change, as
+   * when a command is repeated, succeeds.
    *
-   * @param done to people, once it is in force
+   * @param done the message to print on success
    * @return the exit code
    */
   int apply(Change change, Duration timeout, boolean json, String done)
@@ -361,7 +378,10 @@ final class RingUpdater {
     return result.exit().code();
   }
 
-  /** Waits until no device that is up obeys an earlier record; who is down takes it later. */
+  /**
+   * Waits until every running device has applied the current record. Devices that are down fetch it
+   * later.
+   */
   void awaitApplied() throws InterruptedException {
     long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
     ApiClient api = session.newConnection();

@@ -2,7 +2,7 @@ package io.countersign.deploy.cli.internal.audit;
 
 import picocli.CommandLine.Command;
 
-/** {@code countersign audit}: for auditors. */
+/** {@code countersign audit}: offline tools for auditors. */
 @Command(
     name = "audit",
     description = "Check audit logs and extract evidence offline.",

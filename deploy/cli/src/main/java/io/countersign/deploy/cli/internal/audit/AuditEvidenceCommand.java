@@ -21,9 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code countersign audit evidence}: of a signature that the coordinator no longer knows (M18).
- */
+/** {@code countersign audit evidence}: extracts a signature's evidence from a journal archive. */
 @Command(
     name = "evidence",
     description = {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** An audit's finding, for people and for programs. */
+/** Formats the result of {@code audit verify} as text or JSON. */
 final class AuditText {
   private AuditText() {}
 

@@ -15,7 +15,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign audit verify}: a node's log, offline, under the keys of the ring's record. */
+/**
+ * {@code countersign audit verify}: verifies a node's audit log offline, with the public keys from
+ * the configuration record.
+ */
 @Command(
     name = "verify",
     description = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony}: from one reviewed file to a ring (M9 to M14). */
+/** {@code countersign ceremony}: the commands that create a ring from a reviewed description. */
 @Command(
     name = "ceremony",
     description = {

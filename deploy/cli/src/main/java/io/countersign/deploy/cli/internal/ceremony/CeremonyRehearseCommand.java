@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony rehearse}: everything but the keys that count. */
+/**
+ * {@code countersign ceremony rehearse}: runs a ceremony with throwaway keys and tests the
+ * resulting ring.
+ */
 @Command(
     name = "rehearse",
     description = {
@@ -82,7 +85,7 @@ final class CeremonyRehearseCommand implements Callable<Integer> {
             : "ring %s cannot do what its plan says".formatted(plan.ring()));
   }
 
-  /** A line for each person. */
+  /** Prints one line per approver and device. */
   private static void people(String heading, List<RingTrial.Approved> all) {
     all.stream()
         .collect(

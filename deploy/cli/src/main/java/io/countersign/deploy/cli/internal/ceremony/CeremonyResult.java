@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** How a ceremony's end is told. */
+/** Reports the success or failure of a ceremony. */
 public final class CeremonyResult {
-  /** Checks that fail because a person wants it. */
+  /** Check codes that mean a person stopped the ceremony on purpose. */
   private static final Set<String> WANTED = Set.of("ceremony:aborted", "ceremony:declined");
 
   private CeremonyResult() {}
 
-  /** Says what is there now, and what to do with it. */
+  /** Prints what the ceremony created, and the next command to run. */
   static void report(Path home, Plan plan, boolean json) {
     Path records = Records.folder(home, plan);
     if (json) {
@@ -44,7 +44,9 @@ public final class CeremonyResult {
   }
 
   /**
-   * @throws CommandFailure naming who is at fault, if there is a fault
+   * Fails the command if the ceremony failed.
+   *
+   * @throws CommandFailure naming the party at fault
    */
   public static void require(Optional<Fault> fault) {
     if (fault.isPresent()) {

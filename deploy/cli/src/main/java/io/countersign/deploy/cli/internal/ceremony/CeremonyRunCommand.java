@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony run}: all parties on this machine. */
+/** {@code countersign ceremony run}: runs a ceremony with all parties on this machine. */
 @Command(
     name = "run",
     description = {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ceremony verify}: a transcript, offline. */
+/** {@code countersign ceremony verify}: verifies a transcript offline. */
 @Command(
     name = "verify",
     description = {
@@ -85,7 +85,7 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
     return (ended ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED).code();
   }
 
-  /** Writes each certificate to NAME.pem in a folder, which is made if it is missing. */
+  /** Writes each certificate to NAME.pem in a directory, which is created if necessary. */
   private void write(Path folder, Map<String, Octets> byName)
       throws IOException, InterruptedException {
     PrivateFiles.folder(folder);

@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign join}: a party's own machine and person take part in a ceremony. */
+/** {@code countersign join}: takes part in a ceremony from a party's own machine. */
 @Command(
     name = "join",
     description = {

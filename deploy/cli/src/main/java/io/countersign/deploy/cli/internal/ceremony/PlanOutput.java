@@ -12,9 +12,9 @@ public final class PlanOutput {
   private PlanOutput() {}
 
   /**
-   * Writes the plan, never over another, and prints the script for the room.
+   * Writes the plan without replacing a different file, and prints the participants' steps.
    *
-   * @param input the file that the plan was made from
+   * @param input the description that the plan was generated from
    */
   public static void write(Plan plan, Path output, Path input) throws InterruptedException {
     OutputFile target = OutputFile.of(output.toString(), OutputFile.Existing.KEEP, List.of(input));

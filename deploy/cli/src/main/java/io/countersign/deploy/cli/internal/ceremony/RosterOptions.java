@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Option;
 
-/** Whether the person of a seat agrees to the roster: he is asked, or one of these says it. */
+/** Options for confirming a ceremony's roster (its list of parties and keys) without a prompt. */
 final class RosterOptions {
   private static final int WORDS_IN_LINE = 8;
 
@@ -44,7 +44,7 @@ final class RosterOptions {
       description = "Never prompt. Decline the roster unless an option accepts it.")
   private boolean nonInteractive;
 
-  /** Who answers. */
+  /** Returns the source of the confirmation: these options, or a prompt. */
   Person person() throws IOException {
     String wanted =
         file.toString().isEmpty() ? hash : TextFile.line(file, 4096).lines().findFirst().orElse("");

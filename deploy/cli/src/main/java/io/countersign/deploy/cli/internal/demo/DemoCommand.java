@@ -31,7 +31,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign demo}: a whole ring, made, used, broken and removed again. */
+/**
+ * {@code countersign demo}: creates a temporary ring, signs with it, kills devices and removes it.
+ */
 @Command(
     name = "demo",
     description = {
@@ -96,13 +98,15 @@ public final class DemoCommand implements Callable<Integer> {
         .make(plan, LocalPlan.Main.fresh(plan));
   }
 
-  /** Makes a ring, which may be interrupted. */
+  /** Interruptible creation of a ring. */
   @FunctionalInterface
   private interface RingFactory {
     RingFolder run() throws IOException, InterruptedException;
   }
 
-  /** Ends all processes and removes the ring, once, also when the program is interrupted. */
+  /**
+   * Kills the ring's processes and deletes its directory exactly once, also from a shutdown hook.
+   */
   private static final class Cleanup implements Runnable {
     private static final long PATIENCE_SECONDS = 30;
 
@@ -116,7 +120,10 @@ public final class DemoCommand implements Callable<Integer> {
       this.home = home;
     }
 
-    /** Whoever writes into the folder that is to be removed has to stop before. */
+    /**
+     * Creates the ring and signals when it is done, so that cleanup does not delete a directory
+     * that is still being written.
+     */
     RingFolder made(RingFactory factory) throws IOException, InterruptedException {
       try {
         return factory.run();

@@ -19,8 +19,8 @@ import java.util.List;
 /**
  * The file that the demo signs and the two that it writes beside it.
  *
- * @param file as the user named it
- * @param document read
+ * @param file the path as the user gave it
+ * @param document the file's size and digest
  */
 record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
   static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -28,9 +28,10 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
   private static final int LONGEST = 4096;
 
   /**
-   * Reads the file before anything else is done.
+   * Reads the file and checks the two outputs, before the ring is created.
    *
-   * @throws CommandFailure if it is a folder, or results of something else lie beside it
+   * @throws CommandFailure if it is a directory, or an output exists and is not from an earlier
+   *     demo
    */
   static DemoFiles of(String name, boolean force) throws IOException {
     Path file = DocumentSource.filePath(name);
@@ -52,7 +53,10 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
     return files;
   }
 
-  /** One of the two results; both are read again afterwards, so they must be files. */
+  /**
+   * Returns one of the two outputs. They must be regular files, because OpenSSL reads them
+   * afterwards.
+   */
   OutputFile output(Path result) {
     OutputFile output =
         OutputFile.of(
@@ -63,7 +67,10 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
     return output;
   }
 
-  /** What an earlier demo left may be replaced, anything else not. */
+  /**
+   * Rejects existing outputs unless they form a valid signature of this file, as an earlier demo's
+   * do.
+   */
   private void requireFree() throws IOException {
     if (!Files.exists(signature) && !Files.exists(publicKey)) {
       return;
@@ -90,7 +97,7 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
     }
   }
 
-  /** The path as a command's argument: never taken for an option. */
+  /** Returns the path in a form that a command cannot mistake for an option. */
   static String argument(Path path) {
     String text = path.toString();
     return text.startsWith("-") ? "./" + text : text;

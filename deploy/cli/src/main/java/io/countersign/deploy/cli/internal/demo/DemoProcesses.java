@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Which processes a ring has, by what they are and how they speak with one another. */
+/** Describes the processes of the demo's ring by role and transport. */
 public final class DemoProcesses {
   private DemoProcesses() {}
 
-  /** One line for each kind; every process of the ring stands in exactly one. */
+  /** Returns one line per role. Each process appears exactly once. */
   public static List<String> lines(Ring ring) {
     boolean split = !ring.parties(Role.MESSAGE_SERVER).isEmpty();
     List<String> lines = new ArrayList<>();

@@ -24,12 +24,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the demo shows, once its ring runs. */
+/**
+ * The demo's steps on a running ring: sign in both modes, kill devices, and verify with OpenSSL.
+ */
 final class DemoSteps {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-  /** So often the same request is waited for, until the coordinator has noticed who is gone. */
+  /** Number of short waits that give the coordinator time to notice the dead devices. */
   private static final int SHORT_WAITS = 30;
 
   private static final String KEY = "main";
@@ -113,7 +115,7 @@ final class DemoSteps {
         ExitCode.REMOTE, Outcomes.sentence(outcome.view(), exit, outcome.view().name()));
   }
 
-  /** Kills devices until so many are dead. */
+  /** Kills devices until {@code count} are dead. */
   private void killUpTo(int count) {
     while (killed.size() < count) {
       kill(key.record().devices().get(killed.size()).name());

@@ -14,9 +14,8 @@ public final class CommandInputs {
   private CommandInputs() {}
 
   /**
-   * The files behind {@code --ring}: a requester's configuration, record and keys, or a record.
-   *
-   * @param others the command's further inputs
+   * Returns the files behind {@code --ring} (a requester's configuration, record and keys, or a
+   * record file) together with {@code others}.
    */
   public static List<Path> of(RingOptions options, Path... others) {
     List<Path> inputs = new ArrayList<>(List.of(others));

@@ -18,7 +18,7 @@ public record DocumentSource(String argument) {
   /** The name that approvers see for a document that has none. */
   private static final String UNNAMED = "standard-input";
 
-  /** Reads it once, to its end. */
+  /** Reads and hashes the whole document in one pass. */
   public Document read(Collection<String> hashes) throws IOException {
     // A socket or another user's pipe can be read, but not opened again as /dev/stdin.
     try (InputStream in =
@@ -42,17 +42,20 @@ public record DocumentSource(String argument) {
     return argument.equals("-") ? Streams.STANDARD_INPUT : Path.of(argument);
   }
 
-  /** The name that approvers see. */
+  /** Returns the name that approvers see. */
   public String name() throws IOException {
     return hasName() ? String.valueOf(path().toAbsolutePath().getFileName()) : UNNAMED;
   }
 
-  /** Where its signature goes by default: beside it, or to standard output if it has no name. */
+  /**
+   * Returns the signature's default destination: FILE.sig, or standard output for an unnamed
+   * document.
+   */
   public String defaultOutput() throws IOException {
     return hasName() ? OutputFile.derived(argument + ".sig") : OutputFile.STANDARD_OUTPUT;
   }
 
-  /** False for standard input and for a shell's {@code <(command)}. */
+  /** Returns false for standard input and for a shell's {@code <(command)}. */
   private boolean hasName() throws IOException {
     return !path().equals(Streams.STANDARD_INPUT) && !Streams.isDescriptor(path());
   }

@@ -19,19 +19,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Evidence files and bundles on this machine, and what is said when one is refused. */
+/** Reads and checks evidence files and bundles, and maps failed checks to exit codes. */
 public final class EvidenceFiles {
   private EvidenceFiles() {}
 
   /**
-   * @throws CommandFailure if it is no evidence
+   * Reads and parses an evidence file.
+   *
+   * @throws CommandFailure if it is malformed
    */
   public static EvidenceFile read(Path file) throws IOException {
     byte[] bytes = endedByLineFeed(TextFile.bytes(file, EvidenceFile.MAX_OCTETS));
     return checked(() -> EvidenceFile.parse(bytes));
   }
 
-  /** Editors change a file's last line end, add one or drop it. */
+  /**
+   * Replaces trailing white space with one line feed, since editors change, add or drop the last
+   * line ending.
+   */
   private static byte[] endedByLineFeed(byte[] bytes) {
     int end = bytes.length;
     while (end > 0 && " \t\r\n".indexOf(bytes[end - 1]) >= 0) {
@@ -42,7 +47,7 @@ public final class EvidenceFiles {
     return line;
   }
 
-  /** A document, whatever hash function the evidence wants. */
+  /** Reads a document and hashes it with every function that evidence may name. */
   public static Document document(String file) throws IOException {
     List<String> hashes =
         Arrays.stream(SignatureAlgorithm.values())
@@ -74,7 +79,7 @@ public final class EvidenceFiles {
     }
   }
 
-  /** What a failed check means for whoever verifies. */
+  /** Returns the exit code for a check code. */
   public static ExitCode exit(String check) {
     return switch (check) {
       case "signature" -> ExitCode.BAD_SIGNATURE;
@@ -93,7 +98,7 @@ public final class EvidenceFiles {
     };
   }
 
-  /** Who asked, who approved, which devices signed, when. */
+  /** Describes who requested, who approved, which devices signed, and when. */
   public static List<String> lines(Findings found) {
     List<String> lines = new ArrayList<>();
     lines.add(

@@ -166,7 +166,7 @@ public final class OutputFile {
     }
   }
 
-  /** False for a pipe, a device and standard output. */
+  /** Returns false for a pipe, a device and standard output. */
   public boolean isFile() {
     return kind == Kind.FILE;
   }
@@ -175,12 +175,12 @@ public final class OutputFile {
     return kind == Kind.STANDARD_OUTPUT;
   }
 
-  /** True if what is written may be shown on a terminal. */
+  /** Returns true if what is written may be shown on a terminal. */
   public boolean mayBeTerminal() {
     return !isFile() && Streams.mayBeTerminal(path);
   }
 
-  /** True if both names lead to one file, which need not exist yet. */
+  /** Returns true if both names lead to one file, which need not exist yet. */
   boolean isSameAs(OutputFile other) throws IOException {
     return isFile()
         && other.isFile()
@@ -211,7 +211,7 @@ public final class OutputFile {
     }
   }
 
-  /** The first few KiB of an existing file that is not empty. */
+  /** Returns the first few KiB of an existing file that is not empty. */
   public Optional<Octets> content() {
     return content(SHORT_CONTENT);
   }
@@ -310,7 +310,7 @@ public final class OutputFile {
         ExitCode.LOCAL, "cannot write " + name + ": " + reason + ". Name another output");
   }
 
-  /** The cause without the file's name, which may be that of a temporary file. */
+  /** Returns the cause without the file's name, which may be that of a temporary file. */
   private static String reason(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied";
@@ -324,7 +324,7 @@ public final class OutputFile {
     return String.valueOf(failure.getMessage());
   }
 
-  /** The name as the user gave it. */
+  /** Returns the name as the user gave it. */
   @Override
   public String toString() {
     return name;

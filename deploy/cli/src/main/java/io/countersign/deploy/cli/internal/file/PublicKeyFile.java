@@ -36,7 +36,8 @@ import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 public final class PublicKeyFile {
   private static final Pattern PEM =
       Pattern.compile(
-          "(?m)^[ \\t]*-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?: REQUEST)?)-----([^-]+)");
+          "(?m)^[ \\t]*-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?:"
+              + " REQUEST)?)-----([^-]+)");
   private static final Pattern OPENSSH = Pattern.compile("\\s*ssh-rsa\\s+([A-Za-z0-9+/=]+)");
 
   /** Control characters, of which DER's tags are some. Its first byte is the digit 0. */
@@ -47,7 +48,7 @@ public final class PublicKeyFile {
   private PublicKeyFile() {}
 
   /**
-   * The first key of the file.
+   * Reads the first key in the file.
    *
    * @throws CommandFailure if the file holds no RSA public key
    */
@@ -130,7 +131,7 @@ public final class PublicKeyFile {
     return pem("PUBLIC KEY", key.publicKey().getEncoded());
   }
 
-  /** A block of that label (RFC 7468). */
+  /** Encodes a PEM block (RFC 7468). */
   public static String pem(String label, byte[] der) {
     String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";

@@ -34,9 +34,9 @@ public final class SignatureInput {
   private SignatureInput() {}
 
   /**
-   * The signature's bytes; those of a binary file may have any length.
+   * Reads and decodes a signature. A binary file is returned whatever its length.
    *
-   * @param isLength whether a signature can have so many bytes
+   * @param isLength accepts the lengths in bytes that a signature can have
    * @throws CommandFailure {@link ExitCode#BAD_SIGNATURE} if the file is in another format
    */
   public static Octets read(Path file, IntPredicate isLength) throws IOException {

@@ -19,13 +19,13 @@ final class Streams {
   static final Path STANDARD_INPUT = Path.of("/dev/stdin");
   static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
 
-  /** How long a named pipe may be without a reader. */
+  /** Time to wait for a named pipe to get a reader. */
   static final Duration READER_WAIT = Duration.ofSeconds(10);
 
   private static final Path DESCRIPTORS = Path.of("/dev/fd");
   private static final Path NULL_DEVICE = Path.of("/dev/null");
 
-  /** The limit of Linux. */
+  /** Linux's limit on a chain of symbolic links. */
   private static final int MAX_LINKS = 40;
 
   // S_IFMT and S_IFCHR of stat(2).
@@ -34,7 +34,10 @@ final class Streams {
 
   private Streams() {}
 
-  /** The end of a chain of symbolic links. It need not exist; a file descriptor ends the chain. */
+  /**
+   * Returns the end of a chain of symbolic links. It need not exist; a file descriptor ends the
+   * chain.
+   */
   static Path followLinks(Path path) throws IOException {
     Path target = path;
     for (int links = 0; Files.isSymbolicLink(target) && !isDescriptor(target); links++) {
@@ -46,7 +49,7 @@ final class Streams {
     return target;
   }
 
-  /** True for {@code /dev/fd/N} and {@code /proc/self/fd/N}. */
+  /** Returns true for {@code /dev/fd/N} and {@code /proc/self/fd/N}. */
   static boolean isDescriptor(Path path) throws IOException {
     Path folder = path.toAbsolutePath().resolveSibling("");
     return Files.isDirectory(folder)
@@ -55,8 +58,8 @@ final class Streams {
   }
 
   /**
-   * True if a descriptor was opened for writing. Linux would reopen any descriptor's file for
-   * writing, including the Java runtime's own files.
+   * Returns true if a descriptor was opened for writing. Linux would reopen any descriptor's file
+   * for writing, including the Java runtime's own files.
    */
   static boolean isOpenForWriting(Path descriptor) throws IOException {
     return Files.exists(descriptor)
@@ -64,7 +67,9 @@ final class Streams {
             .contains(PosixFilePermission.OWNER_WRITE);
   }
 
-  /** True for every character device except {@code /dev/null}, and if the type is unknown. */
+  /**
+   * Returns true for every character device except {@code /dev/null}, and if the type is unknown.
+   */
   static boolean mayBeTerminal(Path path) {
     try {
       int mode = (Integer) Files.getAttribute(path, "unix:mode");

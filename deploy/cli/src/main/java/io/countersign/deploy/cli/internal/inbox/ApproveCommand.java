@@ -20,7 +20,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign approve}. */
+/**
+ * {@code countersign approve}: checks a request's document and signs an approval with the
+ * approver's card.
+ */
 @Command(
     name = "approve",
     description = {
@@ -73,7 +76,10 @@ public final class ApproveCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  /** The list of inbox is the coordinator's word; what counts is the sheet that was just shown. */
+  /**
+   * Asks the approver to confirm the summary just shown. Unlike the inbox list, which comes from
+   * the coordinator, that summary was verified against the requester's signature.
+   */
   @SuppressWarnings("SystemConsoleNull")
   private void confirm(String name) {
     java.io.Console terminal = System.console();
@@ -87,7 +93,8 @@ public final class ApproveCommand implements Callable<Integer> {
   }
 
   /**
-   * What does not travel is compared with the person's own copy; the rest his card's check does.
+   * Returns the document if the request encloses it; the card's own check then verifies its hash. A
+   * copy given with {@code --document} is checked against the request here.
    */
   private Optional<Octets> read(Approver person, String id, SigningRequest asked)
       throws IOException, InterruptedException {

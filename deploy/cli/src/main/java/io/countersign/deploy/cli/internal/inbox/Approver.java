@@ -20,8 +20,8 @@ import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
 /**
- * A person at his own terminal with his own card (M6). The terminal connects as its requester; who
- * the person is his card alone proves. Secrets: the card, forgotten by {@link #close()}.
+ * An approver at a terminal, with their card open. The connection authenticates as the terminal's
+ * requester; only the card proves who the approver is. {@link #close()} erases the card's key.
  */
 final class Approver implements AutoCloseable {
   private final Session session;
@@ -29,7 +29,7 @@ final class Approver implements AutoCloseable {
   private final Inbox inbox;
   private final OwnHand hand;
 
-  /** Which ring, and which card. */
+  /** Options that select the ring and the card. */
   static final class Options {
     @Mixin private RingOptions ring = new RingOptions();
     @Mixin private CardOptions card = new CardOptions();
@@ -48,9 +48,9 @@ final class Approver implements AutoCloseable {
   }
 
   /**
-   * A request as its requester signed it, and as the coordinator says that it stands.
+   * A request with a verified requester signature, and its state as the coordinator reports it.
    *
-   * @param signed verified; everything that a person decides on is in it
+   * @param signed the verified request, which holds everything that a decision is based on
    */
   record VerifiedRequest(SignedRequest signed, InboxView shown) {}
 
@@ -96,9 +96,9 @@ final class Approver implements AutoCloseable {
   }
 
   /**
-   * The request of that id, its requester's signature verified.
+   * Fetches a request and verifies its requester's signature.
    *
-   * @throws CommandFailure if it is no id
+   * @throws CommandFailure if {@code id} is not a full request id
    */
   VerifiedRequest asked(String id) throws InterruptedException {
     InboxView shown = inbox.show(requireId(id), Duration.ZERO);

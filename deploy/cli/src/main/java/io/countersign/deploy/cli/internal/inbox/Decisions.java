@@ -9,12 +9,12 @@ import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedDissent;
 
-/** What people's decisions have in common. */
+/** Code that {@code approve}, {@code refuse} and {@code withdraw} share. */
 final class Decisions {
   private Decisions() {}
 
   /**
-   * Signs a dissent and hands it in.
+   * Signs and submits a refusal or a withdrawal.
    *
    * @param act {@link Dissent#REFUSE} or {@link Dissent#WITHDRAW}
    * @return the exit code
@@ -42,9 +42,9 @@ final class Decisions {
   }
 
   /**
-   * Says that a decision counts, and how the request stands with it.
+   * Prints the accepted decision and the request's new state.
    *
-   * @param word what the person did, such as {@code approved}
+   * @param word the decision in the past tense, such as {@code approved}
    */
   static void report(
       Approver person, Approver.VerifiedRequest asked, InboxView after, String word, boolean json) {

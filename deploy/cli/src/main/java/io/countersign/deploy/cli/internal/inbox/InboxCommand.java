@@ -17,7 +17,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign inbox}. */
+/**
+ * {@code countersign inbox}: lists an approver's requests, or shows one and fetches its document.
+ */
 @Command(
     name = "inbox",
     description = {
@@ -103,7 +105,10 @@ public final class InboxCommand implements Callable<Integer> {
     }
   }
 
-  /** A document may be anything, so it goes to no terminal. No existing file is replaced. */
+  /**
+   * Returns the document's destination. Untrusted content never goes to a terminal or over an
+   * existing file.
+   */
   private OutputFile target() {
     OutputFile target =
         OutputFile.of(output, OutputFile.Existing.KEEP, List.of()).apartFromJson(options.json());

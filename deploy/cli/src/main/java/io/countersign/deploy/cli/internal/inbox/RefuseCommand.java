@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign refuse}. */
+/** {@code countersign refuse}: signs a final refusal with the approver's card. */
 @Command(
     name = "refuse",
     description = {

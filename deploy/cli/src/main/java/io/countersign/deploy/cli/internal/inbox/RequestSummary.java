@@ -9,13 +9,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a person is shown of a request before he decides.
+ * The summary of a request that an approver sees before deciding.
  *
- * @param digest hash of the document, hex
- * @param words the same to be read aloud
- * @param notAfter seconds since 1970
- * @param decision {@code open}, {@code approved} or {@code refused}: his own
- * @param missing what the request waits for; empty if nothing is missing
+ * @param digest hash of the document, in hex
+ * @param words the digest as words, for reading aloud
+ * @param notAfter expiry in epoch seconds
+ * @param decision this approver's decision: {@code open}, {@code approved} or {@code refused}
+ * @param missing what the request is waiting for, or empty
  */
 record RequestSummary(
     String id,
@@ -35,7 +35,7 @@ record RequestSummary(
   static final String APPROVED = "approved";
   static final String REFUSED = "refused";
 
-  /** Of a request whose requester's signature was verified. */
+  /** Summarizes a request whose requester signature was verified. */
   static RequestSummary of(Approver.VerifiedRequest asked, String agent) {
     SigningRequest request = asked.signed().request();
     RequestView view = asked.shown().view();
@@ -55,7 +55,7 @@ record RequestSummary(
         why(view));
   }
 
-  /** As the coordinator says. */
+  /** Summarizes a request as the coordinator reports it, without verification. */
   static RequestSummary of(RequestView view, String agent, Ring ring) {
     return new RequestSummary(
         view.id(),
@@ -105,7 +105,7 @@ record RequestSummary(
     return size == SigningRequest.SIZE_UNKNOWN ? "size unknown" : size + " octets";
   }
 
-  /** In one line of a list. */
+  /** Formats the summary as one line of a list. */
   String line() {
     return "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
         .formatted(

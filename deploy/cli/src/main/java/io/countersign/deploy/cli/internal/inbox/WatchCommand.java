@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign watch}. */
+/** {@code countersign watch}: polls requests and prints their progress until they end. */
 @Command(
     name = "watch",
     description = {
@@ -39,7 +39,7 @@ public final class WatchCommand implements Callable<Integer> {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** A coordinator that is restarting is back by then. */
+  /** Time to keep retrying an unreachable coordinator, long enough for it to restart. */
   private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
 
   @Mixin private Approver.Options options = new Approver.Options();
@@ -62,7 +62,7 @@ public final class WatchCommand implements Callable<Integer> {
   private final Map<String, RequestView> followed = new LinkedHashMap<>();
   private final Map<String, RequestProgress> progress = new HashMap<>();
 
-  /** Where the requests are asked for. */
+  /** Fetches the current state of the watched requests. */
   @FunctionalInterface
   private interface Source {
     List<RequestView> now() throws InterruptedException;
@@ -89,7 +89,10 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  /** Keeps the whole id, so that a later request with the same prefix changes nothing. */
+  /**
+   * Resolves and stores the full id, so that a later request with the same prefix causes no
+   * ambiguity.
+   */
   private String id(Approver person) throws InterruptedException {
     request = RequestIds.resolve(request, person.inbox());
     return request;
@@ -124,7 +127,7 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  /** Of many requests those are followed that were open once. */
+  /** Tracks a request if it was named on the command line or has been seen open. */
   private void observe(RequestView view) {
     if (!view.over() || followed.containsKey(view.id()) || !request.isEmpty()) {
       followed.put(view.id(), view);

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign withdraw}. */
+/** {@code countersign withdraw}: withdraws an approval before any device is asked to sign. */
 @Command(
     name = "withdraw",
     description = {

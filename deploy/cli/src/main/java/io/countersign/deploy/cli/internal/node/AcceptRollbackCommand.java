@@ -29,7 +29,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign node accept-rollback}: the way on for a node restored from an old copy. */
+/**
+ * {@code countersign node accept-rollback}: lets a node that was restored from an old backup run
+ * again.
+ */
 @Command(
     name = "accept-rollback",
     description = {

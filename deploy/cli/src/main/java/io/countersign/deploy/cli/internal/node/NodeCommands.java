@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign node}: one node, for operators. */
+/** {@code countersign node}: operator commands for a single node. */
 @Command(
     name = "node",
     description = "Run, stop and repair a single node.",

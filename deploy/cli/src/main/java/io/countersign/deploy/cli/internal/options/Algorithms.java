@@ -6,11 +6,15 @@ import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.Locale;
 
-/** Algorithms by the words of the command line. */
+/**
+ * Conversion between signature algorithms and the values of {@code --scheme} and {@code --hash}.
+ */
 public final class Algorithms {
   private Algorithms() {}
 
   /**
+   * Returns the algorithm that the two options name.
+   *
    * @param scheme {@code pkcs1-v1_5} or {@code pss}, in any usual spelling
    * @param hash {@code sha256}, {@code sha384} or {@code sha512}, in any usual spelling
    */
@@ -30,7 +34,7 @@ public final class Algorithms {
             + "'");
   }
 
-  /** One spelling for the names that RFC 8017, OpenSSL and Java use. */
+  /** Normalizes the different names that RFC 8017, OpenSSL and Java use. */
   private static String standard(String name) {
     return Arguments.folded(name)
         .replaceFirst("^rsa(ssa)?", "")

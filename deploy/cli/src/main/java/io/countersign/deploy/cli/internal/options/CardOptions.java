@@ -12,8 +12,8 @@ import java.util.Arrays;
 import picocli.CommandLine.Option;
 
 /**
- * A person's software card, and who he is. Secrets: the PIN is read from its file, or typed, and
- * wiped.
+ * Options that locate an approver's software card. The PIN comes from a file or a prompt and is
+ * wiped after use.
  */
 public final class CardOptions {
   private static final String SUFFIX = ".p12";
@@ -42,16 +42,20 @@ public final class CardOptions {
     return !isNone(card);
   }
 
-  /** Picocli puts null where neither the option nor the variable is there. */
+  /**
+   * Returns true for an unset option. Picocli injects null if the environment variable is unset
+   * too.
+   */
   private static boolean isNone(Path path) {
     return path == null || path.toString().isEmpty();
   }
 
   /**
-   * The card, which the caller closes.
+   * Opens the card. The caller closes it.
    *
-   * @param options whether the PIN may be asked for
-   * @throws CommandFailure if it cannot be opened, or the ring's record has another card of him
+   * @param options decides whether the user may be prompted for the PIN
+   * @throws CommandFailure if it cannot be opened, or the configuration record lists a different
+   *     card
    */
   public Card open(Ring ring, RingOptions options) {
     if (!isGiven()) {
@@ -92,7 +96,10 @@ public final class CardOptions {
     }
   }
 
-  /** From release 22 of Java on there is a console without a terminal, too: its input ends. */
+  /**
+   * Prompts for the PIN. Java 22 and later may have a console without a terminal; reading then
+   * returns null.
+   */
   @SuppressWarnings("SystemConsoleNull")
   private static char[] typed(String name, RingOptions options) {
     Console terminal = System.console();

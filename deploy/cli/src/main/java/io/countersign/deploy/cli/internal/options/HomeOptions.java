@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.options;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Where a ring is made whose name stands in a file, and how a command answers. */
+/** The {@code --home} and {@code --format} options, for commands that take no {@code --ring}. */
 public final class HomeOptions {
   @Option(
       names = "--home",

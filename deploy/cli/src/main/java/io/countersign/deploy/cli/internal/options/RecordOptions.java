@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** Where the ring's record and its pin come from, for commands that ask no node. */
+/** Options that locate the configuration record and its pinned hash, for offline commands. */
 public final class RecordOptions {
   private static final Pattern PIN = Pattern.compile("[0-9a-f]{64}");
 
@@ -32,10 +32,10 @@ public final class RecordOptions {
   private String pin = "";
 
   /**
-   * The checked record.
+   * Loads and verifies the pinned configuration record.
    *
-   * @throws CommandFailure local error if only one of the two options is there or the pin is none;
-   *     integrity failure if the record's public values are wrong
+   * @throws CommandFailure a local error if only one of the options is given or the pin is
+   *     malformed; an integrity failure if the record's public values are wrong
    * @throws io.countersign.protocol.evidence.EvidenceException if it is not the pinned record
    */
   public Ring ring(RingOptions options) throws IOException {
@@ -56,7 +56,7 @@ public final class RecordOptions {
     return read(record, Octets.ofHex(digits));
   }
 
-  /** The file of record number 0; later records may be beside it. */
+  /** Returns the file of configuration record 0. Later records may be beside it. */
   public Path file(RingOptions options) throws IOException {
     return record.toString().isEmpty()
         ? NodeConfigReader.readClient(options.existing().clientConfig()).recordFile()

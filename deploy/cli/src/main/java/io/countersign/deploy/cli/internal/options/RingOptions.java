@@ -7,7 +7,7 @@ import io.countersign.protocol.evidence.Name;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Which ring a command is about, and how it answers. */
+/** Options that select a ring on this machine and the output format. */
 public final class RingOptions {
   public static final String DEFAULT_RING = "local";
 
@@ -37,7 +37,7 @@ public final class RingOptions {
       description = "Never prompt. Fail if required input is missing.")
   private boolean nonInteractive;
 
-  /** Forms of a result. */
+  /** Output formats. */
   @SuppressWarnings("checkstyle:ConstantName")
   public enum Format {
     text,
@@ -53,7 +53,9 @@ public final class RingOptions {
     return ring;
   }
 
-  /** What was given, which some commands take for more than a name. */
+  /**
+   * Returns the raw {@code --ring} value, which offline commands also accept as a hash or a file.
+   */
   public String ringWord() {
     return ring;
   }
@@ -70,7 +72,7 @@ public final class RingOptions {
     return home(home);
   }
 
-  /** The folder that was given, else what the environment says. */
+  /** Returns the given directory, or else $COUNTERSIGN_HOME, or else ~/.countersign. */
   public static Path home(Path given) {
     if (!given.toString().isEmpty()) {
       return given.toAbsolutePath().normalize();
@@ -87,7 +89,7 @@ public final class RingOptions {
     return RingFolder.of(home(), ring());
   }
 
-  /** The folder of a ring that must be there. */
+  /** Returns the ring's directory, and fails the command if it does not exist. */
   public RingFolder existing() {
     RingFolder folder = folder();
     if (!folder.exists() && !folder.hasRequester()) {

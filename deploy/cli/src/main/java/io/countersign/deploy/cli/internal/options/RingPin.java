@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Which ring somebody trusts, for commands that need none: what {@code --ring} says is the SHA-256
- * of its record number 0, a ring that is kept on this machine, or a file with that record.
+ * Resolves {@code --ring} to the trust anchor of an offline command: the SHA-256 of configuration
+ * record 0. The option may give that hash, the name of a local ring, or a file with the record.
  */
 public final class RingPin {
   private static final Pattern HASH = Pattern.compile("[0-9a-fA-F]{64}");
@@ -24,7 +24,9 @@ public final class RingPin {
   private RingPin() {}
 
   /**
-   * @throws CommandFailure if it is none of the three
+   * Returns the trusted hash.
+   *
+   * @throws CommandFailure if the option has none of the three forms
    */
   public static Octets of(RingOptions options) throws IOException {
     String word = options.ringWord();

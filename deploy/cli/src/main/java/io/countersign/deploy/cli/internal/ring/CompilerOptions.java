@@ -3,7 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import io.countersign.deploy.local.Compilers;
 import picocli.CommandLine.Option;
 
-/** How the nodes of a local ring are compiled. */
+/** The {@code --compilers} option, which selects the JIT compilers of a local ring's nodes. */
 final class CompilerOptions {
   @Option(
       names = "--compilers",

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The coordinators of a new local ring, and the database that several of them share. */
+/**
+ * Options for the number of coordinators in a new local ring, and the database that several of them
+ * share.
+ */
 final class DatabaseOptions {
   static final String URL = "--database-url";
   private static final String PASSWORD = "--database-password-file";
@@ -43,9 +46,9 @@ final class DatabaseOptions {
   private @Nullable Path password;
 
   /**
-   * How many there shall be.
+   * Returns the number of coordinators.
    *
-   * @throws CommandFailure if they lack what they need
+   * @throws CommandFailure if there are several and no database is given
    */
   int coordinators() {
     if (coordinators > 1 && (url == null || password == null)) {
@@ -55,7 +58,7 @@ final class DatabaseOptions {
     return coordinators;
   }
 
-  /** Gives the ring's coordinators the database, if one is named. */
+  /** Configures the ring's coordinators to use the database, if one is given. */
   void giveTo(RingFolder ring) throws IOException {
     String where = url;
     Path secret = password;

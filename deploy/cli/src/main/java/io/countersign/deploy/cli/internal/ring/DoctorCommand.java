@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign doctor}. */
+/** {@code countersign doctor}: diagnoses a ring and prints the findings. */
 @Command(
     name = "doctor",
     description = {
@@ -50,7 +50,10 @@ public final class DoctorCommand implements Callable<Integer> {
     };
   }
 
-  /** A line for each thing, those inside it below; what is good in one word. */
+  /**
+   * Formats a diagnosis as an indented tree. Unless {@code all} is set, passed checks below the
+   * second level are omitted.
+   */
   static List<String> lines(Diagnosis found, boolean all) {
     List<String> lines = new ArrayList<>();
     add(lines, found, "", all);

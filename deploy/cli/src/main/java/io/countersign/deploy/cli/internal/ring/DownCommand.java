@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code countersign down}. */
+/** {@code countersign down}: stops the local ring. */
 @Command(
     name = "down",
     description = {

@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The RSA key that users have already and that the key {@code main} of a new ring shall be. */
+/** Options that import an existing RSA key as the key {@code main} of a new ring. */
 final class ImportOptions {
   static final String KEY = "--import-key";
   private static final String PASSPHRASE = "--import-passphrase-file";
@@ -37,9 +37,9 @@ final class ImportOptions {
   private final List<MemoryFile> copies = new ArrayList<>();
 
   /**
-   * The key for documents of a new ring: the one that is named, or a new one.
+   * Returns the source of the key {@code main}: the imported key, or a new one.
    *
-   * @throws IllegalArgumentException if a ring does not take that key; it says why
+   * @throws CommandFailure if the key cannot be imported
    */
   LocalPlan.Main main(RingPlan shape) throws IOException, InterruptedException {
     Path file = key;
@@ -60,7 +60,9 @@ final class ImportOptions {
     }
   }
 
-  /** A name that child processes can open: they inherit no pipe and no /dev/stdin. */
+  /**
+   * Returns a path that child processes can open, since they inherit neither pipes nor /dev/stdin.
+   */
   private String forChildren(Path file) throws IOException {
     Path absolute = file.toAbsolutePath();
     boolean ours = absolute.startsWith("/dev") || absolute.startsWith("/proc");
@@ -81,9 +83,9 @@ final class ImportOptions {
   }
 
   /**
-   * A key is imported into a new ring only, and nobody shall think that it was.
+   * Rejects an import into an existing ring, so that the option is never silently ignored.
    *
-   * @throws CommandFailure if one is named
+   * @throws CommandFailure if a key is given
    */
   void refuseFor(String existingRing) {
     if (key != null) {

@@ -53,7 +53,7 @@ final class MemoryFile implements AutoCloseable {
     return file;
   }
 
-  /** The name under which processes of the same user open it. */
+  /** Returns the path by which processes of the same user can open the file. */
   Path path() {
     return path;
   }

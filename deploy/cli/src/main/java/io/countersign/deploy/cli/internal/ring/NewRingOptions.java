@@ -12,7 +12,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a new local ring shall be. */
+/** Options that describe a new local ring: key size, threshold, guards and coordinators. */
 public final class NewRingOptions {
   private static final String ON = "on";
   private static final String OFF = "off";
@@ -88,7 +88,6 @@ public final class NewRingOptions {
 
   @Mixin private DatabaseOptions database = new DatabaseOptions();
 
-  /** What several coordinators need. */
   DatabaseOptions database() {
     return database;
   }
@@ -118,7 +117,7 @@ public final class NewRingOptions {
     };
   }
 
-  /** What is said of a ring whose devices nobody guards; empty for any other. */
+  /** Returns a warning if the ring's devices have no guard. */
   public static Optional<String> unguarded(Ring ring) {
     return ring.record().guards().isEmpty()
         ? Optional.of(

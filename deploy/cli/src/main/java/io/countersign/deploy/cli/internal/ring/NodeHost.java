@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The answer of {@code status} on a machine that hosts nodes of a ring but no requester. */
+/** The error that {@code status} gives on a machine that hosts nodes of a ring but no requester. */
 final class NodeHost {
   private NodeHost() {}
 

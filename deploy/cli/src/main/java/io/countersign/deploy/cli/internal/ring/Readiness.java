@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Waits until a ring that was started can sign, and tells by name who has come. */
+/**
+ * Polls the coordinator until a starting ring is ready, and reports each device and approver as it
+ * comes up.
+ */
 public final class Readiness {
   private static final Duration POLL = Duration.ofMillis(300);
 
@@ -26,8 +29,10 @@ public final class Readiness {
   }
 
   /**
-   * @param held nodes that are not waited for
-   * @throws CommandFailure {@link ExitCode#REMOTE} naming who has not come in time
+   * Waits for all devices and approvers.
+   *
+   * @param held nodes not to wait for
+   * @throws CommandFailure {@link ExitCode#REMOTE} naming those that were not up in time
    */
   public StatusView await(List<String> held, Duration wait) throws InterruptedException {
     long end = System.nanoTime() + wait.toNanos();

@@ -9,7 +9,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ring}: for operators. */
+/** {@code countersign ring}: the two steps of {@code up} as separate commands. */
 @Command(
     name = "ring",
     description = "Create or supervise a local ring as separate steps.",

@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign ring create}: the folder of a local ring, with its keys dealt. */
+/**
+ * {@code countersign ring create}: creates a local ring's directory and keys without starting it.
+ */
 @Command(
     name = "create",
     description = {

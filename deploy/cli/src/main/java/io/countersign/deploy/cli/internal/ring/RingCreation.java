@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Clock;
 
-/** Makes the local ring that a command wants. */
+/** Creates a local ring from the options of {@code up} or {@code ring create}. */
 final class RingCreation {
   private final RingOptions options;
   private final NewRingOptions shape;
@@ -25,9 +25,9 @@ final class RingCreation {
   }
 
   /**
-   * Makes it.
+   * Creates the ring.
    *
-   * @throws FileAlreadyExistsException if there is one of its name
+   * @throws FileAlreadyExistsException if a ring with that name exists
    */
   void run() throws IOException, InterruptedException {
     RingPlan plan = shape.plan(options.ring());
@@ -43,9 +43,9 @@ final class RingCreation {
   }
 
   /**
-   * The same, unless the ring is there or another process makes it now.
+   * Creates the ring unless it exists or another process is creating it.
    *
-   * @return whether it was made here
+   * @return true if this call created it
    */
   boolean runIfMissing() throws IOException, InterruptedException {
     RingFolder ring = options.folder();

@@ -19,28 +19,28 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Waits until a ring is up, but not for nodes that do not come: those held down on purpose, and
- * those that the supervisor gives up, which are named as soon as that happens.
+ * Waits for a starting ring, skipping nodes that are held down on purpose and nodes that the
+ * supervisor has stopped restarting. Both are reported at once.
  */
 final class RingStart {
   private static final long LOOK_MILLIS = 200;
 
   private final RingFolder ring;
 
-  /** Without any of them nothing can be asked. */
+  /** The coordinators' names. If all are absent, the ring's status is unavailable. */
   private final List<String> coordinators;
 
   private final Consumer<String> say;
 
-  /** How the reason ends why a node is given up that the ring's record revokes. */
+  /** Suffix of the supervisor's reason for abandoning a revoked node. */
   private static final String REVOKED = "exit code " + NodeExit.REVOKED.code();
 
   private final List<String> givenUp = new ArrayList<>();
 
-  /** Nodes that are not waited for; it grows while the other thread reads it. */
+  /** Nodes not to wait for. The list grows while the polling thread reads it. */
   private final List<String> absent = new CopyOnWriteArrayList<>();
 
-  /** Waits for all nodes but some; {@link Readiness#await}. */
+  /** A wait for all nodes except the absent ones, such as {@link Readiness#await}. */
   @FunctionalInterface
   interface Waiting {
     StatusView await(List<String> absent, Duration wait) throws InterruptedException;
@@ -53,9 +53,10 @@ final class RingStart {
   }
 
   /**
-   * Waits.
+   * Waits until the ring is up.
    *
-   * @throws CommandFailure {@link ExitCode#REMOTE} naming who is given up or has not come in time
+   * @throws CommandFailure {@link ExitCode#REMOTE} naming the nodes that failed or were not up in
+   *     time
    */
   StatusView await(Waiting waiting, Duration wait) throws IOException, InterruptedException {
     noteHeld();

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * {@code countersign ring supervise}: keeps the nodes of a local ring running until it is ended.
+ * {@code countersign ring supervise}: restarts a local ring's nodes until this process is stopped.
  */
 @Command(
     name = "supervise",

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code countersign status}. */
+/** {@code countersign status}: prints the coordinator's view of the ring. */
 @Command(
     name = "status",
     description = {
@@ -55,7 +55,9 @@ public final class StatusCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  /** Another requester may have turned erasing on or off. */
+  /**
+   * Fetches newer configuration records, since another requester may have turned erasing on or off.
+   */
   private static void fetchRecords(Session session) throws InterruptedException {
     try {
       RecordSync.fetch(session);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How a ring is, as people read it. */
+/** Formats a ring's status as text. */
 final class StatusText {
   private static final long MEBI = 1024 * 1024;
 
@@ -45,7 +45,7 @@ final class StatusText {
     return lines;
   }
 
-  /** One request in one line. */
+  /** Formats a request as one line. */
   static String request(RequestView request) {
     String why =
         !request.reason().isEmpty()

@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign up}. */
+/**
+ * {@code countersign up}: creates the local ring if necessary, starts its supervisor and waits for
+ * the nodes.
+ */
 @Command(
     name = "up",
     description = {
@@ -109,7 +112,7 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  /** Says which options do nothing: what a ring is was settled when it was made. */
+  /** Returns a notice that lists the given options that apply only to a new ring. */
   static Optional<String> ignored(String ring, CommandLine.ParseResult parsed) {
     List<String> ignored = SHAPE.stream().filter(parsed::hasMatchedOption).toList();
     if (ignored.isEmpty()) {

@@ -27,7 +27,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign satellite}: operators stop a stolen device from afar (M28). */
+/**
+ * {@code countersign satellite}: lets operators switch a device off remotely, for example after a
+ * theft.
+ */
 @Command(
     name = "satellite",
     description = {
@@ -37,12 +40,12 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class SatelliteCommands {
-  /** An order of one of several operators counts so long. */
+  /** Validity of an order, and thus the time in which several operators must agree. */
   private static final Duration VALIDITY = Duration.ofHours(1);
 
   private static final Duration ASKING = Duration.ofMinutes(2);
 
-  /** Which satellites. */
+  /** The {@code --satellite} option. */
   static final class SatelliteOption {
     @Option(
         names = "--satellite",
@@ -56,7 +59,7 @@ public final class SatelliteCommands {
     }
   }
 
-  /** Which device is switched where, and under whose card. */
+  /** Options of {@code on} and {@code off}: the device, the satellites and the operator's card. */
   static final class SwitchOptions {
     @Mixin private RingOptions ring = new RingOptions();
     @Mixin private RecordOptions record = new RecordOptions();
@@ -141,7 +144,10 @@ public final class SatelliteCommands {
     }
   }
 
-  /** Once more with a greater number, if the satellite knows one that is not less. */
+  /**
+   * Sends an order, and retries once with a higher sequence number if the satellite rejects it as
+   * old.
+   */
   private Optional<SatelliteReceipt> sendOrder(
       Ring ring, Ring.Party satellite, Ring.Party device, String wish, Card card)
       throws IOException {
@@ -182,13 +188,13 @@ public final class SatelliteCommands {
         now + validity.toSeconds());
   }
 
-  /** Brings an order and says what came of it. */
+  /** Sends one order and returns the receipt, or empty on a timeout. */
   @FunctionalInterface
   private interface OrderSender {
     Optional<SatelliteReceipt> send(Ring.Party satellite, Ring.Party device) throws IOException;
   }
 
-  /** Each satellite beside the others: one that is dead must not hold the next up. */
+  /** Contacts the satellites in parallel, so that a dead one does not delay the others. */
   private static List<Result> each(
       List<Ring.Party> satellites, List<Ring.Party> devices, OrderSender sender) {
     return satellites.parallelStream()
@@ -196,7 +202,7 @@ public final class SatelliteCommands {
         .toList();
   }
 
-  /** A satellite that does not answer once is not asked about the other devices. */
+  /** Contacts one satellite about each device, and skips the rest after its first timeout. */
   private static List<Result> devicesOf(
       Ring.Party satellite, List<Ring.Party> devices, OrderSender sender) {
     List<Result> results = new ArrayList<>();

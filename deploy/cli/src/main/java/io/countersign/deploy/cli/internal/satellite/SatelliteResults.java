@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What satellites answered, for people, programs and the exit code. */
+/** Formats satellites' answers as text or JSON, and derives the exit code. */
 final class SatelliteResults {
   private SatelliteResults() {}
 
   /**
-   * One answer.
+   * One satellite's answer about one device.
    *
-   * @param receipt empty if none came
+   * @param receipt empty if the satellite did not answer
    */
   record Result(String satellite, String device, Optional<SatelliteReceipt> receipt) {
     private ExitCode exit() {
@@ -84,7 +84,7 @@ final class SatelliteResults {
     }
   }
 
-  /** Prints them. */
+  /** Prints the results and returns the most severe exit code. */
   static int report(List<Result> results, boolean json) {
     if (json) {
       Console.json(results.stream().map(Result::json).toList());

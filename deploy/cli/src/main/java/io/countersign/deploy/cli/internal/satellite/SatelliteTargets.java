@@ -6,16 +6,16 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.util.List;
 
-/** Which satellites and devices a command is about. */
+/** Resolves a {@code NAME|all} argument to satellites or devices. */
 final class SatelliteTargets {
   private static final String ALL = "all";
 
   private SatelliteTargets() {}
 
   /**
-   * A party of that role, or all.
+   * Returns the named party of a role, or all parties of that role.
    *
-   * @param name of one, or {@code all}
+   * @param name a party's name, or {@code all}
    * @throws CommandFailure if there is none
    */
   static List<Ring.Party> of(Ring ring, Role role, String name) {

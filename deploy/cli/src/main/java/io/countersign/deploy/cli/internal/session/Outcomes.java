@@ -8,7 +8,7 @@ import io.countersign.deploy.client.SigningOutcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What an outcome means for the exit code and for people. */
+/** Maps the outcome of a signing request to an exit code and a message. */
 public final class Outcomes {
   private Outcomes() {}
 

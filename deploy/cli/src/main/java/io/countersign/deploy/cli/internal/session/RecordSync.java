@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A terminal's update of its copy of the ring's records from the coordinator. Each record is
+ * Updates a requester's copy of the configuration records from the coordinator. Each record is
  * checked against the admin key, so the coordinator need not be trusted.
  */
 public final class RecordSync {

@@ -30,7 +30,7 @@ public final class RequestIds {
   }
 
   /**
-   * The lower-case digits of an id or a prefix.
+   * Returns the lower-case digits of an id or a prefix.
    *
    * @throws CommandFailure if it is neither
    */
@@ -45,13 +45,13 @@ public final class RequestIds {
     return digits;
   }
 
-  /** The whole id of one of the requester's requests. */
+  /** Returns the full id of one of the requester's requests. */
   public static String resolve(String typed, ApiClient api) throws InterruptedException {
     String prefix = digits(typed);
     return resolve(prefix, () -> api.show(prefix, Duration.ZERO).id(), () -> ids(api.requests()));
   }
 
-  /** The whole id of a request in an approver's inbox. */
+  /** Returns the full id of a request in an approver's inbox. */
   public static String resolve(String typed, Inbox inbox) throws InterruptedException {
     String prefix = digits(typed);
     return resolve(
@@ -97,7 +97,7 @@ public final class RequestIds {
   }
 
   /**
-   * The one id that starts with a prefix, if there is any.
+   * Returns the one id that starts with a prefix, if there is any.
    *
    * @throws CommandFailure if there are several
    */

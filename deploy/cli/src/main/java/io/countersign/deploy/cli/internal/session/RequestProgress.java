@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Tells by name what happens to a request, each thing once. */
+/** Prints each event in a request's progress once: approvals, refusals, attempts and waits. */
 public final class RequestProgress implements Consumer<RequestView> {
   private final Consumer<String> say;
   private final Set<String> printed = new HashSet<>();

@@ -11,7 +11,10 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Clock;
 
-/** A requester with his keys open. Secrets: his identity key, erased by {@link #close()}. */
+/**
+ * A requester's open keys and connection to the coordinator. {@link #close()} erases the identity
+ * key.
+ */
 public final class Session implements AutoCloseable {
   private final ClientConfig config;
   private final NodeKeys keys;
@@ -47,7 +50,7 @@ public final class Session implements AutoCloseable {
     return keys;
   }
 
-  /** The same over a new connection: after a record came into force, with the keys it pins. */
+  /** Returns a new connection that uses the TLS keys of the current configuration record. */
   public ApiClient newConnection() {
     return new ApiClient(config, keys, clock);
   }
@@ -62,9 +65,9 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * A key set of the ring.
+   * Returns the ring's key with that name.
    *
-   * @throws CommandFailure if it has none of that name
+   * @throws CommandFailure if there is none
    */
   public Ring.KeySet key(String name) {
     return ring()

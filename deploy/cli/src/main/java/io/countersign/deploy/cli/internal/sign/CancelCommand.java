@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign cancel}. */
+/** {@code countersign cancel}: cancels a pending request of this requester. */
 @Command(
     name = "cancel",
     description = {

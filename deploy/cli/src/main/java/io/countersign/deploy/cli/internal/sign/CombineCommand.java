@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign combine}: the coordinator's work, done by whoever received the bundle (M17).
+ * {@code countersign combine}: combines a bundle of partial signatures offline, in place of the
+ * coordinator.
  */
 @Command(
     name = "combine",

@@ -41,7 +41,7 @@ final class DigestOptions {
   }
 
   /**
-   * The document, which is read only if no digest is given.
+   * Returns the document's source. With a digest, the source only supplies names and is never read.
    *
    * @param file the FILE argument, or empty
    * @throws CommandFailure unless there is exactly one of FILE and {@code --digest}
@@ -58,17 +58,17 @@ final class DigestOptions {
     return new DocumentSource(isGiven() ? (name.isEmpty() ? "-" : name) : file);
   }
 
-  /** True if approvers would see no name. */
+  /** Returns true if approvers would see no name. */
   boolean isUnnamed() {
     return isGiven() && name.isEmpty();
   }
 
-  /** The hash function if {@code --hash} is not given: the digest's, by its length, or SHA-256. */
+  /** Returns the default for {@code --hash}: the function with the digest's length, or SHA-256. */
   String defaultHash() {
     return isGiven() ? "sha" + hex().length() * BITS_PER_DIGIT : "sha256";
   }
 
-  /** The document that the digest stands for, if one is given. */
+  /** Returns the document that the digest stands for, if one is given. */
   Optional<Document> document(SignatureAlgorithm algorithm) {
     if (!isGiven()) {
       return Optional.empty();

@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign download}. */
+/** {@code countersign download}: fetches and verifies the signature of an earlier request. */
 @Command(
     name = "download",
     description = {
@@ -133,7 +133,10 @@ public final class DownloadCommand implements Callable<Integer> {
     return target;
   }
 
-  /** The user's copy, or else the coordinator's claim, which the evidence then has to confirm. */
+  /**
+   * Returns the size and digest that the coordinator reports, after comparing the digest with the
+   * user's copy if there is one. The evidence must then confirm them.
+   */
   private static Subject subject(Optional<DocumentSource> source, RequestView view)
       throws IOException {
     Octets digest = Octets.ofHex(view.digest());

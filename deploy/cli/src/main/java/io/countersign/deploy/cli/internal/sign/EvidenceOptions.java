@@ -5,9 +5,8 @@ import io.countersign.deploy.cli.ExitCode;
 import picocli.CommandLine.Option;
 
 /**
- * What {@code sign} leaves besides the signature, or instead of it. Evidence is asked for and not
- * the rule: it names people, and whoever publishes a file with what lies beside it would publish
- * them.
+ * The {@code --evidence} and {@code --combine} options of {@code sign}. Evidence is opt-in because
+ * it names people, and files beside a release are easily published with it.
  */
 final class EvidenceOptions {
   private static final String LATER = "later";
@@ -26,20 +25,20 @@ final class EvidenceOptions {
               + " combine' to finish offline (default: now).")
   private String combine = "now";
 
-  /** Whether the signature is made by whoever gets the bundle. */
+  /** Returns true if a bundle is written for offline combining, in place of the signature. */
   boolean later() {
     return combine.equals(LATER);
   }
 
-  /** True if evidence is to be written beside the signature. */
+  /** Returns true if evidence is to be written beside the signature. */
   boolean wanted() {
     return evidence;
   }
 
   /**
-   * Refuses options that contradict each other.
+   * Rejects contradictory options.
    *
-   * @param named whether the user named an output
+   * @param named true if the user gave {@code --output}
    */
   void check(String mode, boolean named) {
     if (!combine.equals("now") && !later()) {

@@ -4,13 +4,13 @@ import io.countersign.protocol.offline.Findings;
 import java.util.List;
 
 /**
- * What evidence shows, for programs.
+ * The JSON form of verified evidence.
  *
  * @param ring name of the ring
- * @param record number of its record that was in force
- * @param genesis SHA-256 of its record number 0, hex
- * @param request id of the request, hex
- * @param released when the signature was given out, seconds since 1970, by the clock of {@code
+ * @param record number of the configuration record that was current at signing time
+ * @param genesis SHA-256 of configuration record 0, in hex
+ * @param request id of the request, in hex
+ * @param released release time of the signature in epoch seconds, by the clock of {@code
  *     coordinator}
  */
 record EvidenceView(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key}: what is public about the ring's keys. */
+/** {@code countersign key}: exports the ring's public keys. */
 @Command(
     name = "key",
     description = "Export the ring's public keys.",

@@ -29,8 +29,8 @@ import org.bouncycastle.jcajce.provider.util.DigestFactory;
 import org.bouncycastle.util.BigIntegers;
 
 /**
- * An RSA signature of any signer (RFC 8017): PKCS#1 v1.5, or PSS with any salt length. The encoded
- * message only suggests the parameters; the JDK's verifier decides.
+ * Verifier for an RSA signature (RFC 8017) from any signer: PKCS#1 v1.5, or PSS with any salt
+ * length. The encoded message only suggests the parameters; the JDK's verifier decides.
  */
 final class PlainSignature {
   private static final Map<String, ASN1ObjectIdentifier> HASHES =
@@ -67,7 +67,7 @@ final class PlainSignature {
     this.encoded = BigIntegers.asUnsignedByteArray(length, message);
   }
 
-  /** The name of the algorithm, if this is a signature of the document. */
+  /** Returns the algorithm's name if this is a valid signature of the document. */
   Optional<String> verify(InputStream document) throws IOException {
     try {
       List<Candidate> candidates = candidates();
@@ -83,7 +83,9 @@ final class PlainSignature {
     }
   }
 
-  /** The hash function, if this key made the signature with one that has known collisions. */
+  /**
+   * Returns the hash function if this key made the signature with one that has known collisions.
+   */
   Optional<String> brokenHash() throws IOException {
     for (Map.Entry<String, ASN1ObjectIdentifier> hash : BROKEN_HASHES.entrySet()) {
       if (isPkcs1With(hash.getValue())) {
@@ -132,7 +134,10 @@ final class PlainSignature {
         && digits.contains(HexFormat.of().formatHex(hash.getEncoded()));
   }
 
-  /** The salt's length if the message unmasks as EMSA-PSS with these functions, else -1. */
+  /**
+   * Returns the salt's length if the message unmasks as EMSA-PSS with these functions, otherwise
+   * -1.
+   */
   private int saltLength(int hashLength, String maskHash) {
     int length = encoded.length - hashLength - 1;
     if (length < 1 || encoded[encoded.length - 1] != PSS_TRAILER) {

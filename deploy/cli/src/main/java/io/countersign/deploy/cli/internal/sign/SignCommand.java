@@ -37,7 +37,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign sign}. */
+/**
+ * {@code countersign sign}: hashes a document, submits a signing request, waits for the signature
+ * and writes it.
+ */
 @Command(
     name = "sign",
     description = {

@@ -30,7 +30,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign verify}: offline, against a public key alone or with all evidence. */
+/**
+ * {@code countersign verify}: verifies a signature offline, against a public key or with its
+ * evidence.
+ */
 @Command(
     name = "verify",
     description = {
@@ -127,7 +130,7 @@ public final class VerifyCommand implements Callable<Integer> {
         .orElse("the document or the signature was changed, or another key made it");
   }
 
-  /** A verdict is a result; a local error is not. */
+  /** Prints a failed verification as the command's result. Local errors are rethrown. */
   private int reported(CommandFailure refused) {
     if (refused.exit() == ExitCode.LOCAL) {
       throw refused;

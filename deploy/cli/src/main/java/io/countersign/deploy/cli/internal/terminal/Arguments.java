@@ -43,7 +43,7 @@ public final class Arguments {
     }
   }
 
-  /** A keyword without what people vary: letter case and punctuation. */
+  /** Removes letter case and punctuation from a keyword. */
   public static String folded(String word) {
     return word.toLowerCase(Locale.ROOT).replaceAll("[-_#.\\s]", "");
   }
@@ -76,7 +76,7 @@ public final class Arguments {
     return word;
   }
 
-  /** Java would read or create a file of another name. */
+  /** Rejects an undecodable argument, because Java would open a file with a different name. */
   private static void requireDecoded(ArgSpec argument, CommandLine command) {
     for (String word : argument.originalStringValues()) {
       if (word.contains(UNDECODABLE) && !argument.paramLabel().equals(TEXT_LABEL) && !typed(word)) {
@@ -84,12 +84,13 @@ public final class Arguments {
             command,
             "the name '"
                 + word
-                + "' is not valid UTF-8: rename the file, or use a link to it that has a UTF-8 name");
+                + "' is not valid UTF-8: rename the file, or use a link to it that has a UTF-8"
+                + " name");
       }
     }
   }
 
-  /** True if the process was really given this word: a name may contain U+FFFD itself. */
+  /** Returns true if the process was really given this word: a name may contain U+FFFD itself. */
   private static boolean typed(String word) {
     try {
       byte[] line = Files.readAllBytes(Path.of("/proc/self/cmdline"));

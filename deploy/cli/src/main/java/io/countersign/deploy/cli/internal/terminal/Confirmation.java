@@ -60,7 +60,10 @@ public final class Confirmation {
         : Optional.of(question -> console.readLine("%s", question));
   }
 
-  /** Java 22 and later may have a console without a terminal, and add a method that tells. */
+  /**
+   * Calls {@code Console.isTerminal()} if it exists. Java 22 and later may have a console without a
+   * terminal.
+   */
   private static boolean isTerminal(java.io.Console console) {
     try {
       return (Boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);

@@ -17,8 +17,9 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Results to standard output, talk to standard error. Whoever wrote a text, nothing in it reaches a
- * terminal that could forge a line or the terminal's state, octets that are a result apart.
+ * Writes results to standard output and messages to standard error. Control characters are replaced
+ * in all text, so that untrusted input cannot send escape sequences to the terminal. Binary results
+ * are written unchanged.
  */
 public final class Console {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
@@ -55,19 +56,19 @@ public final class Console {
     }
   }
 
-  /** A line of talk. */
+  /** Prints a progress or error line to standard error. */
   public static synchronized void say(String line) {
     showLive("");
     ERR.println(shown(line));
   }
 
-  /** A line of the result. */
+  /** Prints a line of the result to standard output. */
   public static synchronized void print(String line) {
     showLive("");
     OUT.println(shown(line));
   }
 
-  /** Lines may be several, and have tabs; every other control becomes a question mark. */
+  /** Replaces each control character, except line feed and tab, with a question mark. */
   public static String shown(String text) {
     return replaced(text, point -> "?");
   }
@@ -86,7 +87,7 @@ public final class Console {
     return clean.toString();
   }
 
-  /** The same value with its controls as JSON escapes them. */
+  /** Replaces control characters in JSON text with equivalent JSON escapes. */
   static String escaped(String json) {
     return replaced(
         json,
@@ -97,7 +98,7 @@ public final class Console {
                 .collect(Collectors.joining()));
   }
 
-  /** A result for programs. */
+  /** Prints a result as JSON. */
   public static void json(Object value) {
     try {
       OUT.println(escaped(Json.pretty().writeValueAsString(value)));
@@ -107,9 +108,9 @@ public final class Console {
   }
 
   /**
-   * A result of octets.
+   * Writes a binary result.
    *
-   * @throws CommandFailure if it could not be written whole
+   * @throws CommandFailure if it could not be written completely
    */
   public static void bytes(byte[] bytes) {
     OUT.write(bytes, 0, bytes.length);
@@ -119,7 +120,7 @@ public final class Console {
     }
   }
 
-  /** Whether something of the result was not written: a full disk, or a reader that has ended. */
+  /** Returns true if a write to standard output failed, as on a full disk or a closed pipe. */
   public static boolean writeFailed() {
     return OUT.checkError();
   }

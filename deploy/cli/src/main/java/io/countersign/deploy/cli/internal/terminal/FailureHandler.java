@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
-/** Turns whatever ended a command into one sentence on standard error and an exit code. */
+/** Turns an exception into a message on standard error and an exit code. */
 public final class FailureHandler
     implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
 
-  /** What a command that ended so says, and its exit code. */
+  /** Prints the message for a failure outside picocli, and returns its exit code. */
   public static int end(Throwable failure) {
     return report(sentence(failure), exit(failure), /* json= */ false);
   }
@@ -39,7 +39,8 @@ public final class FailureHandler
     CommandLine command = failure.getCommandLine();
     String message = String.valueOf(failure.getMessage());
     List<String> suggestions = List.of();
-    if (failure instanceof CommandLine.UnmatchedArgumentException unknown && !unknown.getUnmatched().isEmpty()) {
+    if (failure instanceof CommandLine.UnmatchedArgumentException unknown
+        && !unknown.getUnmatched().isEmpty()) {
       suggestions = unknown.getSuggestions();
       if (!unknown.isUnknownOption() && !command.getSubcommands().isEmpty()) {
         String typed = unknown.getUnmatched().get(0);
@@ -64,7 +65,7 @@ public final class FailureHandler
         .toList();
   }
 
-  /** The sentence to people, and where a program asked for it, to the program as well. */
+  /** Prints the message, also as JSON on standard output if that was requested. */
   private static int report(String sentence, ExitCode exit, boolean json) {
     Console.say("countersign: " + sentence);
     if (json) {
@@ -76,7 +77,7 @@ public final class FailureHandler
     return exit.code();
   }
 
-  /** Read from the words themselves, since a command line that is wrong has no options yet. */
+  /** Looks for {@code --format json} in the raw arguments, which works even if parsing failed. */
   private static boolean json(List<String> arguments) {
     int at = arguments.indexOf("--format");
     return arguments.stream().anyMatch("--format=json"::equalsIgnoreCase)
@@ -126,7 +127,10 @@ public final class FailureHandler
     return "a fault of this program, please report it: " + trace(failure);
   }
 
-  /** Java finds no relative path in a folder whose name it could not decode. */
+  /**
+   * Returns a hint if Java could not decode the working directory's name, which breaks all relative
+   * paths.
+   */
   public static String workingFolderHint() {
     String folder = System.getProperty("user.dir");
     return folder.contains(Arguments.UNDECODABLE) && !new File(folder).isDirectory()

@@ -4,7 +4,10 @@ import io.countersign.deploy.cli.ExitCode;
 import java.io.IOException;
 import java.io.Reader;
 
-/** Ends this process when its standard input ends: a pipe ends with whoever holds its other end. */
+/**
+ * Halts this process when its standard input ends, which happens when the parent that holds the
+ * pipe dies.
+ */
 public final class StdinWatcher {
   private StdinWatcher() {}
 

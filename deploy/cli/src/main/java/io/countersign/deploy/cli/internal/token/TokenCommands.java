@@ -31,9 +31,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign token}: access tokens for programs that have no client certificate.
- *
- * <p>Secrets: a new token, on its way into its file.
+ * {@code countersign token}: bearer tokens for programs that have no client certificate. A new
+ * token is secret; only its hash is sent to the ring.
  */
 @Command(
     name = "token",
@@ -126,7 +125,9 @@ public final class TokenCommands {
     return ExitCode.DONE.code();
   }
 
-  /** The token of a file that a try before this one left, or a new one. */
+  /**
+   * Returns the token that an earlier attempt left in the file, or generates and writes a new one.
+   */
   private static String text(OutputFile file) throws InterruptedException {
     Optional<Octets> content = file.content();
     if (content.isPresent()) {

@@ -34,7 +34,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign bench}: costs as ratios within one run (issue 6). */
+/**
+ * {@code countersign bench}: measures a running ring. Costs are ratios within one run, so that they
+ * compare across machines.
+ */
 @Command(
     name = "bench",
     description = {
@@ -54,7 +57,7 @@ public final class BenchCommand implements Callable<Integer> {
   private static final List<Integer> SIZES = List.of(2048, 3072, 4096);
   private static final int STEP_ROUNDS = 40;
 
-  /** What can be measured by itself. */
+  /** The benchmarks that {@code --only} can select. */
   enum Part {
     primitives,
     cost,

@@ -16,7 +16,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign bench primes}: how long a key takes to be found. No key is kept. */
+/**
+ * {@code countersign bench primes}: times the search for a key's safe primes, and discards them.
+ */
 @Command(
     name = "primes",
     description = {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign bench primitives}: what the arithmetic of a device costs. No ring needed. */
+/** {@code countersign bench primitives}: measures a device's arithmetic without a ring. */
 @Command(
     name = "primitives",
     description = {

@@ -4,7 +4,7 @@ import io.countersign.deploy.bench.Row;
 import java.util.List;
 import java.util.Locale;
 
-/** The rows of a bench for people. */
+/** Formats benchmark results as a text table. */
 final class BenchRows {
   private BenchRows() {}
 

@@ -26,7 +26,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill chaos}: whether the loss of nodes loses anything. */
+/**
+ * {@code countersign drill chaos}: injects faults into a temporary ring and checks that nothing is
+ * lost.
+ */
 @Command(
     name = "chaos",
     description = {
@@ -135,7 +138,10 @@ final class DrillChaosCommand implements Callable<Integer> {
       description = "Use loopback even if this machine could isolate the nodes.")
   private boolean loopback;
 
-  /** Folder for the ring; given to the process that has network and mounts for itself. */
+  /**
+   * The ring's directory. Set only for the child process that has its own network and mount
+   * namespaces.
+   */
   @Option(names = "--apart", paramLabel = "DIR", hidden = true)
   private Path apart = Path.of("");
 
@@ -219,7 +225,7 @@ final class DrillChaosCommand implements Callable<Integer> {
                     : Optional.of("only root may make hosts and disks"));
   }
 
-  /** The same in a process that has network and mounts for itself, which go with it. */
+  /** Runs this command again in new network and mount namespaces, which vanish when it exits. */
   private int runApart(Path work) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("unshare", "--net", "--mount", "--"));
     command.addAll(

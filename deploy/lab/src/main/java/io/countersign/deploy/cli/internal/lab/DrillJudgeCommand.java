@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign drill judge}: the judgement of a chaos drill, once more. */
+/** {@code countersign drill judge}: checks the recorded results of a chaos drill again. */
 @Command(
     name = "judge",
     description = {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill load}: thousands of requests that wait for people. */
+/** {@code countersign drill load}: queues thousands of requests that wait for approval. */
 @Command(
     name = "load",
     description = {

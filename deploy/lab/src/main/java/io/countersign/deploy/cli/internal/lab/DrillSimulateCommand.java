@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code countersign drill simulate}: a whole ring on virtual time, as often as wanted. */
+/** {@code countersign drill simulate}: runs seeded simulations of a whole ring on virtual time. */
 @Command(
     name = "simulate",
     description = {
@@ -29,10 +29,12 @@ import picocli.CommandLine.Option;
 final class DrillSimulateCommand implements Callable<Integer> {
   private static final int MOST_THREADS = 256;
 
-  /** Nobody reads more. */
+  /** Maximum number of failing seeds to report. */
   private static final int MOST_BROKEN = 20;
 
-  /** Nodes that are broken on purpose say so all the time. */
+  /**
+   * Property for the log level. Logging is off by default, because injected faults would flood it.
+   */
   private static final String LOG_LEVEL = "countersign.log";
 
   @Option(

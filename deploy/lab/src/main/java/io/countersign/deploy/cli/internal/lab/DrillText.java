@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The result of a drill for people. */
+/** Formats the heartbeat drill's report as text. */
 final class DrillText {
   private DrillText() {}
 
@@ -56,8 +56,8 @@ final class DrillText {
                 lines.add(
                     String.format(
                         Locale.ROOT,
-                        "cost of guarding: %.2f %% of a core (idle, %.0f s: guarded %.0f ms, without"
-                            + " guard %.0f ms)",
+                        "cost of guarding: %.2f %% of a core (idle, %.0f s: guarded %.0f ms,"
+                            + " without guard %.0f ms)",
                         cost.percentOfCore(),
                         cost.seconds(),
                         cost.guardedMillis(),
