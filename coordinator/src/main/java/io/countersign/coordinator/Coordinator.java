@@ -1,5 +1,7 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.internal.node.NoticeLog;
+import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -25,7 +27,7 @@ import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
-import io.countersign.coordinator.internal.node.InboundBudget;
+
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
@@ -56,6 +58,8 @@ import java.util.Set;
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
+private static final long INBOUND_BYTES_MAX = 16L * 1024 * 1024;
+private static final int INBOUND_ENVELOPES_MAX = 8192;
 
   /** Marker for all messages that the guardian receives. */
   sealed interface Message permits CoordinatorCommand, InternalMessage {}
@@ -65,7 +69,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final Ring ring;
   private final RequestIndex index;
   private final StatusViews statusViews;
-  private final InboundBudget intake = new InboundBudget();
+  private final InboundBudget intake = new InboundBudget(INBOUND_BYTES_MAX, INBOUND_ENVELOPES_MAX);
   private final ActorRef<SecureChannel.Message> channel;
   private final ActorRef<HealthMonitor.Message> monitor;
   private final GroupCommitter log;
@@ -123,7 +127,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         limits.openRequests()
             + OpenRequests.ADMIN_PLACES_IN_ALL
             + limits.recoveries()
-            + AuditWriter.NOTES_WAITING
+            + NoticeLog.MAX_PENDING
             + 1;
     this.log = GroupCommitter.start(auditLog.log(), most);
     Counters counters = new Counters();
@@ -235,10 +239,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   private Behavior<Message> onFromNetwork(CoordinatorCommand.FromNetwork message) {
-    InboundBudget.Taken taken = intake.take(message.envelope());
-    if (taken == InboundBudget.Taken.YES) {
+    InboundBudget.Admission admission = intake.offer(message.envelope());
+    if (admission == InboundBudget.Admission.ADMITTED) {
       channel.tell(new SecureChannel.Open(message.envelope()));
-    } else if (taken == InboundBudget.Taken.FULL) {
+    } else if (admission == InboundBudget.Admission.FIRST_DROP) {
       getContext()
           .getLog()
           .warn("envelopes arrive faster than they can be opened; some are dropped");

@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.protocol.internal.node.HaltedState;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -25,7 +26,7 @@ import java.util.function.Function;
  * the audit log and the journal.
  */
 final class HaltedCoordinator extends AbstractBehavior<Message> {
-  private static final Duration RETRY = Duration.ofSeconds(1);
+  
 
   /**
    * The parts of the coordinator that keep working while it is halted.
@@ -42,7 +43,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
 
   private final Remains remains;
   private final GroupCommitter log;
-  private Halt halt;
+  private final HaltedState halt;
 
   /**
    * Enters the halted state.
@@ -59,15 +60,12 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
     super(context);
     this.remains = remains;
     this.log = log;
-    this.halt = halt(failure);
+    this.halt = new HaltedState(failure, remains.clock().instant(), CoordinatorHalted::new);
     context.getLog().error("the coordinator does nothing: {}", halt.reason());
-    timers.startTimerWithFixedDelay(InternalMessage.Retry.DUE, RETRY);
+    timers.startTimerWithFixedDelay(InternalMessage.Retry.DUE, HaltedState.RETRY_INTERVAL);
   }
 
-  private Halt halt(Throwable failure) {
-    return Halt.of(failure, remains.clock().instant())
-        .orElseThrow(() -> new CoordinatorHalted(failure));
-  }
+  
 
   @Override
   public Receive<Message> createReceive() {
@@ -118,7 +116,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
 
   private Behavior<Message> onRequestNotice(RequestNotice notice) {
     if (notice instanceof RequestNotice.LogFailed failed) {
-      halt = halt.now(halt(failed.cause()));
+      halt.writeFailed(failed.cause());
       failed.clients().forEach(this::refuse);
     }
     return this;
@@ -126,7 +124,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
 
   /** Handles the failure of a write that was already under way, or of the latest retry. */
   private Behavior<Message> onLogLost(Throwable cause) {
-    halt = halt.now(halt(cause));
+    halt.writeFailed(cause);
     return this;
   }
 
@@ -135,13 +133,11 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
    */
   private Behavior<Message> onTry() {
     remains.stopActing().run();
-    getContext()
-        .pipeToSelf(
-            log.submit(List.of(halt.entry())),
+    halt.retry(entry -> getContext().pipeToSelf(log.submit(List.of(entry)),
             (records, failure) ->
                 failure == null
                     ? InternalMessage.Retry.SUCCEEDED
-                    : new InternalMessage.LogLost(failure));
+                    : new InternalMessage.LogLost(failure)));
     return this;
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.node;
 
+import io.countersign.protocol.internal.node.NoticeLog;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -25,11 +26,10 @@ import java.util.Optional;
 /**
  * Writes rate-limited audit entries for rejected requests, unreadable messages (I8) and other
  * nodes' log heads. Callers do not wait for the write. A flood becomes a few entries and a count,
- * and at most {@link #NOTES_WAITING} entries wait for the disk.
+ * and at most {@link NoticeLog#MAX_PENDING} entries wait for the disk.
  */
 public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
-  /** Most entries that wait for the disk at once. Further ones are only counted. */
-  public static final int NOTES_WAITING = 128;
+  
 
   /** Minimum interval between entries for one node's log head. */
   static final Duration WITNESS_EVERY = Duration.ofMinutes(10);
@@ -41,7 +41,7 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   static final Duration WITNESS_SIGNER_EVERY = Duration.ofSeconds(1);
 
   private static final String REFUSED = "submit-refused";
-  private static final String BAD_MESSAGE = "bad-message";
+  
 
   public sealed interface Message {}
 
@@ -73,13 +73,12 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
 
   private final CoordinatorSetup setup;
   private final Clock clock;
-  private final GroupCommitter log;
+  
   private final ActorRef<LogFailed> parent;
   private final Counters counters;
-  private final Coalescer notes;
+  private final NoticeLog notices;
   private HeadWitness heads;
-  private int waiting;
-  private long leftOut;
+  
 
   private AuditWriter(
       ActorContext<Message> context,
@@ -93,9 +92,9 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
     this.counters = counters;
     this.setup = setup;
     this.clock = setup.clock();
-    this.log = log;
+    
     this.parent = parent;
-    this.notes = new Coalescer(clock);
+    this.notices = new NoticeLog(clock, NoticeLog.BAD_MESSAGE, context::getLog, entry -> context.pipeToSelf(log.submit(List.of(entry)), (records, failure) -> failure == null ? new Recorded() : new Lost(failure)));
     this.heads = heads;
     timers.startTimerWithFixedDelay(Flush.COUNTS, Coalescer.WINDOW);
   }
@@ -127,14 +126,12 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   private Behavior<Message> onRefused(Refused refused) {
     counters.refused(refused.check());
     Map<String, Object> alike = Map.of("check", refused.check(), "requester", refused.requester());
-    notes
-        .note(REFUSED, alike, refused.request().orElse(null), refused.detail())
-        .ifPresent(this::record);
+    notices.refused(REFUSED, alike, refused.request().orElse(null), refused.detail());
     return this;
   }
 
   private Behavior<Message> onUnreadable(Unreadable message) {
-    notes.note(BAD_MESSAGE, message.check(), null, message.detail()).ifPresent(this::record);
+    notices.badMessage(message.check(), message.detail());
     return this;
   }
 
@@ -145,7 +142,8 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
       return this;
     }
     if (!head.node().equals(told.from())) {
-      return wrong(told.from() + " told the head of another node as its own");
+      notices.badMessage("heads:statement", told.from() + " told the head of another node as its own");
+return this;
     }
     boolean signer =
         setup
@@ -157,54 +155,21 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
     HeadWitness.Taken taken =
         heads.take(
             List.of(head), setup.ring(), setup.name(), clock.instant(), every, WITNESS_EVERY);
-    heads = taken.witness();
-    for (HeadWitness.Finding finding : taken.findings()) {
-      if (finding.alarm()) {
-        getContext().getLog().warn("{}", finding.text());
-      }
-      append(finding.entry());
-    }
-    taken.wrong().ifPresent(text -> wrong(told.from() + " told " + text));
-    return this;
-  }
+    heads = notices.witnessed(taken, told.from() + " told");
+return this;
+}
 
-  private Behavior<Message> wrong(String detail) {
-    return onUnreadable(new Unreadable("heads:statement", detail));
-  }
+private Behavior<Message> onFlush() {
+notices.flush();
+return this;
+}
 
-  private Behavior<Message> onFlush() {
-    notes.flush().forEach(this::record);
-    return this;
-  }
+private Behavior<Message> onRecorded() {
+notices.written();
+return this;
+}
 
-  private void record(LogEntry entry) {
-    getContext().getLog().warn("{} {} {}", entry.kind(), entry.request().orElse("-"), entry.body());
-    append(entry);
-  }
-
-  private void append(LogEntry entry) {
-    if (waiting >= NOTES_WAITING) {
-      leftOut++;
-      return;
-    }
-    waiting++;
-    getContext()
-        .pipeToSelf(
-            log.submit(List.of(entry)),
-            (records, failure) -> failure == null ? new Recorded() : new Lost(failure));
-  }
-
-  private Behavior<Message> onRecorded() {
-    waiting--;
-    if (leftOut > 0) {
-      Map<String, Object> body = Map.of("check", "log:slow", "notRecorded", leftOut);
-      leftOut = 0;
-      record(LogEntry.of(BAD_MESSAGE, body));
-    }
-    return this;
-  }
-
-  private Behavior<Message> onLost(Lost lost) {
+private Behavior<Message> onLost(Lost lost) {
     parent.tell(new LogFailed(lost.cause()));
     return this;
   }

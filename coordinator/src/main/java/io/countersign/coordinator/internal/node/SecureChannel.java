@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.node;
 
+import io.countersign.protocol.internal.node.NodeEndpoint;
+import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -62,9 +64,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   private final NodeVersions versions = new NodeVersions();
   private final Clock clock;
   private final Ring ring;
-  private final EnvelopeOpener opener;
-  private final EnvelopeSealer sealer;
-  private final Outbox outbox;
+  private final NodeEndpoint endpoint;
   private final InboundBudget intake;
   private final ActorRef<Notice> parent;
 
@@ -76,22 +76,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
     super(context);
     this.ring = setup.ring();
     this.clock = setup.clock();
-    this.opener =
-        new EnvelopeOpener(
-            setup.name(),
-            setup.ring(),
-            Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
-            setup.agreement(),
-            setup.clock());
-    this.sealer =
-        new EnvelopeSealer(
-            setup.name(),
-            setup.ring(),
-            setup.identity(),
-            setup.agreement(),
-            setup.clock(),
-            setup.random());
-    this.outbox = setup.outbox();
+    this.endpoint = new NodeEndpoint(setup.name(), setup.ring(), Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER), setup.identity(), setup.agreement(), setup.clock(), setup.random(), setup.outbox());
     this.intake = intake;
     this.parent = parent;
   }
@@ -113,9 +98,9 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   }
 
   private Behavior<Message> onReceived(Open message) {
-    intake.opened(message.envelope());
+    intake.release(message.envelope());
     try {
-      EnvelopeOpener.Opened opened = opener.open(message.envelope());
+      EnvelopeOpener.Opened opened = endpoint.open(message.envelope());
       if (isStatusReport(opened.message())) {
         int version = Opening.claimedIn(message.envelope()).formatVersion();
         versions.announced(opened.from(), version, NodeClock.monotonic(clock));
@@ -144,20 +129,19 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   }
 
   private Behavior<Message> onSend(Send message) {
-    SealedEnvelope sealed = sealer.seal(message.to(), message.message());
+    
     Optional<Ring.Party> server = ring.messageServerOf(message.to());
     if (server.isPresent() && message.message() instanceof DeviceProtocol toDevice) {
-      String name = server.get().name();
-      outbox.send(name, sealer.seal(name, ServerProtocol.Pass.of(toDevice, sealed)));
+      SealedEnvelope sealed = endpoint.seal(message.to(), toDevice);
+endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));
     } else {
-      outbox.send(message.to(), sealed);
+      endpoint.send(message.to(), message.message());
     }
     return this;
   }
 
   private Behavior<Message> onStop() {
-    opener.close();
-    sealer.close();
+    endpoint.close();
     return this;
   }
 }
