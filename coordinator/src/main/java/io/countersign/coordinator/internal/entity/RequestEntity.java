@@ -203,8 +203,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       RequestState stored, RequestCommand.Decide message) {
     CoordinatorCommand.Decide asked = message.decision();
     Decisions.Outcome outcome =
-        new Decisions(
-                parts.core().ring(), stored, steps.quorumView(stored), parts.clock().instant())
+        new Decisions(parts.core().ring().snapshot(), stored, steps.quorumView(stored), parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
     if (outcome.event().isEmpty()) {
       asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
@@ -248,7 +247,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       return Effect().none();
     }
     List<LogEntry> entries =
-        AuditEntries.of(step.events(), step.stored(), parts.core().ring().sequence());
+        AuditEntries.of(step.events(), step.stored(), step.ringRecord());
     if (entries.isEmpty()) {
       return store(step, step.events(), then);
     }

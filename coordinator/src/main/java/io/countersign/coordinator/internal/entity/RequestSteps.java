@@ -111,7 +111,7 @@ final class RequestSteps {
 
   /** Evaluates a state against the current time and health. */
   QuorumView quorumView(RequestState stored) {
-    return new QuorumView(parts.core().ring(), stored, progress, context());
+    return new QuorumView(parts.core().ring().snapshot(), stored, progress, context());
   }
 
   private StepContext context() {

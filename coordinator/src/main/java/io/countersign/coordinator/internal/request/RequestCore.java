@@ -113,6 +113,7 @@ public final class RequestCore {
    * @param wantsToAsk true if the request waits for a slot to send its document to agents
    * @param seen latency samples, to be shared with other requests
    * @param wake latest time for the next {@link RequestInput.Tick}, on the monotonic clock
+   * @param ringRecord sequence number of the configuration record that the step saw
    */
   public record Step(
       RequestState stored,
@@ -123,7 +124,7 @@ public final class RequestCore {
       boolean wantsSlot,
       boolean wantsToAsk,
       List<LatencyEstimator.Sample> seen,
-      Optional<Instant> wake) {
+      Optional<Instant> wake, long ringRecord) {
     public Step {
       seen = List.copyOf(seen);
       events = List.copyOf(events);
@@ -139,11 +140,13 @@ public final class RequestCore {
     return limits;
   }
 
-  /** Takes one step. */
+  /**
+ * Takes one step. It reads a single snapshot of the ring, so a configuration record that another thread applies meanwhile takes effect in the next step.
+ */
   public Step step(
       RequestState stored, TransientState progress, RequestInput input, StepContext context) {
-    TransitionBuilder step =
-        new TransitionBuilder(ring, limits, stored.revised(ring), progress, context);
+    Ring snapshot = ring.snapshot();
+TransitionBuilder step = new TransitionBuilder(snapshot, limits, stored.revised(snapshot), progress, context);
     Attempts.failIfKeyRevised(step);
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
       step.emit(
@@ -166,7 +169,7 @@ public final class RequestCore {
         step.wantsSlot(),
         step.isOpen() && step.wantsToAsk(),
         step.seen(),
-        step.isOpen() ? Optional.of(wake(step)) : Optional.empty());
+        step.isOpen() ? Optional.of(wake(step)) : Optional.empty(), snapshot.sequence());
   }
 
   private static void take(TransitionBuilder step, RequestInput input) {
