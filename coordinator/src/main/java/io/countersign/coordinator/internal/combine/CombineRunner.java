@@ -58,12 +58,10 @@ public final class CombineRunner {
       blame =
           combiner(j.resolved())
               .blame(j.header(), j.resolved().encoded(j.header()), j.partials(), j.proofs());
-    } else {
-      CombineJob.BlameHops j = (CombineJob.BlameHops) job;
+    } else if (job instanceof CombineJob.BlameHops j) {
       blame =
-          combiner(j.resolved()).blameHops(j.header(), j.resolved().encoded(j.header()), j.hops());
-    }
-    return new CombineOutcome.Blamed(blame.culprits(), blame.unproven());
+          combiner(j.resolved()).blameHops(j.header(), j.resolved().encoded(j.header()), j.hops()); } else {throw new IllegalStateException("no handler for " + job.getClass());}
+return new CombineOutcome.Blamed(blame.culprits(), blame.unproven());
   }
 
   private static CombineOutcome outcome(CombineResult result) {
@@ -73,6 +71,7 @@ public final class CombineRunner {
     if (result instanceof CombineResult.BadPartials bad) {
       return new CombineOutcome.Blamed(bad.culprits(), List.of());
     }
-    return new CombineOutcome.NeedsProofs();
+    if (result instanceof CombineResult.NeedsProofs) { return new CombineOutcome.NeedsProofs(); }
+throw new IllegalStateException("no handler for " + result.getClass());
   }
 }

@@ -31,8 +31,7 @@ final class EffectRunner {
       } else if (effect instanceof RequestEffect.ApplyRecord e) {
         parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
       } else if (effect instanceof RequestEffect.Note e) {
-        context.getLog().warn("request {}: {}", id, e.text());
-      }
+        context.getLog().warn("request {}: {}", id, e.text()); } else {throw new IllegalStateException("no handler for " + effect.getClass());}
     }
   }
 

@@ -170,7 +170,8 @@ final class Attempts {
           : new DeviceProtocol.ProveHop(
               id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }
-    return prepare(step, plan, device);
+    if (phase instanceof Phase.Voting) { return prepare(step, plan, device); }
+throw new IllegalStateException("no handler for " + phase.getClass());
   }
 
   private static DeviceProtocol prepare(

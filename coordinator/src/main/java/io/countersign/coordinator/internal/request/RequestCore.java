@@ -185,9 +185,11 @@ TransitionBuilder step = new TransitionBuilder(snapshot, limits, stored.revised(
       step.emit(new RequestEvent.Failed(CANCELLED, step.seconds()));
     } else if (input instanceof RequestInput.Computed m) {
       DeviceReplyHandler.onComputed(step, m.attempt(), m.outcome());
-    } else if (input instanceof RequestInput.Resumed && step.stored().running()) {
-      Attempts.resume(step);
-    }
+    } else if (input instanceof RequestInput.Resumed) {
+if (step.stored().running()) { Attempts.resume(step); }
+} else if (!(input instanceof RequestInput.Tick || input instanceof RequestInput.Submitted)) {
+// A tick or a repeated submission needs only settle(), which follows every input.
+throw new IllegalStateException("no handler for " + input.getClass());}
   }
 
   /** Applies the transitions that follow from state, time and health, whatever the input was. */
