@@ -64,12 +64,12 @@ public final class Admission {
       Ring.Party device =
           ring.party(SignedApproval.again(text).approval().device())
               .orElseThrow(
-                  () -> new EvidenceException("approval:device", "is for no device of this ring"));
+                  () -> new EvidenceException("approval:device", "names a device that is not in this ring"));
       SignedApproval signed = SignedApproval.verified(text, request, ring, device, now);
       Decisions.requireNotAhead(signed, now);
       String agent = signed.approval().agent();
       if (byAgent.put(agent, signed) != null) {
-        throw new EvidenceException("approval:twice", "two approvals are of " + agent);
+        throw new EvidenceException("approval:twice", "two approvals are from " + agent);
       }
     }
     return List.copyOf(byAgent.values());

@@ -9,7 +9,7 @@ public final class CoordinatorHalted extends RuntimeException {
 
   /** Signals that the audit log is writable again, so a restart will succeed. */
   CoordinatorHalted() {
-    super("the coordinator begins anew: its log can be written again");
+    super("the coordinator is restarting: its log can be written again");
   }
 
   /** Signals a failure of the audit log that the coordinator does not wait out. */

@@ -42,8 +42,8 @@ public final class EmbeddedDirectory implements RequestDirectory {
 
   private static final Duration HOUR = Duration.ofHours(1);
   private static final String NEXT_STEP =
-      " ended but valid still: let new ones be valid for less time, revoke a requester who"
-          + " floods it, or have PostgreSQL";
+      " ended but still valid: give new requests a shorter validity, revoke a requester who"
++ " floods the journal, or use PostgreSQL";
 
   /** Admin requests accepted per hour from a requester who has no room in the journal. */
   private static final int ADMIN_PER_HOUR = 60;
@@ -197,12 +197,12 @@ public final class EmbeddedDirectory implements RequestDirectory {
             .ifPresent(
                 archive ->
                     LOG.info(
-                        "{} requests that ended long ago left the journal; they are in {}",
+                        "archived {} old requests from the journal to {}",
                         over.size(),
                         archive));
       }
     } catch (IOException e) {
-      LOG.warn("The journal keeps all its requests, for they cannot be archived: {}", e.toString());
+      LOG.warn("Cannot archive old requests, so they stay in the journal: {}", e.toString());
     } finally {
       archiving.set(false);
     }

@@ -61,7 +61,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
     this.remains = remains;
     this.log = log;
     this.halt = new HaltedState(failure, remains.clock().instant(), CoordinatorHalted::new);
-    context.getLog().error("the coordinator does nothing: {}", halt.reason());
+    context.getLog().error("the coordinator is halted: {}", halt.reason());
     timers.startTimerWithFixedDelay(InternalMessage.Retry.DUE, HaltedState.RETRY_INTERVAL);
   }
 

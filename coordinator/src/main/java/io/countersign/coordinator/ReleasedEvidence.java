@@ -28,7 +28,7 @@ public record ReleasedEvidence(EvidenceFile file, long ringRecord) {
           records
               .text(number)
               .orElseThrow(
-                  () -> new IllegalStateException("record " + number + " of the ring is gone")));
+                  () -> new IllegalStateException("configuration record " + number + " is missing")));
     }
     return file.withRecords(texts);
   }

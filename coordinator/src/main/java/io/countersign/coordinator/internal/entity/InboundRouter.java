@@ -67,7 +67,7 @@ public record InboundRouter(
     Optional<Ring.Party> server =
         ring.party(from).filter(party -> party.role() == Role.MESSAGE_SERVER);
     if (server.isEmpty()) {
-      log.warn("{} speaks as a message server and is none", from);
+      log.warn("ignoring a message server's message from {}, which is not a message server", from);
       return;
     }
     String device = ring.servedBy(server.get()).name();

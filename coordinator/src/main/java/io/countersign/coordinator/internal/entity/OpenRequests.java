@@ -84,7 +84,7 @@ public final class OpenRequests {
               + whose
               + " take "
               + sum.bytes
-              + " octets, at most "
+              + " bytes, at most "
               + mostBytes);
     }
     return Optional.empty();

@@ -36,7 +36,7 @@ final class Waiters {
   /** Adds a client, or replies Busy at once if too many are waiting. */
   void add(ActorRef<CoordinatorCommand.Reply> client, Duration waitFor) {
     if (waiting.size() >= most) {
-      String reason = most + " clients wait for this request already";
+      String reason = most + " clients are already waiting for this request";
       client.tell(new CoordinatorCommand.Busy(reason, Duration.ofSeconds(1)));
       return;
     }

@@ -89,7 +89,7 @@ public final class EvidenceWriter {
               Octets vote = votes.get(device);
               if (value == null || vote == null) {
                 throw new IllegalStateException(
-                    "the journal has a signature without what device " + device + " gave");
+                    "the journal has a signature without the vote or value of device " + device);
               }
               return new Signer(
                   device,

@@ -195,7 +195,7 @@ public final class ResolvedRequest {
           : Optional.of(
               "record "
                   + read.sequence()
-                  + " of the ring is not the next any more, in force is "
+                  + " of the ring is no longer the next one; the current record is "
                   + ring.sequence());
     }
     try {

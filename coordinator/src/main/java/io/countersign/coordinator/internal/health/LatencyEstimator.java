@@ -26,10 +26,10 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   /** A reply faster than this never counts as slow. */
   public static final Duration LEAST = Duration.ofMillis(300);
 
-  /** How long other devices are preferred after one slow reply. */
+  /** Time for which other devices are preferred after one slow reply. */
   static final Duration AVOIDED = Duration.ofSeconds(5);
 
-  /** How long other devices are preferred to one that is consistently slower than its peers. */
+  /** Time for which other devices are preferred to one that is consistently slower than its peers. */
   static final Duration LAGGING = Duration.ofMinutes(1);
 
   /** A device lags if its mean exceeds the median of its peers by this factor. */

@@ -153,7 +153,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
     }
     try {
       if (taker.isBusy()) {
-        offer.replyTo().tell(new CoordinatorCommand.Busy("another record is being taken", RETRY));
+        offer.replyTo().tell(new CoordinatorCommand.Busy("another configuration record is being applied: try again", RETRY));
         return this;
       }
       getContext()
@@ -179,7 +179,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
                 kept.replyTo()
                     .tell(
                         new CoordinatorCommand.Unwritable(
-                            "the record cannot be kept: free space or repair the disk and bring it"
+                            "the record cannot be saved: free space or repair the disk and bring it"
                                 + " again",
                             RETRY)));
     return this;
@@ -204,7 +204,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
           .replyTo()
           .tell(
               new CoordinatorCommand.Unwritable(
-                  "the coordinator's log cannot be written: the record is not taken", RETRY));
+                  "the coordinator's log cannot be written: the record is not applied. Free space or repair the disk", RETRY));
       return this;
     }
     for (Ring.Party party : ring.parties()) {
@@ -265,7 +265,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
       getContext()
           .getLog()
           .error(
-              "{} obeys record {} of the ring, and the one after it is not here",
+              "cannot update {}, which is at configuration record {}: the next record is missing or unreadable here",
               read.whom().party(),
               read.whom().sequence(),
               read.failure());

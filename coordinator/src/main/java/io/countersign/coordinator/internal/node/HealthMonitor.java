@@ -341,7 +341,7 @@ public final class HealthMonitor extends AbstractBehavior<HealthMonitor.Message>
       boolean was = usable.contains(party.name());
       boolean is = now.contains(party.name());
       if (was != is) {
-        String verb = is ? "answers" : "does not answer any more";
+        String verb = is ? "is reachable" : "is no longer reachable";
         getContext().getLog().info("{} {}", party.name(), verb);
       }
     }

@@ -249,7 +249,7 @@ throw new IllegalStateException("no handler for " + phase.getClass());
       List<RequestEvent.Exclusion> excluded,
       List<String> unresponsive) {
     int attempt = plan(step.stored()).attempt();
-    step.note("attempt " + attempt + " came to nothing: " + reason);
+    step.note("attempt " + attempt + " failed: " + reason);
     step.emit(new RequestEvent.AttemptFailed(attempt, reason, excluded, step.seconds()));
     unresponsive.forEach(step::strike);
     int failures = step.progress().failures() + 1;

@@ -85,11 +85,11 @@ public final class Decisions {
     check(
         !stored.declined().containsKey(agent),
         "approval:refused",
-        agent + " refused this request, which is final: it takes a new request");
+        agent + " refused this request, which is final: a new request is needed");
     check(
         signed.approval().issued() > stored.withdrawn().getOrDefault(agent, 0L),
         "approval:withdrawn",
-        agent + " took this approval back: approve once more to give a new one");
+        agent + " withdrew this approval: approve again to give a new one");
     List<String> all = new ArrayList<>();
     quorumView.approvals(device.name()).values().forEach(given -> all.add(given.jws().text()));
     all.add(evidence);
@@ -108,7 +108,7 @@ public final class Decisions {
     requireOpen();
     SignedApproval given = quorumView.approvals(dissent.device()).get(agent);
     if (given == null) {
-      check(refuses, "dissent:nothing", "there is no approval of " + agent + " to take back");
+      check(refuses, "dissent:nothing", "there is no approval of " + agent + " to withdraw");
       return Optional.of(event(dissent, 0, evidence));
     }
     // A device may already have voted without our knowing, and a vote cannot be recalled.
@@ -120,7 +120,7 @@ public final class Decisions {
     check(
         refuses || !stored.withdrawn().containsKey(agent),
         "dissent:again",
-        agent + " took an approval of this request back before: refuse it instead");
+        agent + " already withdrew one approval of this request: refuse it instead");
     long until = Math.max(dissent.issued(), given.approval().issued());
     return Optional.of(event(dissent, until, evidence));
   }
@@ -151,7 +151,7 @@ public final class Decisions {
   }
 
   private static void requireOwn(String check, String signer, String caller) {
-    check(signer.equals(caller), check, "is signed by " + signer + ", brought by " + caller);
+    check(signer.equals(caller), check, "is signed by " + signer + ", but sent by " + caller);
   }
 
   private static void check(boolean holds, String check, String detail) {

@@ -229,7 +229,7 @@ throw new IllegalStateException("no handler for " + outcome.getClass());}
       List<Integer> signers = Attempts.plan(step.stored()).signers();
       String resting = resolved.nameOf(signers.get(step.progress().failures() % signers.size()));
       unresponsive.add(resting);
-      reasons.add("the signature is wrong and all proofs hold, next without " + resting);
+      reasons.add("the signature is wrong although all proofs hold; retrying without " + resting);
     }
     Attempts.fail(step, String.join(", ", reasons), excluded, unresponsive);
   }

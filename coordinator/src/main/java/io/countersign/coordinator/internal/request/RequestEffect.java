@@ -15,7 +15,7 @@ public sealed interface RequestEffect {
   /** Runs a job on another thread; the result returns as {@link RequestInput.Computed}. */
   record Compute(int attempt, CombineJob job) implements RequestEffect {}
 
-  /** Applies the configuration record that this request signed, whoever requested it (I3). */
+  /** Applies the configuration record that this request signed, for any requester (I3). */
   record ApplyRecord(String record) implements RequestEffect {}
 
   /** Writes a warning to the process log: a peer misbehaved or was late. */

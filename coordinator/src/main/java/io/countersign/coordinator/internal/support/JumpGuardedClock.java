@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * because the machine may have been off for any length of time. Thread-safe.
  */
 public final class JumpGuardedClock implements InstantSource {
-  /** How long a forward jump must last before it is accepted. */
+  /** Time that a forward jump must last before it is accepted. */
   static final Duration PATIENCE = Duration.ofHours(1);
 
   private static final Duration SKEW = Duration.ofMinutes(2);

@@ -39,7 +39,7 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
 
   private static final String UNRECORDED =
       "the coordinator's log cannot be written: nothing is changed. Free space or repair the disk;"
-          + " it goes on by itself";
+          + " the coordinator recovers automatically";
 
   private static final Duration RESTART_MIN = Duration.ofMillis(200);
   private static final Duration RESTART_MAX = Duration.ofSeconds(10);

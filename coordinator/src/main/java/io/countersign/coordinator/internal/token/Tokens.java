@@ -49,13 +49,13 @@ public record Tokens(List<TokenEvent.Made> made) {
         check(
             known.get().hash().equals(wish.hash()) && known.get().may().equals(wish.may()),
             "token:name",
-            wish.requester() + " has a token " + wish.name() + ": end it first");
+            wish.requester() + " already has a token " + wish.name() + ": end it first");
         return Optional.empty();
       }
       check(
           shown(wish.hash(), now).isEmpty(),
           "token:known",
-          "the same token was made before under another name: make a new one");
+          "the same token already exists under another name: create a new one");
       check(
           of(wish.requester(), now).size() < MOST,
           "token:many",

@@ -175,7 +175,7 @@ class RequestIndexTest {
 
     assertThat(ofOne.whyFull("operator", 10)).isEqualTo(Optional.empty());
     assertThat(ofOne.whyFull("operator", 11).orElseThrow())
-        .isEqualTo("documents of open requests take " + (most - 10) + " octets, at most " + most);
+        .isEqualTo("documents of open requests take " + (most - 10) + " bytes, at most " + most);
   }
 
   @Test
@@ -186,7 +186,7 @@ class RequestIndexTest {
     assertThat(index.whyFull("greedy", 0)).isEmpty();
     assertThat(index.whyFull("greedy", 1).orElseThrow())
         .isEqualTo(
-            "documents of open requests of greedy take " + quarter + " octets, at most " + quarter);
+            "documents of open requests of greedy take " + quarter + " bytes, at most " + quarter);
     assertThat(index.whyFull("operator", quarter)).isEmpty();
   }
 

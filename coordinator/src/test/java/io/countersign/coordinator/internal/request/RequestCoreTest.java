@@ -365,7 +365,7 @@ class RequestCoreTest {
       bench.tick(Duration.ofMillis(1));
 
       assertThat(bench.lastEvent(RequestEvent.Failed.class).reason())
-          .contains("record 1 of the ring is not the next any more");
+          .contains("record 1 of the ring is no longer the next one");
     }
 
     /** Otherwise digest-only requests could keep other documents from reaching their approvers. */
@@ -1022,7 +1022,7 @@ class RequestCoreTest {
       assertThat(bench.view().culprits()).isEmpty();
       assertThat(bench.stored.excluded()).isEmpty();
       assertThat(bench.lastEvent(RequestEvent.AttemptFailed.class).reason())
-          .contains("all proofs hold, next without device-3");
+          .contains("all proofs hold; retrying without device-3");
     }
 
     @Test
