@@ -1,5 +1,9 @@
 package io.countersign.coordinator;
 
+import akka.actor.ActorSystem;
+import akka.actor.ExtendedActorSystem;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.event.RequestEvent;
@@ -19,6 +23,9 @@ import java.util.Optional;
  * a copy.
  */
 public final class ArchivedRequest {
+  private static final Config QUIET =
+      ConfigFactory.parseString("akka { loglevel = OFF, stdout-loglevel = OFF }");
+
   private ArchivedRequest() {}
 
   /**
@@ -42,14 +49,21 @@ public final class ArchivedRequest {
    */
   public static Optional<EvidenceFile> evidence(
       Path journal, Octets id, Ring ring, RecordTaker.Keeper records) throws IOException {
-    EventSerializer serializer = new EventSerializer();
     RequestState[] stored = {RequestState.EMPTY};
+    // Akka's Jackson serializer needs an actor system. This one is local and has no actors of ours.
+    ActorSystem system = ActorSystem.create("archive", QUIET);
+    try {
+      EventSerializer serializer = new EventSerializer((ExtendedActorSystem) system);
     JournalArchive.read(
         journal,
         RequestDirectory.PREFIX + id.hex(),
         (manifest, octets) ->
             stored[0] =
                 stored[0].apply((RequestEvent) serializer.fromBinary(octets, manifest), ring));
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
+    }
     return stored[0].signature().isEmpty()
         ? Optional.empty()
         : Optional.of(EvidenceWriter.of(stored[0], ring, line -> "").complete(records));

@@ -1,7 +1,7 @@
 package io.countersign.coordinator;
 
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.countersign.coordinator.internal.event.EventSerializer;
-import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.Ring;
@@ -40,6 +40,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
   /** Minimum interval between archiving scans of a full journal. */
   private static final Duration AGAIN = Duration.ofMinutes(1);
 
+  private static final CBORMapper CBOR = new CBORMapper();
   private static final Duration HOUR = Duration.ofHours(1);
   private static final String NEXT_STEP =
       " ended but still valid: give new requests a shorter validity, revoke a requester who"
@@ -52,7 +53,6 @@ public final class EmbeddedDirectory implements RequestDirectory {
   private final Optional<Ring> ring;
   private final Clock clock;
   private final Bounds bounds;
-  private final EventSerializer serializer = new EventSerializer();
   private final AtomicInteger uncounted;
   private final AtomicBoolean archiving = new AtomicBoolean();
 
@@ -237,14 +237,13 @@ public final class EmbeddedDirectory implements RequestDirectory {
   }
 
   private Optional<SigningRequest> request(String id) throws IOException {
-    AtomicReference<SigningRequest> request = new AtomicReference<>();
-    journal.first(
-        id,
-        (manifest, octets) -> {
-          if (serializer.fromBinary(octets, manifest) instanceof RequestEvent.Accepted accepted) {
-            request.set(SignedRequest.again(accepted.signedRequest()));
-          }
-        });
-    return Optional.ofNullable(request.get());
+    AtomicReference<byte[]> first = new AtomicReference<>();
+    journal.first(id, (manifest, bytes) -> first.set(bytes));
+    byte[] accepted = first.get();
+    // Reads the one field directly: the event serializer needs an actor system.
+    return accepted == null
+        ? Optional.empty()
+        : Optional.ofNullable(CBOR.readTree(accepted).path("signedRequest").textValue())
+            .map(SignedRequest::again);
   }
 }

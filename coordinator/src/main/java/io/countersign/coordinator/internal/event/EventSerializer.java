@@ -1,60 +1,37 @@
 package io.countersign.coordinator.internal.event;
 
-import akka.serialization.SerializerWithStringManifest;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.countersign.protocol.evidence.OctetsModule;
-import io.countersign.protocol.wire.Wire;
-import java.io.IOException;
+import akka.actor.ExtendedActorSystem;
+import akka.serialization.jackson.JacksonMigration;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.coordinator.journal.internal.JacksonEventSerializer;
 import java.util.Map;
 
 /**
- * Events as CBOR, each with a registered word and version as its manifest: {@code accepted/1}. A
- * changed event gets a new version; old ones stay readable. No class name is ever stored.
+ * Serializer of request events. Each is stored as CBOR under a name and a version, such as {@code
+ * accepted/1}. A changed event needs a new version and a migration, so that old ones stay readable.
  */
-public final class EventSerializer extends SerializerWithStringManifest {
-  private static final int MAX_OCTETS = Wire.MAX_CONTENT + 512 * 1024;
-
-  /** Strict; shared with {@code TokenSerializer}. */
-  public static final CBORMapper MAPPER =
-      CBORMapper.builder(
-              CBORFactory.builder()
-                  .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxNestingDepth(16)
-                          .maxStringLength(MAX_OCTETS)
-                          .build())
-                  .build())
-          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-          .addModule(new OctetsModule())
-          .build();
-
-  static final Map<String, Class<? extends RequestEvent>> TYPES =
+public final class EventSerializer extends JacksonEventSerializer {
+  static final Map<String, Class<?>> TYPES =
       Map.ofEntries(
           Map.entry("accepted/1", RequestEvent.Accepted.class),
-          Map.entry("accepted/2", RequestEvent.AcceptedWithoutDocument.class),
+          Map.entry("accepted/2", RequestEvent.Accepted.class),
           Map.entry("approvals-gathered/1", RequestEvent.ApprovalsGathered.class),
           Map.entry("agent-declined/1", RequestEvent.AgentDeclined.class),
           Map.entry("dissented/1", RequestEvent.Dissented.class),
           Map.entry("attempt-planned/1", RequestEvent.AttemptPlanned.class),
           Map.entry("attempt-failed/1", RequestEvent.AttemptFailed.class),
-          Map.entry("signed/1", RequestEvent.SignedFirst.class),
-          Map.entry("signed/2", RequestEvent.SignedSecond.class),
+          Map.entry("signed/1", RequestEvent.Signed.class),
+          Map.entry("signed/2", RequestEvent.Signed.class),
           Map.entry("signed/3", RequestEvent.Signed.class),
           Map.entry("failed/1", RequestEvent.Failed.class),
           Map.entry("expired/1", RequestEvent.Expired.class));
 
-  /** Whether nothing comes after an event with this manifest. */
+  public EventSerializer(ExtendedActorSystem system) {
+    super(system, TYPES);
+  }
+
+  /** Returns true if an event with this manifest is the last one of its request. */
   public static boolean isEnding(String manifest) {
     return manifest.startsWith("signed/")
         || manifest.startsWith("failed/")
@@ -66,41 +43,41 @@ public final class EventSerializer extends SerializerWithStringManifest {
     return 0x0c52;
   }
 
-  @Override
-  public String manifest(Object event) {
-    return TYPES.entrySet().stream()
-        .filter(entry -> entry.getValue().equals(event.getClass()))
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElseThrow(
-            () -> new IllegalArgumentException("no event of a request: " + event.getClass()));
-  }
-
-  @Override
-  public byte[] toBinary(Object event) {
-    try {
-      return MAPPER.writeValueAsBytes(event);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(event.getClass().getName() + " is not an event", e);
-    }
-  }
-
   /**
-   * @throws IllegalArgumentException for a manifest that this program does not know, or octets that
-   *     are not exactly one event of it
+   * Reads {@code accepted/2}, which replaces {@code accepted/1} in a shared database when the
+   * document of an ended request is removed. New events are written as version 1.
    */
-  @Override
-  public Object fromBinary(byte[] octets, String manifest) {
-    Class<? extends RequestEvent> type = TYPES.get(manifest);
-    if (type == null) {
-      throw new IllegalArgumentException(
-          "event '" + manifest + "' is not known; upgrade Countersign on this machine");
+  static final class AcceptedMigration extends JacksonMigration {
+    @Override
+    public int currentVersion() {
+      return 1;
     }
-    try {
-      RequestEvent event = MAPPER.readValue(octets, type);
-      return event instanceof RequestEvent.Old old ? old.today() : event;
-    } catch (IOException e) {
-      throw new IllegalArgumentException("octets are not an event " + manifest, e);
+
+    @Override
+    public int supportedForwardVersion() {
+      return 2;
+    }
+
+    @Override
+    public JsonNode transform(int fromVersion, JsonNode event) {
+      return ((ObjectNode) event).putNull("content");
+    }
+  }
+
+  /** Fills in the fields that {@code signed/2} (line) and {@code signed/3} (statement) added. */
+  static final class SignedMigration extends JacksonMigration {
+    @Override
+    public int currentVersion() {
+      return 3;
+    }
+
+    @Override
+    public JsonNode transform(int fromVersion, JsonNode event) {
+      ObjectNode fields = (ObjectNode) event;
+      if (fromVersion < 2) {
+        fields.put("line", "");
+      }
+      return fields.put("statement", "");
     }
   }
 }

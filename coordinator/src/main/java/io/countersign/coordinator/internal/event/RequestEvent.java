@@ -24,17 +24,6 @@ public sealed interface RequestEvent {
       implements RequestEvent {}
 
   /**
-   * The replacement of {@link Accepted} in a shared database once the request has ended: the same
-   * without the document.
-   */
-  record AcceptedWithoutDocument(String signedRequest, long at) implements Old {
-    @Override
-    public Accepted today() {
-      return new Accepted(signedRequest, null, at);
-    }
-  }
-
-  /**
    * All valid approvals at one device, stored when its quorum is complete or when a person
    * approves.
    *
@@ -141,45 +130,6 @@ public sealed interface RequestEvent {
     /** Returns a copy with the audit log line and the statement about it. */
     public Signed logged(String written, String said) {
       return new Signed(attempt, header, signature, votes, partials, hops, written, said, at);
-    }
-  }
-
-  /** A stored form that is converted to another event when it is read. */
-  sealed interface Old extends RequestEvent {
-    /** Returns the equivalent current event. */
-    RequestEvent today();
-  }
-
-  /** Version 1 of {@link Signed}. */
-  record SignedFirst(
-      int attempt,
-      Octets header,
-      Octets signature,
-      List<DeviceProtocol.Vote> votes,
-      List<Partial> partials,
-      List<DeviceProtocol.Hop> hops,
-      long at)
-      implements Old {
-    @Override
-    public Signed today() {
-      return new Signed(attempt, header, signature, votes, partials, hops, "", "", at);
-    }
-  }
-
-  /** Version 2 of {@link Signed}. */
-  record SignedSecond(
-      int attempt,
-      Octets header,
-      Octets signature,
-      List<DeviceProtocol.Vote> votes,
-      List<Partial> partials,
-      List<DeviceProtocol.Hop> hops,
-      String line,
-      long at)
-      implements Old {
-    @Override
-    public Signed today() {
-      return new Signed(attempt, header, signature, votes, partials, hops, line, "", at);
     }
   }
 

@@ -1,5 +1,11 @@
 package io.countersign.coordinator.internal.event;
 
+import akka.actor.ExtendedActorSystem;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import java.util.Set;
+import java.io.ByteArrayOutputStream;
+import java.util.zip.GZIPOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -14,9 +20,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The frozen samples in {@code events-v1.txt}: journals written today stay readable. */
@@ -28,7 +32,7 @@ class EventSerializerTest {
 
   static {
     SAMPLES.put("accepted/1", new RequestEvent.Accepted("a.b.c", Octets.ofHex("00ff"), 1795254000));
-    SAMPLES.put("accepted/2", new RequestEvent.AcceptedWithoutDocument("a.b.c", 1795254000));
+    SAMPLES.put("accepted/2", new RequestEvent.Accepted("a.b.c", null, 1795254000));
     SAMPLES.put(
         "approvals-gathered/1",
         new RequestEvent.ApprovalsGathered("cobalt", List.of("d.e.f", "g.h.i"), 1795254001));
@@ -47,26 +51,62 @@ class EventSerializerTest {
         "attempt-failed/1",
         new RequestEvent.AttemptFailed(
             7, "basalt", List.of(new RequestEvent.Exclusion(2, "proof:c", true)), 1795254004));
-    RequestEvent.SignedFirst signed =
-        new RequestEvent.SignedFirst(
-            8,
-            A,
-            B,
-            List.of(new DeviceProtocol.Vote(1, B)),
-            List.of(new RequestEvent.Partial(1, A, B)),
-            List.of(new DeviceProtocol.Hop(1, A, B, B)),
-            1795254005);
-    SAMPLES.put("signed/1", signed);
-    RequestEvent.SignedSecond logged =
-        new RequestEvent.SignedSecond(
-            8, A, B, signed.votes(), signed.partials(), signed.hops(), "{\"n\":7}", 1795254005);
-    SAMPLES.put("signed/2", logged);
-    SAMPLES.put("signed/3", signed.today().logged("{\"n\":7}", "m.n.o"));
+    SAMPLES.put("signed/1", signed("", ""));
+    SAMPLES.put("signed/2", signed("{\"n\":7}", ""));
+    SAMPLES.put("signed/3", signed("{\"n\":7}", "m.n.o"));
     SAMPLES.put("failed/1", new RequestEvent.Failed("too few", 1795254006));
     SAMPLES.put("expired/1", new RequestEvent.Expired(1795254007));
   }
 
-  private final EventSerializer serializer = new EventSerializer();
+  /** Versions that are read through a migration and never written by the serializer. */
+  private static final Set<String> MIGRATED = Set.of("accepted/2", "signed/1", "signed/2");
+
+  private static final ActorTestKit KIT = ActorTestKit.create();
+
+  private final EventSerializer serializer =
+      new EventSerializer((ExtendedActorSystem) KIT.system().classicSystem());
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  private static RequestEvent signed(String line, String statement) {
+    return new RequestEvent.Signed(
+        8,
+        A,
+        B,
+        List.of(new DeviceProtocol.Vote(1, B)),
+        List.of(new RequestEvent.Partial(1, A, B)),
+        List.of(new DeviceProtocol.Hop(1, A, B, B)),
+        line,
+        statement,
+        1795254005);
+  }
+
+  @Test
+  void neverCompressesOrDecompresses() throws IOException {
+    RequestEvent large = new RequestEvent.Accepted("a.b.c", Octets.of(new byte[1 << 20]), 1);
+    byte[] plain = serializer.toBinary(large);
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
+      out.write(plain);
+    }
+
+    assertThat(plain).hasSizeGreaterThan(1 << 20);
+    assertThat(serializer.fromBinary(plain, "accepted/1")).isEqualTo(large);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> serializer.fromBinary(compressed.toByteArray(), "accepted/1"))
+        .withMessageContaining("not a CBOR map");
+  }
+
+  @Test
+  void refusesUnknownAndMissingFields() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> serializer.fromBinary(cbor(Map.of("at", 1, "more", 2)), "expired/1"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> serializer.fromBinary(cbor(Map.of("at", 1)), "failed/1"));
+  }
 
   @Test
   void readsTheFrozenSamples() throws IOException {
@@ -79,12 +119,7 @@ class EventSerializerTest {
         (manifest, hex) ->
             assertThat(serializer.fromBinary(Octets.ofHex(hex).toByteArray(), manifest))
                 .as(manifest)
-                .isEqualTo(today(SAMPLES.get(manifest))));
-  }
-
-  /** What the program makes of an event of an old version. */
-  private static Object today(@Nullable RequestEvent event) {
-    return event instanceof RequestEvent.Old old ? old.today() : Objects.requireNonNull(event);
+                .isEqualTo(SAMPLES.get(manifest)));
   }
 
   @Test
@@ -93,6 +128,9 @@ class EventSerializerTest {
 
     SAMPLES.forEach(
         (manifest, event) -> {
+          if (MIGRATED.contains(manifest)) {
+            return;
+          }
           assertThat(serializer.manifest(event)).isEqualTo(manifest);
           assertThat(Octets.of(serializer.toBinary(event)).hex())
               .as(manifest)
@@ -147,7 +185,6 @@ class EventSerializerTest {
   void hasASampleOfEveryEvent() {
     assertThat(RequestEvent.class.getPermittedSubclasses())
         .as("every event is registered")
-        .filteredOn(type -> !type.isInterface())
         .allSatisfy(type -> assertThat(EventSerializer.TYPES.containsValue(type)).isTrue());
   }
 

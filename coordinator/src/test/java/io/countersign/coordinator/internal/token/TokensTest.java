@@ -1,5 +1,8 @@
 package io.countersign.coordinator.internal.token;
 
+import akka.actor.ExtendedActorSystem;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rules for access tokens and their journal format. */
 class TokensTest {
+  private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Instant NOW = Instant.ofEpochSecond(1_795_254_000);
   private static final Octets HASH = Octets.of(new byte[] {1, 2}).sha256();
   private static final Octets CERTIFICATE = Octets.of(new byte[] {3}).sha256();
@@ -23,6 +27,11 @@ class TokensTest {
 
   private static TokenQuestion.Make wish(String name, Octets hash) {
     return new TokenQuestion.Make("desk", name, hash, CERTIFICATE, "read", Duration.ofDays(1));
+  }
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
   }
 
   @Test
@@ -68,7 +77,7 @@ class TokensTest {
 
   @Test
   void staysReadable() {
-    TokenSerializer serializer = new TokenSerializer();
+    TokenSerializer serializer = new TokenSerializer((ExtendedActorSystem) KIT.system().classicSystem());
     TokenEvent.Ended ended = new TokenEvent.Ended("desk", "ci", 5);
     String frozen =
         "bf69726571756573746572646465736b646e616d6562636964686173685820a12871fee210fb"
