@@ -64,7 +64,9 @@ public final class Admission {
       Ring.Party device =
           ring.party(SignedApproval.again(text).approval().device())
               .orElseThrow(
-                  () -> new EvidenceException("approval:device", "names a device that is not in this ring"));
+                  () ->
+                      new EvidenceException(
+                          "approval:device", "names a device that is not in this ring"));
       SignedApproval signed = SignedApproval.verified(text, request, ring, device, now);
       Decisions.requireNotAhead(signed, now);
       String agent = signed.approval().agent();

@@ -54,12 +54,12 @@ public final class ArchivedRequest {
     ActorSystem system = ActorSystem.create("archive", QUIET);
     try {
       EventSerializer serializer = new EventSerializer((ExtendedActorSystem) system);
-    JournalArchive.read(
-        journal,
-        RequestDirectory.PREFIX + id.hex(),
-        (manifest, octets) ->
-            stored[0] =
-                stored[0].apply((RequestEvent) serializer.fromBinary(octets, manifest), ring));
+      JournalArchive.read(
+          journal,
+          RequestDirectory.PREFIX + id.hex(),
+          (manifest, octets) ->
+              stored[0] =
+                  stored[0].apply((RequestEvent) serializer.fromBinary(octets, manifest), ring));
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().join();

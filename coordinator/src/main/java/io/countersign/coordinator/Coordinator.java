@@ -1,7 +1,5 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.internal.node.NoticeLog;
-import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -27,7 +25,6 @@ import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
-
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
@@ -39,6 +36,8 @@ import io.countersign.coordinator.internal.token.TokenCache;
 import io.countersign.coordinator.internal.token.TokenStore;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -58,8 +57,8 @@ import java.util.Set;
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private static final String COMBINING = "countersign.coordinator.combining-dispatcher";
-private static final long INBOUND_BYTES_MAX = 16L * 1024 * 1024;
-private static final int INBOUND_ENVELOPES_MAX = 8192;
+  private static final long INBOUND_BYTES_MAX = 16L * 1024 * 1024;
+  private static final int INBOUND_ENVELOPES_MAX = 8192;
 
   /** Marker for all messages that the guardian receives. */
   sealed interface Message permits CoordinatorCommand, InternalMessage {}

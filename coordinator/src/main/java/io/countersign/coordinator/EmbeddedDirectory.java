@@ -44,7 +44,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final String NEXT_STEP =
       " ended but still valid: give new requests a shorter validity, revoke a requester who"
-+ " floods the journal, or use PostgreSQL";
+          + " floods the journal, or use PostgreSQL";
 
   /** Admin requests accepted per hour from a requester who has no room in the journal. */
   private static final int ADMIN_PER_HOUR = 60;
@@ -197,9 +197,7 @@ public final class EmbeddedDirectory implements RequestDirectory {
             .ifPresent(
                 archive ->
                     LOG.info(
-                        "archived {} old requests from the journal to {}",
-                        over.size(),
-                        archive));
+                        "archived {} old requests from the journal to {}", over.size(), archive));
       }
     } catch (IOException e) {
       LOG.warn("Cannot archive old requests, so they stay in the journal: {}", e.toString());

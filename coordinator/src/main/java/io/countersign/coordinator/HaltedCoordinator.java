@@ -1,6 +1,5 @@
 package io.countersign.coordinator;
 
-import io.countersign.protocol.internal.node.HaltedState;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -12,10 +11,9 @@ import io.countersign.coordinator.Coordinator.Message;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.protocol.internal.node.HaltedState;
 import io.countersign.protocol.log.GroupCommitter;
-import io.countersign.protocol.log.Halt;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
@@ -26,7 +24,6 @@ import java.util.function.Function;
  * the audit log and the journal.
  */
 final class HaltedCoordinator extends AbstractBehavior<Message> {
-  
 
   /**
    * The parts of the coordinator that keep working while it is halted.
@@ -64,8 +61,6 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
     context.getLog().error("the coordinator is halted: {}", halt.reason());
     timers.startTimerWithFixedDelay(InternalMessage.Retry.DUE, HaltedState.RETRY_INTERVAL);
   }
-
-  
 
   @Override
   public Receive<Message> createReceive() {
@@ -133,11 +128,15 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
    */
   private Behavior<Message> onTry() {
     remains.stopActing().run();
-    halt.retry(entry -> getContext().pipeToSelf(log.submit(List.of(entry)),
-            (records, failure) ->
-                failure == null
-                    ? InternalMessage.Retry.SUCCEEDED
-                    : new InternalMessage.LogLost(failure)));
+    halt.retry(
+        entry ->
+            getContext()
+                .pipeToSelf(
+                    log.submit(List.of(entry)),
+                    (records, failure) ->
+                        failure == null
+                            ? InternalMessage.Retry.SUCCEEDED
+                            : new InternalMessage.LogLost(failure)));
     return this;
   }
 

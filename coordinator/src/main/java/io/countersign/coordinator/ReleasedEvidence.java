@@ -28,7 +28,8 @@ public record ReleasedEvidence(EvidenceFile file, long ringRecord) {
           records
               .text(number)
               .orElseThrow(
-                  () -> new IllegalStateException("configuration record " + number + " is missing")));
+                  () ->
+                      new IllegalStateException("configuration record " + number + " is missing")));
     }
     return file.withRecords(texts);
   }

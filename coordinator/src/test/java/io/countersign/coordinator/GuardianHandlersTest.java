@@ -11,29 +11,39 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the guardian and its children have a handler for every message. */
 class GuardianHandlersTest {
-@Test
-void theGuardianHandlesEveryMessageButThoseOfTheHaltedState() {
-Handlers.in(Coordinator.class, "createReceive", "queries").assertCover(Coordinator.Message.class, InternalMessage.Retry.class);
-}
+  @Test
+  void theGuardianHandlesEveryMessageButThoseOfTheHaltedState() {
+    Handlers.in(Coordinator.class, "createReceive", "queries")
+        .assertCover(Coordinator.Message.class, InternalMessage.Retry.class);
+  }
 
-@Test
-void theHaltedStateHandlesEveryMessageButTheQueriesThatItInherits() {
-Handlers.in(HaltedCoordinator.class, "createReceive").assertCover(Coordinator.Message.class, CoordinatorCommand.FromNetwork.class, CoordinatorCommand.GetFormatVersions.class, CoordinatorCommand.GetTally.class, CoordinatorCommand.ListRequests.class, CoordinatorCommand.ListForAgent.class);
-}
+  @Test
+  void theHaltedStateHandlesEveryMessageButTheQueriesThatItInherits() {
+    Handlers.in(HaltedCoordinator.class, "createReceive")
+        .assertCover(
+            Coordinator.Message.class,
+            CoordinatorCommand.FromNetwork.class,
+            CoordinatorCommand.GetFormatVersions.class,
+            CoordinatorCommand.GetTally.class,
+            CoordinatorCommand.ListRequests.class,
+            CoordinatorCommand.ListForAgent.class);
+  }
 
-@Test
-void theGuardianHandlesEveryNotice() {
-Handlers.in(Coordinator.class, "onChannelNotice").assertCover(SecureChannel.Notice.class);
-Handlers.in(Coordinator.class, "onRequestNotice").assertCover(RequestNotice.class);
-Handlers.in(Coordinator.class, "onDistributorNotice").assertCover(ConfigDistributor.Notice.class);
-}
+  @Test
+  void theGuardianHandlesEveryNotice() {
+    Handlers.in(Coordinator.class, "onChannelNotice").assertCover(SecureChannel.Notice.class);
+    Handlers.in(Coordinator.class, "onRequestNotice").assertCover(RequestNotice.class);
+    Handlers.in(Coordinator.class, "onDistributorNotice")
+        .assertCover(ConfigDistributor.Notice.class);
+  }
 
-@Test
-void everyChildHandlesEveryMessage() {
-Handlers.in(SecureChannel.class, "createReceive").assertCover(SecureChannel.Message.class);
-Handlers.in(HealthMonitor.class, "createReceive").assertCover(HealthMonitor.Message.class);
-Handlers.in(AuditWriter.class, "createReceive").assertCover(AuditWriter.Message.class);
-Handlers.in(ConfigDistributor.class, "createReceive").assertCover(ConfigDistributor.Message.class);
-Handlers.in(TokenStore.class, "commandHandler").assertCover(TokenStore.Message.class);
-}
+  @Test
+  void everyChildHandlesEveryMessage() {
+    Handlers.in(SecureChannel.class, "createReceive").assertCover(SecureChannel.Message.class);
+    Handlers.in(HealthMonitor.class, "createReceive").assertCover(HealthMonitor.Message.class);
+    Handlers.in(AuditWriter.class, "createReceive").assertCover(AuditWriter.Message.class);
+    Handlers.in(ConfigDistributor.class, "createReceive")
+        .assertCover(ConfigDistributor.Message.class);
+    Handlers.in(TokenStore.class, "commandHandler").assertCover(TokenStore.Message.class);
+  }
 }

@@ -60,8 +60,11 @@ public final class CombineRunner {
               .blame(j.header(), j.resolved().encoded(j.header()), j.partials(), j.proofs());
     } else if (job instanceof CombineJob.BlameHops j) {
       blame =
-          combiner(j.resolved()).blameHops(j.header(), j.resolved().encoded(j.header()), j.hops()); } else {throw new IllegalStateException("no handler for " + job.getClass());}
-return new CombineOutcome.Blamed(blame.culprits(), blame.unproven());
+          combiner(j.resolved()).blameHops(j.header(), j.resolved().encoded(j.header()), j.hops());
+    } else {
+      throw new IllegalStateException("no handler for " + job.getClass());
+    }
+    return new CombineOutcome.Blamed(blame.culprits(), blame.unproven());
   }
 
   private static CombineOutcome outcome(CombineResult result) {
@@ -71,7 +74,9 @@ return new CombineOutcome.Blamed(blame.culprits(), blame.unproven());
     if (result instanceof CombineResult.BadPartials bad) {
       return new CombineOutcome.Blamed(bad.culprits(), List.of());
     }
-    if (result instanceof CombineResult.NeedsProofs) { return new CombineOutcome.NeedsProofs(); }
-throw new IllegalStateException("no handler for " + result.getClass());
+    if (result instanceof CombineResult.NeedsProofs) {
+      return new CombineOutcome.NeedsProofs();
+    }
+    throw new IllegalStateException("no handler for " + result.getClass());
   }
 }

@@ -31,7 +31,10 @@ final class EffectRunner {
       } else if (effect instanceof RequestEffect.ApplyRecord e) {
         parts.parent().tell(new RequestNotice.ConfigSigned(e.record()));
       } else if (effect instanceof RequestEffect.Note e) {
-        context.getLog().warn("request {}: {}", id, e.text()); } else {throw new IllegalStateException("no handler for " + effect.getClass());}
+        context.getLog().warn("request {}: {}", id, e.text());
+      } else {
+        throw new IllegalStateException("no handler for " + effect.getClass());
+      }
     }
   }
 

@@ -39,8 +39,8 @@ public final class RequestActors<M> {
   private static final Duration RESPAWN = Duration.ofSeconds(1);
   private static final String UNWRITABLE =
       "the journal cannot be written: the request is not accepted. Free space or repair the disk"
-          + " (the coordinator's log names the cause); the coordinator recovers automatically, and sending the same"
-          + " request again is safe";
+          + " (the coordinator's log names the cause); the coordinator recovers automatically, and"
+          + " sending the same request again is safe";
 
   private final ActorContext<M> context;
   private final TimerScheduler<M> timers;
@@ -176,7 +176,9 @@ public final class RequestActors<M> {
 
   private void onStopped(Stopped message) {
     if (index.stopped(message.id(), message.actor())) {
-      context.getLog().error("the actor of request {} stopped unexpectedly; restarting it", message.id());
+      context
+          .getLog()
+          .error("the actor of request {} stopped unexpectedly; restarting it", message.id());
       timers.startSingleTimer(message.id(), wrap.apply(new Respawn(message.id())), RESPAWN);
     }
     recoverNext();

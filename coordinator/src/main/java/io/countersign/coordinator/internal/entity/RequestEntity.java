@@ -203,7 +203,11 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       RequestState stored, RequestCommand.Decide message) {
     CoordinatorCommand.Decide asked = message.decision();
     Decisions.Outcome outcome =
-        new Decisions(parts.core().ring().snapshot(), stored, steps.quorumView(stored), parts.clock().instant())
+        new Decisions(
+                parts.core().ring().snapshot(),
+                stored,
+                steps.quorumView(stored),
+                parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
     if (outcome.event().isEmpty()) {
       asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
@@ -246,8 +250,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       then.accept(stored);
       return Effect().none();
     }
-    List<LogEntry> entries =
-        AuditEntries.of(step.events(), step.stored(), step.ringRecord());
+    List<LogEntry> entries = AuditEntries.of(step.events(), step.stored(), step.ringRecord());
     if (entries.isEmpty()) {
       return store(step, step.events(), then);
     }

@@ -95,7 +95,11 @@ public final class AuditEntries {
     } else if (event instanceof RequestEvent.Failed e) {
       entries.add(entry(REFUSED, resolved, Map.of("reason", e.reason())));
     } else if (event instanceof RequestEvent.Expired) {
-      entries.add(entry(EXPIRED, resolved, Map.of("notAfter", resolved.request().notAfter()))); } else if (!(event instanceof RequestEvent.ApprovalsGathered || event instanceof RequestEvent.AgentDeclined)) {throw new IllegalStateException("no handler for " + event.getClass());}
+      entries.add(entry(EXPIRED, resolved, Map.of("notAfter", resolved.request().notAfter())));
+    } else if (!(event instanceof RequestEvent.ApprovalsGathered
+        || event instanceof RequestEvent.AgentDeclined)) {
+      throw new IllegalStateException("no handler for " + event.getClass());
+    }
   }
 
   private static LogEntry entry(String kind, ResolvedRequest resolved, Map<String, Object> body) {

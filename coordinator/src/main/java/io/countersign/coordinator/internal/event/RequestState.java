@@ -143,8 +143,13 @@ public record RequestState(
       return new RequestState(
           request, accepted, approvals, declined, withdrawn, attempts, last, false, all, ending);
     }
-    if (!(event instanceof RequestEvent.Signed || event instanceof RequestEvent.Failed || event instanceof RequestEvent.Expired)) {throw new IllegalStateException("no handler for " + event.getClass());}
-return new RequestState(request.map(resolved -> resolved.after(event)),
+    if (!(event instanceof RequestEvent.Signed
+        || event instanceof RequestEvent.Failed
+        || event instanceof RequestEvent.Expired)) {
+      throw new IllegalStateException("no handler for " + event.getClass());
+    }
+    return new RequestState(
+        request.map(resolved -> resolved.after(event)),
         accepted,
         approvals,
         declined,

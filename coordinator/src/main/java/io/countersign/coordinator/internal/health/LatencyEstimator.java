@@ -29,7 +29,9 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   /** Time for which other devices are preferred after one slow reply. */
   static final Duration AVOIDED = Duration.ofSeconds(5);
 
-  /** Time for which other devices are preferred to one that is consistently slower than its peers. */
+  /**
+   * Time for which other devices are preferred to one that is consistently slower than its peers.
+   */
   static final Duration LAGGING = Duration.ofMinutes(1);
 
   /** A device lags if its mean exceeds the median of its peers by this factor. */

@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.node;
 
-import io.countersign.protocol.internal.node.NoticeLog;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -11,8 +10,8 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.internal.status.Counters;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
-import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Coalescer;
 import io.countersign.protocol.wire.HeadStatement;
@@ -29,7 +28,6 @@ import java.util.Optional;
  * and at most {@link NoticeLog#MAX_PENDING} entries wait for the disk.
  */
 public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
-  
 
   /** Minimum interval between entries for one node's log head. */
   static final Duration WITNESS_EVERY = Duration.ofMinutes(10);
@@ -41,7 +39,6 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
   static final Duration WITNESS_SIGNER_EVERY = Duration.ofSeconds(1);
 
   private static final String REFUSED = "submit-refused";
-  
 
   public sealed interface Message {}
 
@@ -73,12 +70,11 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
 
   private final CoordinatorSetup setup;
   private final Clock clock;
-  
+
   private final ActorRef<LogFailed> parent;
   private final Counters counters;
   private final NoticeLog notices;
   private HeadWitness heads;
-  
 
   private AuditWriter(
       ActorContext<Message> context,
@@ -92,9 +88,17 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
     this.counters = counters;
     this.setup = setup;
     this.clock = setup.clock();
-    
+
     this.parent = parent;
-    this.notices = new NoticeLog(clock, NoticeLog.BAD_MESSAGE, context::getLog, entry -> context.pipeToSelf(log.submit(List.of(entry)), (records, failure) -> failure == null ? new Recorded() : new Lost(failure)));
+    this.notices =
+        new NoticeLog(
+            clock,
+            NoticeLog.BAD_MESSAGE,
+            context::getLog,
+            entry ->
+                context.pipeToSelf(
+                    log.submit(List.of(entry)),
+                    (records, failure) -> failure == null ? new Recorded() : new Lost(failure)));
     this.heads = heads;
     timers.startTimerWithFixedDelay(Flush.COUNTS, Coalescer.WINDOW);
   }
@@ -142,8 +146,9 @@ public final class AuditWriter extends AbstractBehavior<AuditWriter.Message> {
       return this;
     }
     if (!head.node().equals(told.from())) {
-      notices.badMessage("heads:statement", told.from() + " told the head of another node as its own");
-return this;
+      notices.badMessage(
+          "heads:statement", told.from() + " told the head of another node as its own");
+      return this;
     }
     boolean signer =
         setup
@@ -156,20 +161,20 @@ return this;
         heads.take(
             List.of(head), setup.ring(), setup.name(), clock.instant(), every, WITNESS_EVERY);
     heads = notices.witnessed(taken, told.from() + " told");
-return this;
-}
+    return this;
+  }
 
-private Behavior<Message> onFlush() {
-notices.flush();
-return this;
-}
+  private Behavior<Message> onFlush() {
+    notices.flush();
+    return this;
+  }
 
-private Behavior<Message> onRecorded() {
-notices.written();
-return this;
-}
+  private Behavior<Message> onRecorded() {
+    notices.written();
+    return this;
+  }
 
-private Behavior<Message> onLost(Lost lost) {
+  private Behavior<Message> onLost(Lost lost) {
     parent.tell(new LogFailed(lost.cause()));
     return this;
   }

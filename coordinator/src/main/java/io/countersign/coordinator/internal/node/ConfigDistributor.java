@@ -153,7 +153,11 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
     }
     try {
       if (taker.isBusy()) {
-        offer.replyTo().tell(new CoordinatorCommand.Busy("another configuration record is being applied: try again", RETRY));
+        offer
+            .replyTo()
+            .tell(
+                new CoordinatorCommand.Busy(
+                    "another configuration record is being applied: try again", RETRY));
         return this;
       }
       getContext()
@@ -179,7 +183,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
                 kept.replyTo()
                     .tell(
                         new CoordinatorCommand.Unwritable(
-                            "the record cannot be saved: free space or repair the disk and bring it"
+                            "the record cannot be saved: free space or repair the disk and send it"
                                 + " again",
                             RETRY)));
     return this;
@@ -204,7 +208,9 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
           .replyTo()
           .tell(
               new CoordinatorCommand.Unwritable(
-                  "the coordinator's log cannot be written: the record is not applied. Free space or repair the disk", RETRY));
+                  "the coordinator's log cannot be written: the record is not applied. Free space"
+                      + " or repair the disk",
+                  RETRY));
       return this;
     }
     for (Ring.Party party : ring.parties()) {
@@ -265,7 +271,8 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
       getContext()
           .getLog()
           .error(
-              "cannot update {}, which is at configuration record {}: the next record is missing or unreadable here",
+              "cannot update {}, which is at configuration record {}: the next record is missing or"
+                  + " unreadable here",
               read.whom().party(),
               read.whom().sequence(),
               read.failure());

@@ -1,7 +1,5 @@
 package io.countersign.coordinator.internal.node;
 
-import io.countersign.protocol.internal.node.NodeEndpoint;
-import io.countersign.protocol.internal.node.InboundBudget;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -12,13 +10,13 @@ import akka.actor.typed.javadsl.Receive;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
-import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.Opening;
-import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.WireException;
@@ -76,7 +74,16 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
     super(context);
     this.ring = setup.ring();
     this.clock = setup.clock();
-    this.endpoint = new NodeEndpoint(setup.name(), setup.ring(), Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER), setup.identity(), setup.agreement(), setup.clock(), setup.random(), setup.outbox());
+    this.endpoint =
+        new NodeEndpoint(
+            setup.name(),
+            setup.ring(),
+            Set.of(Role.DEVICE, Role.AGENTS, Role.MESSAGE_SERVER),
+            setup.identity(),
+            setup.agreement(),
+            setup.clock(),
+            setup.random(),
+            setup.outbox());
     this.intake = intake;
     this.parent = parent;
   }
@@ -129,11 +136,11 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
   }
 
   private Behavior<Message> onSend(Send message) {
-    
+
     Optional<Ring.Party> server = ring.messageServerOf(message.to());
     if (server.isPresent() && message.message() instanceof DeviceProtocol toDevice) {
       SealedEnvelope sealed = endpoint.seal(message.to(), toDevice);
-endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));
+      endpoint.send(server.get().name(), ServerProtocol.Pass.of(toDevice, sealed));
     } else {
       endpoint.send(message.to(), message.message());
     }

@@ -3,8 +3,7 @@
  * a notice type of its own.
  *
  * <ul>
- *   <li>{@code SecureChannel} opens and seals envelopes
- *       and tracks {@code NodeVersions}.
+ *   <li>{@code SecureChannel} opens and seals envelopes and tracks {@code NodeVersions}.
  *   <li>{@code HealthMonitor} probes the nodes and relays log heads.
  *   <li>{@code ConfigDistributor} applies configuration records and sends them to the nodes.
  *   <li>{@code AuditWriter} logs rejected input and other nodes' log heads.

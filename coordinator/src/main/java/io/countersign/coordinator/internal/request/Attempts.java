@@ -170,8 +170,10 @@ final class Attempts {
           : new DeviceProtocol.ProveHop(
               id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }
-    if (phase instanceof Phase.Voting) { return prepare(step, plan, device); }
-throw new IllegalStateException("no handler for " + phase.getClass());
+    if (phase instanceof Phase.Voting) {
+      return prepare(step, plan, device);
+    }
+    throw new IllegalStateException("no handler for " + phase.getClass());
   }
 
   private static DeviceProtocol prepare(

@@ -202,9 +202,12 @@ final class DeviceReplyHandler {
     } else if (outcome instanceof CombineOutcome.Blamed blamed) {
       onBlamed(step, phase instanceof Phase.Blaming b ? b.accuser() : 0, blamed);
     } else if (outcome instanceof CombineOutcome.Broken broken) {
-      Attempts.fail(step, broken.detail(), List.of(), List.of()); } else if (!(outcome instanceof CombineOutcome.Combined || outcome instanceof CombineOutcome.NeedsProofs)) {
-// Those two are ignored if the attempt has left the combining phase.
-throw new IllegalStateException("no handler for " + outcome.getClass());}
+      Attempts.fail(step, broken.detail(), List.of(), List.of());
+    } else if (!(outcome instanceof CombineOutcome.Combined
+        || outcome instanceof CombineOutcome.NeedsProofs)) {
+      // Those two are ignored if the attempt has left the combining phase.
+      throw new IllegalStateException("no handler for " + outcome.getClass());
+    }
   }
 
   private static void onBlamed(TransitionBuilder step, int accuser, CombineOutcome.Blamed blamed) {

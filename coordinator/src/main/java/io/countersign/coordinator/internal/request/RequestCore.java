@@ -124,7 +124,8 @@ public final class RequestCore {
       boolean wantsSlot,
       boolean wantsToAsk,
       List<LatencyEstimator.Sample> seen,
-      Optional<Instant> wake, long ringRecord) {
+      Optional<Instant> wake,
+      long ringRecord) {
     public Step {
       seen = List.copyOf(seen);
       events = List.copyOf(events);
@@ -141,12 +142,14 @@ public final class RequestCore {
   }
 
   /**
- * Takes one step. It reads a single snapshot of the ring, so a configuration record that another thread applies meanwhile takes effect in the next step.
- */
+   * Takes one step. It reads a single snapshot of the ring, so a configuration record that another
+   * thread applies meanwhile takes effect in the next step.
+   */
   public Step step(
       RequestState stored, TransientState progress, RequestInput input, StepContext context) {
     Ring snapshot = ring.snapshot();
-TransitionBuilder step = new TransitionBuilder(snapshot, limits, stored.revised(snapshot), progress, context);
+    TransitionBuilder step =
+        new TransitionBuilder(snapshot, limits, stored.revised(snapshot), progress, context);
     Attempts.failIfKeyRevised(step);
     if (input instanceof RequestInput.Submitted submitted && stored.isEmpty()) {
       step.emit(
@@ -169,7 +172,8 @@ TransitionBuilder step = new TransitionBuilder(snapshot, limits, stored.revised(
         step.wantsSlot(),
         step.isOpen() && step.wantsToAsk(),
         step.seen(),
-        step.isOpen() ? Optional.of(wake(step)) : Optional.empty(), snapshot.sequence());
+        step.isOpen() ? Optional.of(wake(step)) : Optional.empty(),
+        snapshot.sequence());
   }
 
   private static void take(TransitionBuilder step, RequestInput input) {
@@ -186,10 +190,13 @@ TransitionBuilder step = new TransitionBuilder(snapshot, limits, stored.revised(
     } else if (input instanceof RequestInput.Computed m) {
       DeviceReplyHandler.onComputed(step, m.attempt(), m.outcome());
     } else if (input instanceof RequestInput.Resumed) {
-if (step.stored().running()) { Attempts.resume(step); }
-} else if (!(input instanceof RequestInput.Tick || input instanceof RequestInput.Submitted)) {
-// A tick or a repeated submission needs only settle(), which follows every input.
-throw new IllegalStateException("no handler for " + input.getClass());}
+      if (step.stored().running()) {
+        Attempts.resume(step);
+      }
+    } else if (!(input instanceof RequestInput.Tick || input instanceof RequestInput.Submitted)) {
+      // A tick or a repeated submission needs only settle(), which follows every input.
+      throw new IllegalStateException("no handler for " + input.getClass());
+    }
   }
 
   /** Applies the transitions that follow from state, time and health, whatever the input was. */

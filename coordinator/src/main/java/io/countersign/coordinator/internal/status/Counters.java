@@ -58,7 +58,12 @@ public final class Counters {
       } else if (event instanceof RequestEvent.Failed) {
         add(ended, RequestView.REFUSED);
       } else if (event instanceof RequestEvent.Expired) {
-        add(ended, RequestView.EXPIRED); } else if (!(event instanceof RequestEvent.ApprovalsGathered || event instanceof RequestEvent.AgentDeclined || event instanceof RequestEvent.Dissented)) {throw new IllegalStateException("no handler for " + event.getClass());}
+        add(ended, RequestView.EXPIRED);
+      } else if (!(event instanceof RequestEvent.ApprovalsGathered
+          || event instanceof RequestEvent.AgentDeclined
+          || event instanceof RequestEvent.Dissented)) {
+        throw new IllegalStateException("no handler for " + event.getClass());
+      }
     }
   }
 

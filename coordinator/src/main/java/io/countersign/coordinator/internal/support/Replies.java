@@ -11,8 +11,9 @@ public final class Replies {
   /** The reply to anything that needs an audit entry while the audit log is unwritable. */
   public static final CoordinatorCommand.Unwritable LOG_UNWRITABLE =
       new CoordinatorCommand.Unwritable(
-          "the coordinator's log cannot be written: the request is not accepted. Free space or repair"
-+ " the disk; the coordinator recovers automatically, and sending the same request again is safe",
+          "the coordinator's log cannot be written: the request is not accepted. Free space or"
+              + " repair the disk; the coordinator recovers automatically, and sending the same"
+              + " request again is safe",
           RETRY_AFTER);
 
   /** Most requests in one list. The coordinator remembers as many ended requests. */

@@ -181,7 +181,9 @@ public final class TokenStore extends EventSourcedBehavior<TokenStore.Message, T
               "until", made.until(),
               "hash", made.hash().hex()));
     }
-    if (event instanceof TokenEvent.Ended ended) { return LogEntry.of(ENDED, Map.of("requester", ended.requester(), "name", ended.name())); }
-throw new IllegalStateException("no handler for " + event.getClass());
+    if (event instanceof TokenEvent.Ended ended) {
+      return LogEntry.of(ENDED, Map.of("requester", ended.requester(), "name", ended.name()));
+    }
+    throw new IllegalStateException("no handler for " + event.getClass());
   }
 }

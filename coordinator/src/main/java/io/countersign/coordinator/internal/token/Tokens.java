@@ -30,7 +30,10 @@ public record Tokens(List<TokenEvent.Made> made) {
       left.removeIf(token -> token.until() <= one.at());
       left.add(one);
     } else if (event instanceof TokenEvent.Ended one) {
-      left.removeIf(token -> isOf(token, one.requester(), one.name())); } else {throw new IllegalStateException("no handler for " + event.getClass());}
+      left.removeIf(token -> isOf(token, one.requester(), one.name()));
+    } else {
+      throw new IllegalStateException("no handler for " + event.getClass());
+    }
     return new Tokens(left);
   }
 

@@ -6,14 +6,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the request actors have a handler for every message and effect. */
 class EntityHandlersTest {
-@Test
-void everyMessageIsHandled() {
-Handlers.in(RequestEntity.class, "commandHandler").assertCover(RequestCommand.class);
-Handlers.in(RequestActors.class, "onSignal").assertCover(RequestActors.Signal.class);
-}
+  @Test
+  void everyMessageIsHandled() {
+    Handlers.in(RequestEntity.class, "commandHandler").assertCover(RequestCommand.class);
+    Handlers.in(RequestActors.class, "onSignal").assertCover(RequestActors.Signal.class);
+  }
 
-@Test
-void everyEffectIsCarriedOut() {
-Handlers.in(EffectRunner.class, "run").assertCover(RequestEffect.class);
-}
+  @Test
+  void everyEffectIsCarriedOut() {
+    Handlers.in(EffectRunner.class, "run").assertCover(RequestEffect.class);
+  }
 }

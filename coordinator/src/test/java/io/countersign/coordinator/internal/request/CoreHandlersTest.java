@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a request's state machine has a handler for every input, event and job. */
 class CoreHandlersTest {
-@Test
-void everyInputIsHandled() {
-Handlers.in(RequestCore.class, "take").assertCover(RequestInput.class);
-Handlers.in(DeviceReplyHandler.class, "onComputed").assertCover(CombineOutcome.class);
-}
+  @Test
+  void everyInputIsHandled() {
+    Handlers.in(RequestCore.class, "take").assertCover(RequestInput.class);
+    Handlers.in(DeviceReplyHandler.class, "onComputed").assertCover(CombineOutcome.class);
+  }
 
-@Test
-void everyEventIsAppliedLoggedAndCounted() {
-Handlers.in(RequestState.class, "apply").assertCover(RequestEvent.class, RequestEvent.Old.class);
-Handlers.in(AuditEntries.class, "of", "add").assertCover(RequestEvent.class, RequestEvent.Old.class);
-Handlers.in(Counters.class, "stored").assertCover(RequestEvent.class, RequestEvent.Old.class);
-}
+  @Test
+  void everyEventIsAppliedLoggedAndCounted() {
+    Handlers.in(RequestState.class, "apply").assertCover(RequestEvent.class);
+    Handlers.in(AuditEntries.class, "of", "add").assertCover(RequestEvent.class);
+    Handlers.in(Counters.class, "stored").assertCover(RequestEvent.class);
+  }
 
-@Test
-void everyJobIsRun() {
-Handlers.in(CombineRunner.class, "run", "blamed").assertCover(CombineJob.class);
-Handlers.in(CombineRunner.class, "outcome").assertCover(CombineResult.class);
-}
+  @Test
+  void everyJobIsRun() {
+    Handlers.in(CombineRunner.class, "run", "blamed").assertCover(CombineJob.class);
+    Handlers.in(CombineRunner.class, "outcome").assertCover(CombineResult.class);
+  }
 }

@@ -1,12 +1,12 @@
 package io.countersign.coordinator.internal.request;
 
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.testing.TestRing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.time.Duration;
@@ -23,10 +23,15 @@ class RingSnapshotTest {
   @Test
   void aRevocationInMidStepTakesEffectInTheNextStep() {
     SignedRequest request =
-        ring.request(RequestBench.DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "parallel", bench.now);
+        ring.request(
+            RequestBench.DOCUMENT,
+            SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+            "parallel",
+            bench.now);
     Optional<Octets> content = Optional.of(Octets.of(RequestBench.DOCUMENT));
 
-    RequestCore.Step first = bench.feed(new RequestInput.Submitted(request, content, revokingWhenRead()));
+    RequestCore.Step first =
+        bench.feed(new RequestInput.Submitted(request, content, revokingWhenRead()));
 
     assertThat(ring.ring().revokes(TestRing.REQUESTER)).isTrue();
     assertThat(first.ringRecord()).isZero();
@@ -39,7 +44,8 @@ class RingSnapshotTest {
   }
 
   /**
-   * Returns an empty list that revokes the requester when it is read. The step reads it after it accepts the request and before it checks for revocation.
+   * Returns an empty list that revokes the requester when it is read. The step reads it after it
+   * accepts the request and before it checks for revocation.
    */
   private List<SignedApproval> revokingWhenRead() {
     return new AbstractList<>() {

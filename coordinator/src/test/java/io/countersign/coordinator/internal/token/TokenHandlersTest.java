@@ -6,15 +6,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that there is a handler for every token event and question. */
 class TokenHandlersTest {
-@Test
-void everyEventIsAppliedAndLogged() {
-Handlers.in(Tokens.class, "apply").assertCover(TokenEvent.class);
-Handlers.in(TokenStore.class, "entry").assertCover(TokenEvent.class);
-}
+  @Test
+  void everyEventIsAppliedAndLogged() {
+    Handlers.in(Tokens.class, "apply").assertCover(TokenEvent.class);
+    Handlers.in(TokenStore.class, "entry").assertCover(TokenEvent.class);
+  }
 
-@Test
-void everyQuestionIsEitherDecidedOrLookedUp() {
-Handlers.in(Tokens.class, "decide").assertCover(TokenQuestion.class, TokenQuestion.All.class, TokenQuestion.Shown.class);
-Handlers.in(TokenCache.class, "known").assertCover(TokenQuestion.class, TokenQuestion.Make.class, TokenQuestion.End.class);
-}
+  @Test
+  void everyQuestionIsEitherDecidedOrLookedUp() {
+    Handlers.in(Tokens.class, "decide")
+        .assertCover(TokenQuestion.class, TokenQuestion.All.class, TokenQuestion.Shown.class);
+    Handlers.in(TokenCache.class, "known")
+        .assertCover(TokenQuestion.class, TokenQuestion.Make.class, TokenQuestion.End.class);
+  }
 }

@@ -1,15 +1,15 @@
 package io.countersign.coordinator.internal.token;
 
-import akka.actor.ExtendedActorSystem;
-import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ExtendedActorSystem;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.countersign.coordinator.TokenQuestion;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules for access tokens and their journal format. */
@@ -77,7 +77,8 @@ class TokensTest {
 
   @Test
   void staysReadable() {
-    TokenSerializer serializer = new TokenSerializer((ExtendedActorSystem) KIT.system().classicSystem());
+    TokenSerializer serializer =
+        new TokenSerializer((ExtendedActorSystem) KIT.system().classicSystem());
     TokenEvent.Ended ended = new TokenEvent.Ended("desk", "ci", 5);
     String frozen =
         "bf69726571756573746572646465736b646e616d6562636964686173685820a12871fee210fb"
