@@ -230,6 +230,20 @@
                       </filterchain>
                     </copy>
                     <gzip src="src/dist/doc/changelog" destfile="${project.build.directory}/dist/changelog.gz"/>
+                    <!-- The command writes its own manual pages and shell completion. -->
+                    <delete dir="${project.build.directory}/dist/man1"/>
+                    <java classname="io.countersign.deploy.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                      <arg value="man-pages"/>
+                      <arg file="${project.build.directory}/dist/man1"/>
+                    </java>
+                    <apply executable="gzip" parallel="true" failonerror="true">
+                      <arg value="-9n"/>
+                      <fileset dir="${project.build.directory}/dist/man1"/>
+                    </apply>
+                    <java classname="io.countersign.deploy.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true"
+                          output="${project.build.directory}/dist/completion.bash" logError="true">
+                      <arg line="completion bash"/>
+                    </java>
                   </target>
                 </configuration>
               </execution>
@@ -295,6 +309,19 @@
                         <path>${project.build.directory}/dist/changelog.gz</path>
                       </paths>
                       <dst>/usr/share/doc/countersign</dst>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.build.directory}/dist/man1</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share/man/man1</prefix>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.build.directory}/dist/completion.bash</src>
+                      <dst>/usr/share/bash-completion/completions/countersign</dst>
                     </data>
                     <data>
                       <type>link</type>

@@ -9,14 +9,12 @@ for jar in "$unpacked"/lib/*.jar; do
   grep -qxF "$(basename "${jar/%-native.jar/.jar}")" "$unpacked/THIRD-PARTY.txt" || fail "no licence notice for $(basename "$jar")"
 done
 
-links=0
-for page in "$unpacked/README.md" "$unpacked"/docs/*.md; do
-  while read -r link; do
-    [ -e "$(dirname "$page")/$link" ] || fail "$(basename "$page") links to $link, which the package lacks"
-    links=$((links + 1))
-  done < <(grep -oE '\]\([^):#]+[)#]' "$page" | sed -E 's/^..(.*).$/\1/')
+java "$root/deploy/src/test/java/io/countersign/deploy/manual/Links.java" "$unpacked" || fail "the manual in the package has broken links"
+for page in countersign countersign-sign countersign-admin-renew; do
+  [ -s "$work/deb/usr/share/man/man1/$page.1.gz" ] || fail "the Debian package has no manual page $page"
 done
-[ "$links" -gt 20 ] || fail "only $links links were found"
+[ -s "$unpacked/man/man1/countersign.1.gz" ] || fail "the tarball has no manual pages"
+bash -n "$work/deb/usr/share/bash-completion/completions/countersign" || fail "the bash completion"
 [ ! -e "$unpacked/countersign.jsa" ] || fail "--version waited for class data"
 
 # Removal stops the units and an upgrade does not. The script runs against stand-ins for systemd.
@@ -26,4 +24,4 @@ sed -e "s#/run/systemd/system#$work/systemd#" -e "s#/usr/lib/#$work/deb/usr/lib/
   -e "s#deb-systemd-invoke \(.*\) >/dev/null#echo \1#" "$work/control/prerm" >"$work/prerm"
 [ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service' ] || fail "removal leaves the units running"
 [ -z "$(sh "$work/prerm" upgrade)" ] || fail "an upgrade stops the units"
-say "lintian finds no error, every library has its notice, $links links lead somewhere, removal stops the units"
+say "lintian finds no error, every library has its notice, all links lead somewhere, removal stops the units"

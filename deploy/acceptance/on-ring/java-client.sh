@@ -14,7 +14,7 @@ path=$deploy/client/target/classes:$deploy/../protocol/target/classes
 for library in config bcprov bcpkix bcutil jackson-core jackson-databind jackson-annotations jackson-dataformat-cbor jna conscrypt slf4j-api jspecify; do
   path=$path$(printf ':%s' "$deploy/target/lib/$library"-*.jar)
 done
-conf=$(find "$COUNTERSIGN_HOME/rings/local/clients" -name client.conf | sort | head -n 1)
+conf=$COUNTERSIGN_HOME/rings/local/client/client.conf
 
 "$CS" key public main >main.pem
 echo small >small

@@ -18,6 +18,10 @@
       <outputDirectory>systemd</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/dist/man1</directory>
+      <outputDirectory>man/man1</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>

@@ -82,11 +82,11 @@ public final class CoordinatorConnection {
   }
 
   /**
-   * One exchange.
+   * Sends one request and returns the response body.
    *
    * @param target path and query
-   * @param complete gives the request its body and headers
-   * @throws ClientException if it was not reached, or answered with a problem
+   * @param complete adds the method, headers and body
+   * @throws ClientException if the coordinator is unreachable or answers with an error
    */
   public byte[] send(String target, Duration timeout, UnaryOperator<HttpRequest.Builder> complete)
       throws InterruptedException {

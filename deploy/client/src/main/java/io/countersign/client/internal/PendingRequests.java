@@ -162,8 +162,7 @@ public final class PendingRequests {
   }
 
   /**
-   * Tells whether a pending request still fits: the key's purposes or the way of asking may have
-   * changed.
+   * Returns true if a stored request still fits: the key's purposes or its form may have changed.
    */
   private static boolean isFor(Spec spec, SigningRequest pending) {
     return pending.form().equals(form(spec))
