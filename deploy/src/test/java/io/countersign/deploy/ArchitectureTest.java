@@ -1,5 +1,11 @@
 package io.countersign.deploy;
 
+import java.util.function.UnaryOperator;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.base.DescribedPredicate;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,20 +20,21 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The arrows of DESIGN.md "The house", held over the compiled classes of all five modules. */
+/** Checks the dependency rules of {@code docs/architecture.md} on the compiled classes of all modules. */
 class ArchitectureTest {
   private static final String PROTOCOL = "io.countersign.protocol..";
   private static final String DEVICE = "io.countersign.device..";
   private static final String AGENT = "io.countersign.agent..";
   private static final String COORDINATOR = "io.countersign.coordinator..";
   private static final String DEPLOY = "io.countersign.deploy..";
+  private static final String CLIENT = "io.countersign.client..";
   private static final String JUDGE = "io.countersign.deploy.judge..";
   private static final String WIRE = "io.countersign.protocol.wire..";
   private static final String ENGINE = "io.countersign.protocol.engine..";
   private static final String MATHEMATICS = "io.countersign.protocol.thresholdrsa..";
 
   private static final List<String> MODULES =
-      List.of("protocol", "signing-device", "authorizing-agent", "coordinator", "deploy/node", "deploy/cli", "deploy/lab", "deploy");
+      List.of("protocol", "signing-device", "authorizing-agent", "coordinator", "deploy/client", "deploy/node", "deploy/cli", "deploy/lab", "deploy");
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -115,7 +122,7 @@ class ArchitectureTest {
                 "org.jspecify.annotations.."));
   }
 
-  /** Who judges a drill must not share the faults of what is drilled (issue 7, item 2). */
+  /** The judge of a drill must not share bugs with the code under test. */
   @Test
   void theJudgeOfADrillKnowsNothingButJava() {
     check(
@@ -144,7 +151,7 @@ class ArchitectureTest {
     check(
         noClasses()
             .that()
-            .resideOutsideOfPackages(DEPLOY, "io.countersign.coordinator.journal..")
+            .resideOutsideOfPackages(DEPLOY, CLIENT, "io.countersign.coordinator.journal..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.typesafe.config.."));
@@ -187,6 +194,58 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(ObjectInputStream.class, ObjectOutputStream.class));
+  }
+
+  /** A package and its own {@code internal} packages count as one: each may use the other. */
+  @Test
+  void packagesFormNoCycle() {
+    // The protocol module has no root package, so its shared internal packages stand alone.
+    check(cycleFree(name -> name.replaceFirst("(?<!protocol)\\.internal(\\..*)?$", "")));
+  }
+
+  @Test
+  void internalPackagesFormNoCycle() {
+    check(cycleFree(name -> name.contains(".internal") ? name : ""));
+  }
+
+  @Test
+  void theClientNeedsNeitherAkkaNorServerCode() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("akka..", "scala..", "java.sql..", DEVICE, AGENT, COORDINATOR)
+        .check(new ClassFileImporter().importPath(classesOf("deploy/client")));
+  }
+
+  /** The launchers leave the lab off the class path, so nothing else may need it. */
+  @Test
+  void nothingDependsOnTheLab() {
+    DescribedPredicate<JavaClass> inLab =
+        DescribedPredicate.describe(
+            "are in the lab",
+            type -> Files.exists(classesOf("deploy/lab").resolve(type.getName().replace('.', '/') + ".class")));
+    assertThat(CLASSES.that(inLab)).isNotEmpty();
+    check(noClasses().that(DescribedPredicate.not(inLab)).should().dependOnClassesThat(inLab));
+  }
+
+  /** Groups packages by the name that the function gives them; an empty name leaves one out. */
+  private static ArchRule cycleFree(UnaryOperator<String> group) {
+    return slices()
+        .assignedFrom(
+            new SliceAssignment() {
+              @Override
+              public SliceIdentifier getIdentifierOf(JavaClass type) {
+                String name = group.apply(type.getPackageName());
+                return name.startsWith("io.countersign.") ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
+              }
+
+              @Override
+              public String getDescription() {
+                return "packages";
+              }
+            })
+        .should()
+        .beFreeOfCycles();
   }
 
   private static void check(ArchRule rule) {
