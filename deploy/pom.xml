@@ -61,7 +61,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- What bin/countersign runs with. -->
+            <!-- The libraries that bin/countersign puts on its class path. -->
             <id>libraries</id>
             <phase>package</phase>
             <goals>
@@ -73,7 +73,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- What the acceptance scripts run their test programs with. -->
+            <!-- The class path of the acceptance scripts' test programs. -->
             <id>test-classpath</id>
             <phase>package</phase>
             <goals>
@@ -185,7 +185,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What is installed on a node's machine: mvn -Pdist -DskipTests package. -->
+      <!-- The tarball and the Debian package: mvn -Pdist -DskipTests package. -->
       <id>dist</id>
       <build>
         <plugins>

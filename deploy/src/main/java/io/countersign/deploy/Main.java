@@ -4,7 +4,7 @@ import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.NodeLine;
 import java.util.Locale;
 
-/** The {@code countersign} command. */
+/** The entry point of the {@code countersign} command, and of every node process. */
 public final class Main {
   private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.parallelism";
 
@@ -20,9 +20,9 @@ public final class Main {
   }
 
   /**
-   * On one or two cores Java gives its common pool one thread, and then {@code CompletableFuture}
-   * starts a new thread for each of its steps instead: a tenth of what a signature cost a
-   * coordinator. It reads the setting once, before anything of ours runs.
+   * Gives the common pool two threads on small machines. With the default of one, {@code
+   * CompletableFuture} starts a new thread for each step, which costs a coordinator a tenth of its
+   * time per signature. Java reads the property once, so this must run first.
    */
   private static void useCommonPool() {
     if (System.getProperty(COMMON_POOL) == null && Runtime.getRuntime().availableProcessors() < 3) {

@@ -5,7 +5,10 @@ import io.countersign.protocol.wire.AgentProtocol;
 import java.time.Instant;
 import java.util.Map;
 
-/** The product's {@link AgentCore} of an agent who says yes, without card and log. */
+/**
+ * A test harness around the real agent state machine, for an agent that approves automatically. It
+ * has no card or log.
+ */
 public final class AgentOnBench {
   private final AgentCore core;
 
@@ -14,7 +17,7 @@ public final class AgentOnBench {
         new AgentCore(ring, ring.agent(agent).orElseThrow(), AgentPolicy.AUTO, AgentLimits.DEFAULT);
   }
 
-  /** The check that failed; empty if the card would sign. */
+  /** Returns the name of the failed check, or an empty string if the card would sign. */
   public String refusal(AgentProtocol.AskApproval ask, Instant now) {
     Step step = core.step(AgentMemory.of(Map.of()), new Input.Asked("coordinator-1", ask, now));
     for (Effect effect : step.effects()) {

@@ -1,26 +1,29 @@
 package io.countersign.deploy;
 
-import java.util.function.UnaryOperator;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.base.DescribedPredicate;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Checks the dependency rules of {@code docs/architecture.md} on the compiled classes of all modules. */
+/**
+ * Checks the dependency rules of {@code docs/architecture.md} on the compiled classes of all
+ * modules.
+ */
 class ArchitectureTest {
   private static final String PROTOCOL = "io.countersign.protocol..";
   private static final String DEVICE = "io.countersign.device..";
@@ -34,7 +37,16 @@ class ArchitectureTest {
   private static final String MATHEMATICS = "io.countersign.protocol.thresholdrsa..";
 
   private static final List<String> MODULES =
-      List.of("protocol", "signing-device", "authorizing-agent", "coordinator", "deploy/client", "deploy/node", "deploy/cli", "deploy/lab", "deploy");
+      List.of(
+          "protocol",
+          "signing-device",
+          "authorizing-agent",
+          "coordinator",
+          "deploy/client",
+          "deploy/node",
+          "deploy/cli",
+          "deploy/lab",
+          "deploy");
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -223,7 +235,9 @@ class ArchitectureTest {
     DescribedPredicate<JavaClass> inLab =
         DescribedPredicate.describe(
             "are in the lab",
-            type -> Files.exists(classesOf("deploy/lab").resolve(type.getName().replace('.', '/') + ".class")));
+            type ->
+                Files.exists(
+                    classesOf("deploy/lab").resolve(type.getName().replace('.', '/') + ".class")));
     assertThat(CLASSES.that(inLab)).isNotEmpty();
     check(noClasses().that(DescribedPredicate.not(inLab)).should().dependOnClassesThat(inLab));
   }
@@ -236,7 +250,9 @@ class ArchitectureTest {
               @Override
               public SliceIdentifier getIdentifierOf(JavaClass type) {
                 String name = group.apply(type.getPackageName());
-                return name.startsWith("io.countersign.") ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
+                return name.startsWith("io.countersign.")
+                    ? SliceIdentifier.of(name)
+                    : SliceIdentifier.ignore();
               }
 
               @Override

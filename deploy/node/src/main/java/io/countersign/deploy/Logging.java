@@ -20,13 +20,13 @@ import ch.qos.logback.core.util.FileSize;
 import java.util.Properties;
 
 /**
- * What a process says for its operator; the signed log is another thing. Set up by program, for to
- * read a file of settings takes every node and command an eighth of a second. Whoever names one
- * ({@code -Dlogback.configurationFile}) has it all his way.
+ * The configuration of the diagnostic log, which is separate from the signed audit log. It is set
+ * up in code, because parsing a Logback file adds an eighth of a second to every start. {@code
+ * -Dlogback.configurationFile} replaces it. These system properties control it:
  *
  * <pre>
- * countersign.run        a folder: all is said in its node.log, of which three earlier ones are kept
- * countersign.log        without that: the least level that is said on the standard error, WARN
+ * countersign.run        a directory: log to its node.log, and keep three rotated files
+ * countersign.log        otherwise, the lowest level written to standard error (default WARN)
  * countersign.log.form   text or json
  * </pre>
  */
@@ -39,7 +39,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
   private final Properties settings;
 
-  /** As the system's properties say. */
+  /** Reads its settings from the system properties. */
   public Logging() {
     this(System.getProperties());
   }

@@ -1,6 +1,6 @@
 /**
- * The {@code countersign} command: starts nodes, makes and supervises a local ring, and speaks
- * {@code /v1} for people. The only package that reads configuration and knows of the cluster.
+ * The entry point and logging of the {@code countersign} program. Its subpackages are spread over
+ * the modules client, node, cli and lab; {@code docs/architecture.md} has the map.
  */
 @NullMarked
 package io.countersign.deploy;

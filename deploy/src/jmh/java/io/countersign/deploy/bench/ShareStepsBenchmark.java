@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The steps of {@code countersign bench primitives} under JMH, for whoever wants to look with its
- * profilers; the ratios that count come from that command, which takes the steps in turns.
+ * The steps of {@code countersign bench primitives} as JMH benchmarks, for use with JMH's
+ * profilers. Reported ratios come from that command, which interleaves the steps.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -49,7 +49,10 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import scala.Option;
 
-/** A cluster of two nodes in one process: a message crosses, and HTTP is served for a moment. */
+/**
+ * A two-node cluster in one process, which sends one message and serves HTTP briefly, so that those
+ * classes are loaded.
+ */
 final class SmallCluster {
   private static final String NAME = "training";
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -110,7 +113,7 @@ final class SmallCluster {
   }
 
   /**
-   * @param listed counted down when the sender is a member
+   * @param listed counted down when the sender has joined the cluster
    */
   private static Behavior<Void> sending(Endpoint receiver, CountDownLatch listed) {
     return Behaviors.setup(
@@ -138,7 +141,7 @@ final class SmallCluster {
         });
   }
 
-  /** Sealed with throw-away keys for nobody: what is trained is the way, not the reading. */
+  /** Returns an envelope sealed with throwaway keys. It is only transported, never opened. */
   private static SealedEnvelope message() {
     try (AgreementKey ephemeral = AgreementKey.fresh();
         AgreementKey own = AgreementKey.fresh();
@@ -180,7 +183,7 @@ final class SmallCluster {
     }
   }
 
-  /** Engines that trust the one certificate of this run. */
+  /** A provider of TLS engines that trust this run's single certificate. */
   private record Loopback(SSLContext context) implements SSLEngineProvider {
     @Override
     public SSLEngine createServerSSLEngine(String hostname, int port) {

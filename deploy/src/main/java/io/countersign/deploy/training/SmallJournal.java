@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The journal of several coordinators, asked for something while there is no database: what is
- * trained is the way to it. A coordinator whose place another has taken is back sooner then.
+ * Opens the PostgreSQL journal without a database, so that its classes are loaded. A coordinator
+ * then restarts faster after a failover.
  */
 final class SmallJournal {
   private static final String NAME = "training";
@@ -26,7 +26,7 @@ final class SmallJournal {
   private SmallJournal() {}
 
   static void run() throws InterruptedException {
-    // Nobody listens at port 1.
+    // Nothing listens on port 1.
     Database nowhere = new Database("jdbc:postgresql://127.0.0.1:1/" + NAME, NAME, NAME, NAME);
     Config config =
         ConfigFactory.parseString("jdbc-journal.slick.db.connectionTimeout = 300")
@@ -36,7 +36,7 @@ final class SmallJournal {
     ActorSystem<String> system =
         ActorSystem.create(new Remembering(), NAME, BootstrapSetup.create(config));
     try {
-      // Its only actor fails to recover, and with it the system ends.
+      // The system's only actor fails to recover, which terminates the system.
       Object unused =
           system
               .getWhenTerminated()

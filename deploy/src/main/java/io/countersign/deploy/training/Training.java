@@ -10,9 +10,10 @@ import java.util.Locale;
 import java.util.jar.JarFile;
 
 /**
- * The program that {@code bin/countersign} runs under {@code -XX:ArchiveClassesAtExit}: loads all
- * classes of this project, then runs a simulated ring, and a small cluster with its transport and
- * HTTP server. Handles no keys but throw-away ones and writes nothing.
+ * The training run for class-data sharing, which the launchers start with {@code
+ * -XX:ArchiveClassesAtExit}. It loads all of the project's classes, then runs a simulated ring and
+ * a small cluster with its transport and HTTP server. It uses only throwaway keys and writes no
+ * files.
  */
 public final class Training {
   private static final String OURS = "io/countersign/";
@@ -20,7 +21,9 @@ public final class Training {
 
   private Training() {}
 
-  /** Exit code 0 whatever it could load: an archive with less in it is slower, not wrong. */
+  /**
+   * Exits with 0 even if some classes fail to load: an incomplete archive is slower, but correct.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     FastPrimitives.install();
     int loaded = 0;

@@ -1,6 +1,6 @@
 /**
- * Loads what a node will load, once, so that class-data sharing (AppCDS) can keep it: nodes start
- * several times faster then.
+ * The training run that fills the class-data archive (AppCDS), which makes nodes start several
+ * times faster.
  */
 @NullMarked
 package io.countersign.deploy.training;

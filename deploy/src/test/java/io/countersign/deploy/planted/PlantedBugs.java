@@ -21,16 +21,17 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes each patch of {@code deploy/acceptance/planted}, or of {@code -Dplanted.folder}, compiles
- * only the files it touches into an overlay that comes first on the class path, and runs only the
- * test it names: the test must be green without the patch and red with it.
+ * Checks that the tests catch deliberately planted bugs. For each patch in {@code
+ * deploy/acceptance/planted} (or {@code -Dplanted.folder}) it compiles the patched files into an
+ * overlay at the front of the class path and runs the test that the patch names. That test must
+ * pass without the patch and fail with it.
  *
  * <p>A patch is a unified diff from the project's root, headed by the lines {@code # Row: ...} and
- * {@code # Test: class#method}. All of it runs in this one JVM: the libraries in a shared loader,
- * the project's classes in a fresh one per patch.
+ * {@code # Test: class#method}. Everything runs in this JVM: libraries in a shared class loader,
+ * the project's classes in a new one for each patch.
  *
- * <p>Arguments: the project's root, then optionally names of patches. Exit 0 when every bug was
- * found.
+ * <p>Arguments: the project's root, then optionally names of patches. Exits with 0 if every bug was
+ * caught.
  */
 public final class PlantedBugs {
   private static final List<String> MODULES =
@@ -45,7 +46,7 @@ public final class PlantedBugs {
           "signing-device",
           "protocol");
 
-  /** Tells a test that searches for long which bug it is to find. */
+  /** The system property that tells a long-running search which bug to look for. */
   private static final String PLANTED = "planted.bug";
 
   private static final String FOLDER =
@@ -147,8 +148,9 @@ public final class PlantedBugs {
   }
 
   /**
-   * One loader serves all clean runs, for a ring of test keys is dear to make; a test that is red
-   * there, because another of its class left something behind, has a loader of its own.
+   * Runs the test without the patch. One class loader serves all such runs, because test keys are
+   * expensive to generate. A test that fails there, on state left by another, is repeated in a new
+   * loader.
    */
   private long[] runClean(Bug bug) throws IOException {
     if (unpatched == null) {

@@ -11,7 +11,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs one test class or method; loaded anew by each class loader that has a bug planted. */
+/** Runs one test class or method. Each class loader with a planted bug loads its own copy. */
 public final class TestRun {
   private TestRun() {}
 

@@ -1,4 +1,4 @@
-/** Planted bugs: shows for each check that matters that some named test goes red without it. */
+/** Planted bugs, which show that a named test fails when an important check is removed. */
 @NullMarked
 package io.countersign.deploy.planted;
 

@@ -3,7 +3,7 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.thresholdrsa.Octets;
 
-/** Openings that their sender signed, whatever they say. */
+/** Builds envelopes whose session opening has arbitrary content but a valid sender signature. */
 public final class Openings {
   private Openings() {}
 
