@@ -7,9 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lines that continue the chain, in memory, and their seal. Thread: one. */
+/**
+ * An in-memory batch of log lines that continue the hash chain, ended by a seal. Not thread-safe.
+ */
 final class Batch {
-  /** Room for one record of a memory and a seal. */
+  /**
+   * Bytes reserved for one snapshot entry and a seal.
+   */
   private static final int MEMORY_OCTETS = LogLimits.LINE_OCTETS + 1024;
 
   final List<byte[]> lines = new ArrayList<>();

@@ -8,20 +8,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a start begins to read a log: at the last segment that begins with a whole {@link
- * LogMemory} under a good seal, which covers all lines before it, else at the first. What is wrong
- * with another is for whoever then reads it to say.
- *
- * @param segment its number, from 1
- * @param before what its first line is linked to
- * @param remembered octets of the memory
+ * The point where replay starts: the last segment that begins with a complete, validly sealed snapshot ({@link LogMemory}), or else the first segment. That seal covers all earlier lines. Unusable snapshots are skipped here; replay reports any damage in them.
+ * @param segment the segment number, from 1
+ * @param before the head that the segment's first line links to
+ * @param remembered length of the snapshot, in bytes
  */
 record Beginning(int segment, LogHead before, long remembered) {
   static final Beginning FIRST = new Beginning(1, new LogHead(0, Seals.NO_LINE_BEFORE), 0);
 
   /**
-   * @param now a memory of a later time is passed over: it was written by a clock that was ahead,
-   *     and so believed that much was over which is not
+   * Finds the starting point in a store.
+   * @param now snapshots dated later are skipped: a clock that ran ahead may have dropped state that has not really expired
    */
   static Beginning of(LogStore store, LogOwner owner, Instant now) throws IOException {
     List<Integer> segments = store.segments();
@@ -34,7 +31,9 @@ record Beginning(int segment, LogHead before, long remembered) {
     return FIRST;
   }
 
-  /** Whether reading begins with a memory. */
+  /**
+   * Returns true if replay starts with a snapshot.
+   */
   boolean isMemory() {
     return remembered > 0;
   }
@@ -46,7 +45,7 @@ record Beginning(int segment, LogHead before, long remembered) {
       @Nullable Chain chain = null;
       LogHead before = FIRST.before();
       boolean whole = false;
-      // A line without an end is that of what was written, or of what was not.
+      // An unterminated line marks the end of what was written.
       for (LineReader.Line line = lines.next();
           line != null && line.terminated;
           line = lines.next()) {

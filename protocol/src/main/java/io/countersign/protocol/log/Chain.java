@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rules of a log, line after line: form, number, link to the line before, genesis first, a seal
- * after at most {@link LogLimits#BATCH_RECORDS} records. Signatures are checked elsewhere.
+ * Checks a log's structure line by line: syntax, numbering, hash links, genesis first, and a seal after at most {@link LogLimits#BATCH_RECORDS} entries. Does not verify signatures.
  */
 final class Chain {
-  /** What is said of a line whose link is wrong. */
+  /**
+   * The reason reported for a broken hash link.
+   */
   static final String WRONG_LINK =
       "prev is not the hash of the line before: this line or that one was altered";
 
@@ -19,7 +20,7 @@ final class Chain {
   private String prev;
 
   /**
-   * @param before what its first line follows
+   * @param before the head that the first line must link to
    */
   Chain(NodeIdentity identity, LogHead before) {
     this.identity = identity;
@@ -29,9 +30,8 @@ final class Chain {
   }
 
   /**
-   * Takes the next line.
-   *
-   * @throws MalformedLine if it must not stand here; the chain is then of no further use
+   * Checks the next line and returns its entry.
+   * @throws MalformedLine if the line is invalid at this position; this object is then unusable
    */
   LogRecord accept(byte[] line) throws MalformedLine {
     LogRecord record = LogLines.parse(line);
@@ -42,19 +42,19 @@ final class Chain {
       throw new MalformedLine(WRONG_LINK);
     }
     if (record.isGenesis() != (n == 0)) {
-      throw new MalformedLine("the first record, and only that one, is of kind genesis");
+      throw new MalformedLine("the first entry, and only that one, must be of kind genesis");
     }
     if (record.isGenesis()) {
       requireGenesis(record);
     }
     if (record.isSeal() != record.has(Seals.SIGNATURE)) {
-      throw new MalformedLine("a seal has a signature, and no other record has one");
+      throw new MalformedLine("a seal must have a signature, and no other entry may have one");
     }
     if (record.isSeal() && batch.isEmpty()) {
-      throw new MalformedLine("a seal without records before it");
+      throw new MalformedLine("a seal without entries before it");
     }
     if (!record.isSeal() && batch.size() == LogLimits.BATCH_RECORDS) {
-      throw new MalformedLine("more than " + LogLimits.BATCH_RECORDS + " records without a seal");
+      throw new MalformedLine("more than " + LogLimits.BATCH_RECORDS + " entries without a seal");
     }
     n = record.n();
     prev = Seals.hash(line);
@@ -66,19 +66,25 @@ final class Chain {
     return record;
   }
 
-  /** The records since the last seal, emptied by the call. */
+  /**
+   * Removes and returns the entries since the last seal.
+   */
   List<LogRecord> takeBatch() {
     List<LogRecord> taken = List.copyOf(batch);
     batch.clear();
     return taken;
   }
 
-  /** Number of the next line. */
+  /**
+   * Returns the number of the next line.
+   */
   long next() {
     return n + 1;
   }
 
-  /** The last seal; n = 0 before the first one. */
+  /**
+   * Returns the last seal, or n = 0 if there is none yet.
+   */
   LogHead head() {
     return head;
   }

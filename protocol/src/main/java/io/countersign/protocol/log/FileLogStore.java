@@ -25,8 +25,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Segments as files {@code log-000001.jsonl} in one folder. One write and one fdatasync per batch;
- * the folder is synced when a file is created. Holds the folder's lock unless opened for reading.
+ * A log store that keeps segments as files ({@code log-000001.jsonl}, ...) in one directory. Each batch costs one write and one fdatasync, and the directory is synced when a file is created. Holds the directory's lock unless opened read-only.
  */
 public final class FileLogStore implements LogStore {
   private static final Pattern SEGMENT = Pattern.compile("log-([0-9]{6})\\.jsonl");
@@ -43,12 +42,16 @@ public final class FileLogStore implements LogStore {
     this.lock = lock;
   }
 
-  /** True when the folder holds at least one segment. */
+  /**
+   * Returns true if the directory holds at least one segment.
+   */
   public static boolean exists(Path folder) throws IOException {
     return Files.isDirectory(folder) && !new FileLogStore(folder, null).segments().isEmpty();
   }
 
-  /** Creates the folder, for its owner only, unless it is there; its parent must be. */
+  /**
+   * Creates the directory with mode 0700 if it is missing. Its parent must exist.
+   */
   public static void createFolder(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
@@ -57,17 +60,18 @@ public final class FileLogStore implements LogStore {
   }
 
   /**
-   * Opens a folder for writing and takes its lock.
-   *
-   * @throws LogDamaged if the folder is missing, or a link
-   * @throws LogInUse if another process has it
+   * Locks a directory and opens it for writing.
+   * @throws LogDamaged if the directory is missing or is a symbolic link
+   * @throws LogInUse if another process holds the lock
    */
   public static FileLogStore open(Path folder) throws IOException {
     requireFolder(folder);
     return new FileLogStore(folder, FolderLock.acquire(folder.resolve("log.lock")));
   }
 
-  /** Opens a folder for reading only, also while its node runs; writing throws. */
+  /**
+   * Opens a directory read-only, without the lock, so its node may be running. Writes throw.
+   */
   static FileLogStore readOnly(Path folder) throws IOException {
     requireFolder(folder);
     return new FileLogStore(folder, null);
@@ -80,7 +84,7 @@ public final class FileLogStore implements LogStore {
           folder.toString(),
           0,
           link ? "is a link, not a folder" : "there is no such folder",
-          "Give the folder of this node's log itself");
+          "Give the real path of this node's log directory");
     }
   }
 
@@ -93,7 +97,7 @@ public final class FileLogStore implements LogStore {
         int number = name.matches() ? Integer.parseInt(name.group(1)) : 0;
         if (number == 0) {
           throw LogDamaged.at(
-              file.toString(), 0, "not a name of a segment, log-NNNNNN.jsonl from 000001 on");
+              file.toString(), 0, "not a segment name; expected log-NNNNNN.jsonl, from 000001");
         }
         numbers.add(number);
       }
@@ -124,7 +128,7 @@ public final class FileLogStore implements LogStore {
             DurableFiles.PRIVATE_FILE);
     tail = created;
     if (created.size() != 0) {
-      throw LogDamaged.at(name(segment), 0, "a segment to be begun has octets already");
+      throw LogDamaged.at(name(segment), 0, "the file for a new segment exists and is not empty");
     }
     created.force(true);
     DurableFiles.syncDirectory(folder);
@@ -141,7 +145,7 @@ public final class FileLogStore implements LogStore {
       n = channel.read(again, settled + again.position());
     }
     if (again.hasRemaining() || channel.size() != end) {
-      throw LogDamaged.at(name(segment), 0, "the segment changed while it was opened");
+      throw LogDamaged.at(name(segment), 0, "the segment changed while it was being opened");
     }
     writeAt(channel, again.flip(), settled);
     channel.force(true);
@@ -170,7 +174,9 @@ public final class FileLogStore implements LogStore {
     return copy.toString();
   }
 
-  /** A time may repeat: clocks jump, and an interrupted recovery is run again. */
+  /**
+   * Returns an unused file name. A timestamp can repeat after a clock jump or a retried recovery.
+   */
   private Path freeName(String stem) {
     Path name = folder.resolve(stem + ".bin");
     for (int again = 1; Files.exists(name, LinkOption.NOFOLLOW_LINKS); again++) {

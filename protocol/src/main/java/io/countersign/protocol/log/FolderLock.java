@@ -15,8 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exclusive use of a folder by one process: a lock of the operating system on a small file, which
- * ends with the process however it ends. The file holds the process id for the error message only.
+ * An exclusive lock on a directory: an operating-system lock on a small file, released however the process ends. The file holds the process id, for error messages only.
  */
 public final class FolderLock implements Closeable {
   private static final int PID_OCTETS = 20;
@@ -28,11 +27,10 @@ public final class FolderLock implements Closeable {
   }
 
   /**
-   * Takes the lock, or says who has it.
-   *
-   * @param file the lock file, created if it is not there
-   * @throws LogInUse if another process, or another holder in this one, has it; names the process
-   * @throws IOException if the file is a link or cannot be opened
+   * Acquires the lock without waiting.
+   * @param file the lock file, created if missing
+   * @throws LogInUse if the lock is held, by this process or another; the message names the process
+   * @throws IOException if the file is a symbolic link or cannot be opened
    */
   public static FolderLock acquire(Path file) throws IOException {
     FileChannel channel =
@@ -79,7 +77,9 @@ public final class FolderLock implements Closeable {
     return text.matches("[0-9]+") ? text : "(unknown)";
   }
 
-  /** Gives the folder free. */
+  /**
+   * Releases the lock.
+   */
   @Override
   public void close() throws IOException {
     channel.close();

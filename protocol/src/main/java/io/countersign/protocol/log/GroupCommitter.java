@@ -14,12 +14,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The one thread that writes a {@link NodeLog}: what is submitted while it syncs goes into the next
- * batch together. Submissions keep their order, and one is never divided.
- *
- * <p>When a commit fails, everything submitted until then fails with it, so that nothing is
- * recorded which was decided in the belief that an earlier submission would be. Completions run on
- * the writing thread: they must be short, such as telling an actor.
+ * Group commit for a {@link NodeLog}: a single writer thread puts everything submitted during one sync into the next batch. Submissions keep their order and are never split.
+ * <p>When a commit fails, all waiting submissions fail with it, because they may depend on the failed one. Completions run on the writer thread and must be short, such as telling an actor.
  */
 public final class GroupCommitter implements Closeable {
   private final NodeLog log;
@@ -42,9 +38,8 @@ public final class GroupCommitter implements Closeable {
   }
 
   /**
-   * Starts the thread. The log is closed with the committer.
-   *
-   * @param most submissions that may wait; more are refused, at least 1
+   * Starts the writer thread. Closing the committer closes the log.
+   * @param most maximum number of waiting submissions, at least 1; further ones are rejected
    */
   public static GroupCommitter start(NodeLog log, int most) {
     GroupCommitter committer = new GroupCommitter(log, most);
@@ -55,20 +50,16 @@ public final class GroupCommitter implements Closeable {
   }
 
   /**
-   * Asks for entries to be recorded together.
-   *
-   * @param entries 1 to {@link LogLimits#BATCH_RECORDS}, together far below {@link
-   *     LogLimits#BATCH_OCTETS}
-   * @return completes when they are durable; fails with {@link LogUnwritable} when they do not
-   *     count, with {@link IllegalStateException} when too many wait or the log was closed
+   * Submits entries to be written atomically.
+   * @param entries 1 to {@link LogLimits#BATCH_RECORDS}, in total well below {@link LogLimits#BATCH_OCTETS}
+   * @return completes when they are durable; fails with {@link LogUnwritable} if they were not committed, or with {@link IllegalStateException} if the queue is full or the log is closed
    */
   public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries) {
     return submit(entries, Runnable::run);
   }
 
   /**
-   * As {@link #submit(List)}, for one of many that share an executor: the writer is woken by way of
-   * it, so that those who wait there already get into the same batch.
+   * Like {@link #submit(List)}, for callers that share an executor. The writer is woken through that executor, so submissions from tasks already queued there join the same batch.
    */
   public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries, Executor behind) {
     Submission submission = new Submission(List.copyOf(entries), new CompletableFuture<>());
@@ -77,7 +68,7 @@ public final class GroupCommitter implements Closeable {
       if (closed || queue.size() >= most) {
         submission.done.completeExceptionally(
             new IllegalStateException(
-                closed ? "the log is closed" : most + " submissions wait for the log already"));
+                closed ? "the log is closed" : most + " submissions are already waiting for the log"));
       } else {
         queue.add(submission);
       }
@@ -100,7 +91,9 @@ public final class GroupCommitter implements Closeable {
     writer.ifPresent(other -> other.execute(this::commitWaiting));
   }
 
-  /** Waits for what was submitted, then closes the log. */
+  /**
+   * Waits until all submissions are written, then closes the log.
+   */
   @Override
   public void close() throws IOException {
     stop();
@@ -119,7 +112,9 @@ public final class GroupCommitter implements Closeable {
     log.close();
   }
 
-  /** What the store's own writer does after each submission. */
+  /**
+   * Commits one waiting batch. Runs on the store's own executor after each submission.
+   */
   private void commitWaiting() {
     if (isAnyWaiting()) {
       commit(next());
@@ -144,7 +139,7 @@ public final class GroupCommitter implements Closeable {
       }
     } finally {
       stop();
-      fail(batch, new IllegalStateException("the log's thread ended by an error in this program"));
+      fail(batch, new IllegalStateException("the log's writer thread stopped because of an internal error"));
       fail(waiting(), new IllegalStateException("the log is closed"));
     }
   }
@@ -169,7 +164,9 @@ public final class GroupCommitter implements Closeable {
     }
   }
 
-  /** Waits for submissions and takes as many as make one batch; empty when closed. */
+  /**
+   * Waits for submissions and takes as many as fit one batch. Returns none once closed and drained.
+   */
   private List<Submission> next() {
     List<Submission> batch = new ArrayList<>();
     lock.lock();

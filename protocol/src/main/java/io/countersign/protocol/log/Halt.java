@@ -7,20 +7,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node whose log cannot be written does nothing until it can (I7). This is what it says of itself
- * meanwhile, and the first thing that it records when there is room again.
- *
+ * The halted state of a node that cannot write its log and therefore must not act (I7). The node reports it while halted, and logs it first when it can write again.
  * @param reason such as {@code its log cannot be written (No space left on device)}
- * @param since when it stopped acting
+ * @param since when the node halted
  */
 public record Halt(String reason, Instant since) {
-  /** Kind of record: the node did nothing from {@code since} on until this was written. */
+  /**
+   * Log entry kind: the node was halted from {@code since} until this entry was written.
+   */
   public static final String KIND = "node-halted";
 
   /**
-   * What a failed commit means.
-   *
-   * @return empty if it failed for another reason than the disk, which waiting does not mend
+   * Converts a failed commit to a halt.
+   * @return empty if the cause is not a disk failure, in which case waiting would not help
    */
   public static Optional<Halt> of(Throwable failure, Instant now) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -32,20 +31,26 @@ public record Halt(String reason, Instant since) {
     return Optional.empty();
   }
 
-  /** The system's own words, without the file's name. */
+  /**
+   * Returns the operating system's error text, without the file name.
+   */
   private static String said(@Nullable Throwable cause) {
     if (cause instanceof FileSystemException file && file.getReason() != null) {
       return file.getReason();
     }
-    return cause == null ? "for no reason that is known" : String.valueOf(cause.getMessage());
+    return cause == null ? "cause unknown" : String.valueOf(cause.getMessage());
   }
 
-  /** The same standstill for what is the reason now. */
+  /**
+   * Returns this halt with the later halt's reason and the original start time.
+   */
   public Halt now(Halt later) {
     return new Halt(later.reason, since);
   }
 
-  /** Its record. */
+  /**
+   * Returns the log entry for this halt.
+   */
   public LogEntry entry() {
     return LogEntry.of(KIND, Map.of("reason", reason, "since", since.toString()));
   }

@@ -9,15 +9,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The latest record of each topic, where no earlier one has to be known (I7). Holds them all: for
- * few topics and short records.
+ * A log snapshot that keeps only the latest entry of each topic. All of it is held in memory, so it suits few topics and short entries.
  */
 public final class LatestRecords implements LogMemory {
   private final Function<LogRecord, Optional<String>> topic;
   private final Map<String, LogRecord> latest = new LinkedHashMap<>();
 
   /**
-   * @param topic what a record is the latest word on; empty if nobody has to know it later
+   * @param topic maps an entry to its topic; empty if the entry is not needed after a restart
    */
   public LatestRecords(Function<LogRecord, Optional<String>> topic) {
     this.topic = topic;
@@ -29,7 +28,7 @@ public final class LatestRecords implements LogMemory {
         .apply(record)
         .ifPresent(
             name -> {
-              latest.remove(name); // They stay in the order of the log.
+              latest.remove(name); // Re-inserting keeps log order.
               latest.put(name, record);
             });
   }
@@ -39,7 +38,9 @@ public final class LatestRecords implements LogMemory {
     return Optional.of(stream());
   }
 
-  /** All of them, in the order of the log. */
+  /**
+   * Returns the kept entries in log order.
+   */
   public Stream<LogRecord> stream() {
     return List.copyOf(latest.values()).stream();
   }

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads lines of bounded length and knows where each one begins. Memory: one line. */
+/**
+ * Reads lines of bounded length and tracks their byte offsets. Holds one line in memory.
+ */
 final class LineReader {
   private final InputStream in;
   private final byte[] buffer = new byte[64 * 1024];
@@ -14,7 +16,9 @@ final class LineReader {
   private long offset;
   private long number;
 
-  /** A line, its number from 1 and where it ends; {@code terminated} when a line feed follows. */
+  /**
+   * A line with its number (from 1) and byte range. It is {@code terminated} if a line feed follows.
+   */
   static final class Line {
     final byte[] octets;
     final boolean terminated;
@@ -36,8 +40,7 @@ final class LineReader {
   }
 
   /**
-   * The next line; null at the end. A line longer than {@link LogLimits#LINE_OCTETS} is given
-   * unterminated, cut one octet after that bound.
+   * Returns the next line, or null at the end. A line longer than {@link LogLimits#LINE_OCTETS} is cut one byte past that limit and returned as unterminated.
    */
   @Nullable Line next() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream(512);

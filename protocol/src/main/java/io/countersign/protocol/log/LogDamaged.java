@@ -1,8 +1,7 @@
 package io.countersign.protocol.log;
 
 /**
- * What was sealed is not as it was written, is of another node, or is missing. The node must not
- * start; an operator decides.
+ * Thrown if sealed log content is altered, missing or belongs to another node. The node must not start until an operator has dealt with it.
  */
 public final class LogDamaged extends LogException {
   private static final long serialVersionUID = 1L;
@@ -20,7 +19,9 @@ public final class LogDamaged extends LogException {
     this.reason = reason;
   }
 
-  /** What an operator does about a damaged log. */
+  /**
+   * Creates the exception with the standard advice for operators.
+   */
   static LogDamaged at(String file, long line, String reason) {
     return new LogDamaged(
         file,
@@ -31,17 +32,23 @@ public final class LogDamaged extends LogException {
             + " and enrol it again");
   }
 
-  /** The file or folder that is damaged. */
+  /**
+   * Returns the damaged file or directory.
+   */
   public String file() {
     return file;
   }
 
-  /** The first bad line, from 1; 0 when the file as a whole is meant. */
+  /**
+   * Returns the number of the first bad line, from 1, or 0 if the whole file is affected.
+   */
   public long line() {
     return line;
   }
 
-  /** What was seen and what was wanted. */
+  /**
+   * Returns a description of the damage.
+   */
   public String reason() {
     return reason;
   }

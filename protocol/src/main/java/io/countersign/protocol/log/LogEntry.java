@@ -9,14 +9,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What a node wants recorded. Nothing secret may be put into it (I1): a log is for auditors. Big
- * numbers go in as hexadecimal or base64url text. Immutable.
- *
- * @param kind what happened, {@code [a-z][a-z0-9-]{0,31}}, not "genesis", "seal" or "memory"
- * @param request the request it concerns, 1 to 64 lower-case hexadecimal digits
- * @param body up to {@link LogLimits#FIELDS} fields, keys {@code [A-Za-z][A-Za-z0-9_]{0,39}},
- *     values String, Long (Integer is taken as Long), Boolean or a list of strings; the key "seal"
- *     is not for entries
+ * An audit log entry before it is written. Auditors read logs, so it must hold no secret (I1). Encode big numbers as hex or base64url strings. Immutable.
+ * @param kind the event type, {@code [a-z][a-z0-9-]{0,31}}; "genesis", "seal" and "memory" are reserved
+ * @param request id of the related request, 1 to 64 lower-case hex digits
+ * @param body up to {@link LogLimits#FIELDS} fields. Keys match {@code [A-Za-z][A-Za-z0-9_]{0,39}}, and "seal" is reserved. Values are String, Long (Integer is widened), Boolean or a list of strings
  */
 public record LogEntry(String kind, Optional<String> request, Map<String, Object> body) {
   private static final Set<String> OWN_KINDS =
@@ -26,8 +22,7 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
   private static final Pattern KEY = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,39}");
 
   /**
-   * @throws IllegalArgumentException naming the field that is out of bounds; the value itself is
-   *     not repeated
+   * @throws IllegalArgumentException if a field is out of bounds; the message names the field, not its value
    */
   public LogEntry {
     checkKind(kind);
@@ -41,12 +36,16 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
     }
   }
 
-  /** An entry that concerns one request. */
+  /**
+   * Creates an entry about one request.
+   */
   public static LogEntry of(String kind, String request, Map<String, Object> body) {
     return new LogEntry(kind, Optional.of(request), body);
   }
 
-  /** An entry that concerns no request. */
+  /**
+   * Creates an entry that is not about a request.
+   */
   public static LogEntry of(String kind, Map<String, Object> body) {
     return new LogEntry(kind, Optional.empty(), body);
   }
@@ -64,7 +63,9 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
     }
   }
 
-  /** An unmodifiable copy in the order in which it is written: sorted by key. */
+  /**
+   * Validates a body and returns an unmodifiable copy, sorted by key as it will be written.
+   */
   static Map<String, Object> checkedBody(Map<String, Object> body) {
     if (body.size() > LogLimits.FIELDS) {
       throw new IllegalArgumentException(
@@ -75,7 +76,7 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
     int octets = LogLines.bodyOctets(sorted);
     if (octets > LogLimits.BODY_OCTETS) {
       throw new IllegalArgumentException(
-          "a body has at most " + LogLimits.BODY_OCTETS + " octets as written, got " + octets);
+          "a body has at most " + LogLimits.BODY_OCTETS + " bytes when encoded, got " + octets);
     }
     return Collections.unmodifiableMap(sorted);
   }

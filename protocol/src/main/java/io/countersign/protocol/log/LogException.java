@@ -4,8 +4,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log cannot be used; while that is so its node must not act (I7). The kinds differ in what their
- * receiver can do: restore, stop the other process, or wait for the disk.
+ * Thrown if a log is unusable, in which case its node must not act (I7). The subclass tells the remedy: restore the log, stop the other process, or wait for the disk.
  */
 public abstract sealed class LogException extends IOException
     permits LogDamaged, LogInUse, LogUnwritable {

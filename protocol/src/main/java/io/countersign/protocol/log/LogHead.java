@@ -1,10 +1,8 @@
 package io.countersign.protocol.log;
 
 /**
- * Where a log stands: its last seal. Whoever knows a head can tell whether a log shown later still
- * contains it.
- *
- * @param n number of the last seal
- * @param hash SHA-256 of the last seal's line, 64 lower-case hexadecimal digits
+ * A log head (checkpoint): the position and hash of a log's last seal. With it, anyone can check later that the log was not truncated or rewritten up to that point.
+ * @param n entry number of the seal
+ * @param hash SHA-256 of the seal's line, 64 lower-case hex digits
  */
 public record LogHead(long n, String hash) {}

@@ -1,6 +1,8 @@
 package io.countersign.protocol.log;
 
-/** Another process, or another log object of this one, has the folder. */
+/**
+ * Thrown if the log directory is locked by another process, or by another log in this process.
+ */
 public final class LogInUse extends LogException {
   private static final long serialVersionUID = 1L;
 

@@ -17,8 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Writes and reads lines. Each record has exactly one spelling: reading accepts a line only if
- * writing what was read gives the same octets.
+ * Encodes and parses log lines. The encoding is canonical: a line is accepted only if re-encoding it gives the same bytes.
  */
 final class LogLines {
 
@@ -38,7 +37,9 @@ final class LogLines {
 
   private LogLines() {}
 
-  /** The line without its line feed. */
+  /**
+   * Encodes an entry, without the line feed.
+   */
   static byte[] render(LogRecord record) {
     StringBuilder out = new StringBuilder(256);
     out.append("{\"n\":").append(record.n());
@@ -51,7 +52,9 @@ final class LogLines {
     return out.append('}').toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Octets of a body as it is written, or more for one that is far from any limit. */
+  /**
+   * Returns the encoded size of a body in bytes, or an upper bound if it is far below the limit.
+   */
   static int bodyOctets(Map<String, Object> sorted) {
     long most = 2;
     for (Map.Entry<String, Object> field : sorted.entrySet()) {
@@ -66,7 +69,9 @@ final class LogLines {
     return out.length();
   }
 
-  /** As if each character were escaped; with quotes, brackets and a separator. */
+  /**
+   * Returns an upper bound of the encoded size, assuming that every character is escaped.
+   */
   private static long atMost(Object value) {
     long octets = 3;
     if (value instanceof List<?> list) {
@@ -79,23 +84,25 @@ final class LogLines {
   }
 
   /**
-   * @param line without its line feed
-   * @throws MalformedLine if it is not the one spelling of a record within {@link LogLimits}
+   * Parses a line, given without its line feed.
+   * @throws MalformedLine unless it is a canonically encoded entry within {@link LogLimits}
    */
   static LogRecord parse(byte[] line) throws MalformedLine {
     LogRecord record;
     try (JsonParser in = JSON.createParser(line)) {
       record = record(in);
     } catch (IOException | IllegalArgumentException | DateTimeException e) {
-      throw new MalformedLine("not a record of format " + LogLimits.FORMAT);
+      throw new MalformedLine("not a log entry of format " + LogLimits.FORMAT);
     }
     if (!Arrays.equals(render(record), line)) {
-      throw new MalformedLine("a record spelled in another way than format 1 prescribes");
+      throw new MalformedLine("the entry is not in the canonical encoding of format 1");
     }
     return record;
   }
 
-  /** True when the octets begin with a whole JSON object and go on after it. */
+  /**
+   * Returns true if the bytes start with a complete JSON object and more bytes follow.
+   */
   static boolean isObjectThenMore(byte[] octets) {
     try (JsonParser in = JSON.createParser(octets)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
@@ -162,7 +169,7 @@ final class LogLines {
       case VALUE_NUMBER_INT -> in.getLongValue();
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
-      default -> throw new IllegalArgumentException("neither text, number nor flag");
+      default -> throw new IllegalArgumentException("not a string, number or boolean");
     };
   }
 
@@ -170,12 +177,12 @@ final class LogLines {
     if (head.get(key) instanceof String text) {
       return text;
     }
-    throw new IllegalArgumentException("no text named " + key);
+    throw new IllegalArgumentException("no string field named " + key);
   }
 
   private static void require(boolean holds) {
     if (!holds) {
-      throw new IllegalArgumentException("not the form of a record");
+      throw new IllegalArgumentException("not a well-formed log entry");
     }
   }
 
@@ -207,7 +214,9 @@ final class LogLines {
     out.append(']');
   }
 
-  /** How many characters at the beginning need no escape: mostly all, which are copied at once. */
+  /**
+   * Returns the length of the prefix that needs no escaping, usually the whole text.
+   */
   private static int plainLength(String text) {
     char[] all = text.toCharArray();
     for (int i = 0; i < all.length; i++) {
@@ -219,7 +228,9 @@ final class LogLines {
     return all.length;
   }
 
-  /** Printable ASCII stands for itself; a log can be shown on a terminal without harm. */
+  /**
+   * Appends a JSON string. All but printable ASCII is escaped, so logs are safe to show on a terminal.
+   */
   private static void quoted(StringBuilder out, String text) {
     out.append('"');
     int plain = plainLength(text);

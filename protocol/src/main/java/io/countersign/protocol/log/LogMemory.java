@@ -5,24 +5,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a node has to know of its log at its next start. It is written anew at the beginning of each
- * segment, so that a start reads from there on, and takes no longer after years.
- *
- * <p>Thread: that of whoever writes the log; an instance is handed over with {@link
- * NodeLog#remember}.
+ * A snapshot of the state that a node needs from its log at startup. It is written at the start of each segment and replay begins there, so startup time does not grow with the log.
+ * <p>Registered with {@link NodeLog#remember} and called on the log's writer thread.
  */
 public interface LogMemory {
-  /** Takes a record that has just become durable. */
+  /**
+   * Updates the snapshot with an entry that has just become durable.
+   */
   void accept(LogRecord record);
 
   /**
-   * Records from which the node learns at its next start what all before told it, or more: as they
-   * stand in the log, or made with {@link LogRecord#of}. None longer than {@link
-   * LogLimits#TEXT_CHARS} as a line. They are written as the stream gives them, so that it need not
-   * hold them all.
-   *
-   * @param now the time that the memory is of
-   * @return empty if it cannot be said now; the next start then reads from an earlier segment on
+   * Returns entries whose replay restores everything that the log so far would restore. They are copied from the log or created with {@link LogRecord#of}, and no line may exceed {@link LogLimits#TEXT_CHARS}. The stream is written lazily.
+   * @param now the time of the snapshot
+   * @return empty if no snapshot is possible now; the next startup then replays from an earlier segment
    */
   Optional<Stream<LogRecord>> records(Instant now);
 }

@@ -1,16 +1,13 @@
 package io.countersign.protocol.log;
 
 /**
- * The node that a log belongs to, and its key's two sides. The signer is secret-bearing but reveals
- * nothing by itself.
+ * The node that owns a log, with the signer and verifier for its identity key. The signer does not expose the key.
  */
 public record LogOwner(NodeIdentity identity, LogSigner signer, LogVerifier verifier) {
 
   /**
-   * Signs and verifies once, so that a log is never continued under another key than the one it is
-   * checked with.
-   *
-   * @throws IllegalStateException if signer and verifier do not belong together
+   * Signs and verifies a probe, so that a log is never extended with a key other than the one that verifies it.
+   * @throws IllegalStateException if the signer and the verifier do not match
    */
   void requireOneKey() {
     byte[] probe = Seals.probe(identity);

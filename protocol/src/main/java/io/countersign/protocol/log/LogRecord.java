@@ -7,14 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One record as it stands in a log. Immutable; nothing secret.
- *
- * @param n its number, from 1
- * @param at when it was written, by the node's wall clock, in milliseconds; informative
- * @param prev SHA-256 of the line before it, 64 lower-case hexadecimal digits
- * @param kind what happened
- * @param request the request it concerns
- * @param body the entry's fields: String, Long, Boolean or a list of strings
+ * An audit log entry as written, with its number and hash link. Immutable; holds no secret.
+ * @param n the entry number, from 1
+ * @param at the node's wall-clock time of writing, to the millisecond; informational only
+ * @param prev SHA-256 of the previous line, 64 lower-case hex digits
+ * @param kind the event type
+ * @param request id of the related request
+ * @param body the fields: String, Long, Boolean or a list of strings
  */
 public record LogRecord(
     long n,
@@ -26,36 +25,40 @@ public record LogRecord(
   static final String GENESIS = "genesis";
   static final String SEAL = "seal";
 
-  /** What is remembered at the beginning of a segment, a record each, and then that this is all. */
+  /**
+   * Entry kind for a segment's snapshot: one per saved entry, then one as an end marker.
+   */
   static final String MEMORY = "memory";
 
   private static final String LINE = "line";
   private static final String FIRST = "first";
 
-  /** A record that stands in no log by itself, for a {@link LogMemory}. */
+  /**
+   * Creates an entry that is not linked into any log, for use in a {@link LogMemory}.
+   */
   public static LogRecord of(Instant at, LogEntry entry) {
     return new LogRecord(1, at, Seals.NO_LINE_BEFORE, entry.kind(), entry.request(), entry.body());
   }
 
-  /** The body of a {@link #MEMORY} that has this record. */
+  /**
+   * Returns the body of the {@link #MEMORY} entry that saves this entry.
+   */
   Map<String, Object> remembered() {
     return Map.of(LINE, line());
   }
 
   /**
-   * The body of the last {@link #MEMORY} of a segment.
-   *
-   * @param first number of the first: who cannot seal a log can still cut its files elsewhere
+   * Returns the body of a snapshot's end marker.
+   * @param first number of the snapshot's first entry. It exposes moved segment boundaries, which an attacker could arrange without the sealing key
    */
   static Map<String, Object> endOfMemory(long first) {
     return Map.of(FIRST, first);
   }
 
   /**
-   * A line of a log, alone: what links it to the others is not checked.
-   *
+   * Parses a single log line without checking its hash link.
    * @param line without its line feed
-   * @throws IllegalArgumentException if it is not the one spelling of a record
+   * @throws IllegalArgumentException if it is not a canonically encoded entry
    */
   public static LogRecord ofLine(String line) {
     try {
@@ -65,7 +68,9 @@ public record LogRecord(
     }
   }
 
-  /** Its line as it stands in the log, without the line feed. */
+  /**
+   * Returns the line as it appears in the log, without the line feed.
+   */
   public String line() {
     return new String(LogLines.render(this), StandardCharsets.US_ASCII);
   }
@@ -82,32 +87,34 @@ public record LogRecord(
     return kind.equals(MEMORY);
   }
 
-  /** Whether this ends the memory that begins with a record. */
+  /**
+   * Returns true if this is the end marker of the snapshot that starts at entry {@code first}.
+   */
   boolean isEndOfMemory(long first) {
     return isMemory() && Long.valueOf(first).equals(body.get(FIRST));
   }
 
   /**
-   * The record that this one remembers.
-   *
-   * @throws MalformedLine if it is none
+   * Returns the entry saved in this snapshot entry.
+   * @throws MalformedLine if it holds none
    */
   LogRecord recalled() throws MalformedLine {
     if (body.get(LINE) instanceof String line) {
       return LogLines.parse(line.getBytes(StandardCharsets.UTF_8));
     }
-    throw new MalformedLine("a memory of nothing");
+    throw new MalformedLine("a snapshot entry without a saved line");
   }
 
-  /** True when the body has this field. */
+  /**
+   * Returns true if the body has this field.
+   */
   public boolean has(String key) {
     return body.containsKey(key);
   }
 
   /**
-   * The text of a field.
-   *
-   * @throws IllegalArgumentException if there is no such field or it is not text
+   * Returns a string field.
+   * @throws IllegalArgumentException if the field is missing or has another type
    */
   public String text(String key) {
     if (body.get(key) instanceof String text) {
@@ -117,9 +124,8 @@ public record LogRecord(
   }
 
   /**
-   * The number of a field.
-   *
-   * @throws IllegalArgumentException if there is no such field or it is not a number
+   * Returns an integer field.
+   * @throws IllegalArgumentException if the field is missing or has another type
    */
   public long number(String key) {
     if (body.get(key) instanceof Long number) {
@@ -129,9 +135,8 @@ public record LogRecord(
   }
 
   /**
-   * The flag of a field.
-   *
-   * @throws IllegalArgumentException if there is no such field or it is not a flag
+   * Returns a boolean field.
+   * @throws IllegalArgumentException if the field is missing or has another type
    */
   public boolean flag(String key) {
     if (body.get(key) instanceof Boolean flag) {
@@ -141,9 +146,8 @@ public record LogRecord(
   }
 
   /**
-   * The texts of a field, unmodifiable.
-   *
-   * @throws IllegalArgumentException if there is no such field or it is not a list of texts
+   * Returns a list field, unmodifiable.
+   * @throws IllegalArgumentException if the field is missing or has another type
    */
   public List<String> texts(String key) {
     if (body.get(key) instanceof List<?> list) {

@@ -1,11 +1,12 @@
 package io.countersign.protocol.log;
 
 /**
- * Signs seals with the node's identity key. Secrets: the key stays behind this interface. Called on
- * the thread that commits, never by two threads at once.
+ * Signs seals with the node's identity key, without exposing it. Called on the committing thread, never concurrently.
  */
 @FunctionalInterface
 public interface LogSigner {
-  /** ECDSA P-256 with SHA-256 over the message, as 64 octets r || s. */
+  /**
+   * Returns an ECDSA P-256/SHA-256 signature as 64 bytes, r || s.
+   */
   byte[] sign(byte[] message);
 }

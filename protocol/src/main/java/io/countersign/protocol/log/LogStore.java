@@ -9,54 +9,61 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The storage below a {@link NodeLog}: numbered segments, of which only the last one, the tail, is
- * written, and only at its end. A port of few operations, so that a test build can end the process
- * between any two of them and a simulator can lose what was not synced. Thread: one at a time.
+ * Storage for a {@link NodeLog}: numbered segments, of which only the last (the tail) is appended to. The operations are small, so that tests can crash between any two and a simulator can drop unsynced data. Not thread-safe.
  */
 public interface LogStore extends Closeable {
 
-  /** Numbers of the segments that exist, ascending. */
+  /**
+   * Returns the numbers of the existing segments, ascending.
+   */
   List<Integer> segments() throws IOException;
 
-  /** How a person finds the segment: the path of its file. Segment 0 is the whole store. */
+  /**
+   * Returns a segment's name for messages, such as its path. Segment 0 means the whole store.
+   */
   String name(int segment);
 
-  /** The octets of a segment from an offset on. */
+  /**
+   * Opens a segment for reading from a byte offset.
+   */
   InputStream read(int segment, long from) throws IOException;
 
-  /** Makes an empty segment the tail, and its existence durable. An empty one may exist already. */
+  /**
+   * Durably creates an empty segment, or reuses an empty one, and makes it the tail.
+   */
   void begin(int segment) throws IOException;
 
   /**
-   * Makes an existing segment the tail and everything up to its end durable, also what the system
-   * believes to be so after a failed sync: the octets from {@code settled} on are written again.
-   *
-   * @param length the segment's length in octets
+   * Makes an existing segment the tail and syncs it. Bytes from {@code settled} on are rewritten first, because after a failed sync the operating system may wrongly treat them as durable.
+   * @param length the segment's length in bytes
    */
   void resume(int segment, long settled, long length) throws IOException;
 
   /**
-   * Copies what follows {@code length} octets of a segment to a file of its own, durably, and then
-   * cuts the segment there.
-   *
-   * @return how a person finds the copy
+   * Durably copies everything after the first {@code length} bytes of a segment to a separate file, then truncates the segment.
+   * @return the copy's name, for messages
    */
   String setAside(int segment, long length, Instant now) throws IOException;
 
-  /** Writes lines, each with its line feed, at the end of the tail; not durable yet. */
+  /**
+   * Appends lines, each including its line feed, to the tail. Does not sync.
+   */
   void write(List<byte[]> lines) throws IOException;
 
-  /** Makes everything written durable before it returns. */
+  /**
+   * Makes everything written so far durable.
+   */
   void sync() throws IOException;
 
   /**
-   * Who carries out what a {@link GroupCommitter} wants written: nobody, and then it has a thread
-   * of its own. A simulator does it itself, so that it decides when.
+   * Returns the executor for a {@link GroupCommitter}'s writes. If empty, the committer starts its own thread. A simulator supplies one to control timing.
    */
   default Optional<Executor> writer() {
     return Optional.empty();
   }
 
-  /** Cuts the tail to a length and makes that durable: what a failed write or sync left goes. */
+  /**
+   * Durably truncates the tail, to remove the remains of a failed write or sync.
+   */
   void rewind(long length) throws IOException;
 }

@@ -6,47 +6,48 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Checks a log without changing it, every line and every seal's signature, and names the first bad
- * record. Takes no lock: a running node's log and an auditor's copy are checked alike.
+ * Verifies every line and every seal of a log, and locates the first bad entry. It is read-only and takes no lock, so it works on a running node's log as well as on an auditor's copy.
  */
 public final class LogVerification {
 
-  /** What a check found. */
+  /**
+   * The result of a verification.
+   */
   public sealed interface Result permits Sound, Damaged {}
 
   /**
-   * Everything up to the head is as the node wrote it.
-   *
-   * @param head the last seal; compare it with heads that other nodes saw
-   * @param records records without seals
-   * @param seals seals, all with good signatures
-   * @param unsealedOctets octets after the last seal: a batch under way or an unfinished write
+   * Result for a log that is intact up to its head.
+   * @param head the last seal; compare it with the heads that other nodes recorded
+   * @param records number of entries, excluding seals
+   * @param seals number of seals, all validly signed
+   * @param unsealedOctets bytes after the last seal, from a write in progress or an interrupted one
    */
   public record Sound(LogHead head, long records, long seals, long unsealedOctets)
       implements Result {}
 
   /**
-   * The first bad place.
-   *
+   * Result for a damaged log, with the location of the first damage.
    * @param file path of the segment
-   * @param line from 1; 0 when the segment as a whole is meant
-   * @param record number of the first bad record: what stands there, or had to stand there; 0 when
-   *     the log could not be read so far
-   * @param lastGood the last seal before it
-   * @param reason what was seen and wanted
+   * @param line from 1; 0 if the whole segment is affected
+   * @param record number of the first bad or missing entry; 0 if the log could not be read that far
+   * @param lastGood the last seal before the damage
+   * @param reason a description of the damage
    */
   public record Damaged(String file, long line, long record, LogHead lastGood, String reason)
       implements Result {}
 
   /**
-   * Is shown what a check reads, in order, batch by batch, each after its seal was found good. Also
-   * of a damaged log it is shown what precedes the damage.
+   * Receives entries in order, batch by batch, after each batch's seal is verified. For a damaged log it receives the batches before the damage.
    */
   public interface Visitor {
-    /** A record, genesis among them, no seal. */
+    /**
+     * Receives an entry, including genesis but excluding seals.
+     */
     void record(LogRecord record);
 
-    /** The seal of the records shown last. */
+    /**
+     * Receives the seal of the preceding entries.
+     */
     void seal(LogHead head);
   }
 
@@ -62,9 +63,8 @@ public final class LogVerification {
   private LogVerification() {}
 
   /**
-   * Checks a folder.
-   *
-   * @param identity whose log it is expected to be, known from the ring's record
+   * Verifies the log in a directory.
+   * @param identity the expected owner, from the ring's configuration record
    * @param verifier that node's public key
    */
   public static Result of(Path folder, NodeIdentity identity, LogVerifier verifier)
@@ -73,9 +73,8 @@ public final class LogVerification {
   }
 
   /**
-   * Checks a folder and shows what it reads. Memory: one batch, whatever the folder holds.
-   *
-   * @param identity whose log it is expected to be, known from the ring's record
+   * Verifies the log in a directory and passes its entries to a visitor. Holds one batch in memory.
+   * @param identity the expected owner, from the ring's configuration record
    * @param verifier that node's public key
    */
   public static Result of(Path folder, NodeIdentity identity, LogVerifier verifier, Visitor visitor)
@@ -88,10 +87,8 @@ public final class LogVerification {
   }
 
   /**
-   * Whose log a folder says it holds: what its first line claims, not verified in any way. Empty if
-   * there is no readable first line.
-   *
-   * @throws LogDamaged if the folder is missing or a link, or its first segment is a link
+   * Returns the unverified owner named in a log's first line, or empty if that line is unreadable.
+   * @throws LogDamaged if the directory is missing, or it or its first segment is a symbolic link
    */
   public static Optional<NodeIdentity> claimed(Path folder) throws IOException {
     try (FileLogStore store = FileLogStore.readOnly(folder)) {
@@ -137,14 +134,13 @@ public final class LogVerification {
       return damaged(store, walk.head(), flaw, damage.get(), identity, verifier);
     }
     if (walk.sealSegment() == 0) {
-      return new Damaged(store.name(0), 0, 1, walk.head(), "there is no sealed record in it");
+      return new Damaged(store.name(0), 0, 1, walk.head(), "it contains no sealed entry");
     }
     return new Sound(walk.head(), count[0], count[1], unsealed(store, walk));
   }
 
   /**
-   * A link that is wrong says that one of two lines was altered. If the second is sealed as it
-   * stands, it is the first.
+   * Locates the damage. A broken link means that one of two lines was altered; if the second is validly sealed, it was the first.
    */
   private static Damaged damaged(
       LogStore store,
@@ -168,7 +164,7 @@ public final class LogVerification {
         sameSegment ? flaw.line() - 1 : lines(store, segment),
         flaw.record() - 1,
         lastGood,
-        "the line was altered: the next one, which is sealed as it stands, has another hash of it");
+        "the line was altered: the next line, which is validly sealed, has a different hash for it");
   }
 
   private static boolean isSealedAsItStands(

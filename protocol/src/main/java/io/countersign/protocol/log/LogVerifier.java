@@ -1,10 +1,12 @@
 package io.countersign.protocol.log;
 
-/** Verifies seals under the node's public key. */
+/**
+ * Verifies seals with the node's public key.
+ */
 @FunctionalInterface
 public interface LogVerifier {
   /**
-   * True when the 64 octets r || s are a signature over the message; false for any other octets.
+   * Returns true if the signature (64 bytes, r || s) is valid, and false for any other bytes.
    */
   boolean verify(byte[] message, byte[] signature);
 }

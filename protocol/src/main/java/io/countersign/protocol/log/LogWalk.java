@@ -6,21 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over a store, streaming: at most one batch in memory. Stops at the first flaw; whether
- * an unsealed end is a flaw or an unfinished write is for the caller to say.
+ * A streaming scan of a log store that holds at most one batch in memory and stops at the first flaw. The caller decides whether an unsealed end is damage or an interrupted write.
  */
 final class LogWalk {
 
-  /** Receives each sealed batch; throws to name the seal as the flaw. */
+  /**
+   * Receives each sealed batch. Throwing marks the batch's seal as the flaw.
+   */
   @FunctionalInterface
   interface Visitor {
     void batch(List<LogRecord> records, LogRecord seal, LogHead head) throws MalformedLine;
   }
 
   /**
-   * A place and what is wrong there; line 0 means the segment as a whole.
-   *
-   * @param record number of the record that had to stand there
+   * The location and cause of a flaw. Line 0 means the whole segment.
+   * @param record the entry number expected at that location
    */
   record Flaw(int segment, long line, long offset, long record, String reason) {}
 
@@ -44,7 +44,9 @@ final class LogWalk {
     this.head = chain.head();
   }
 
-  /** From genesis on. */
+  /**
+   * Scans the whole log, from genesis.
+   */
   static LogWalk over(LogStore store, NodeIdentity identity, Visitor visitor) throws IOException {
     return over(store, identity, Beginning.FIRST, visitor);
   }
@@ -88,7 +90,7 @@ final class LogWalk {
               0,
               end,
               chain.next(),
-              "a segment that others follow does not end with a seal");
+              "a segment other than the last does not end with a seal");
     }
   }
 
@@ -96,8 +98,8 @@ final class LogWalk {
     if (!line.terminated) {
       throw new MalformedLine(
           line.octets.length > LogLimits.LINE_OCTETS
-              ? "a line of more than " + LogLimits.LINE_OCTETS + " octets"
-              : "a line without an end");
+              ? "a line of more than " + LogLimits.LINE_OCTETS + " bytes"
+              : "a line without a line feed");
     }
     LogRecord record = chain.accept(line.octets);
     if (record.isSeal()) {
@@ -111,12 +113,16 @@ final class LogWalk {
     }
   }
 
-  /** The first flaw, if there is one. */
+  /**
+   * Returns the first flaw, or null.
+   */
   @Nullable Flaw flaw() {
     return flaw;
   }
 
-  /** The last seal that was reached and that the visitor took; n = 0 before the first one. */
+  /**
+   * Returns the last seal that the visitor accepted, or n = 0 if there is none.
+   */
   LogHead head() {
     return head;
   }
@@ -125,32 +131,44 @@ final class LogWalk {
     return lastSeal;
   }
 
-  /** Line of the last seal in its segment. */
+  /**
+   * Returns the line number of the last seal within its segment.
+   */
   long sealLine() {
     return sealLine;
   }
 
-  /** The segment the walk ended in; 0 for an empty store. */
+  /**
+   * Returns the segment in which the scan ended, or 0 for an empty store.
+   */
   int segment() {
     return segment;
   }
 
-  /** The segment of the last seal; 0 when there is none. */
+  /**
+   * Returns the segment of the last seal, or 0 if there is none.
+   */
   int sealSegment() {
     return sealSegment;
   }
 
-  /** Where the last sealed octet of {@link #segment()} is followed by the next, in octets. */
+  /**
+   * Returns the length of the sealed part of {@link #segment()}, in bytes.
+   */
   long sealedLength() {
     return sealSegment == segment ? sealEnd : 0;
   }
 
-  /** Where the last sealed batch of {@link #segment()} begins. */
+  /**
+   * Returns the offset of the last sealed batch in {@link #segment()}.
+   */
   long lastBatchStart() {
     return sealSegment == segment ? batchStart : 0;
   }
 
-  /** How far lines were accepted in {@link #segment()}, in octets. */
+  /**
+   * Returns the length of the accepted lines in {@link #segment()}, in bytes.
+   */
   long acceptedLength() {
     return end;
   }

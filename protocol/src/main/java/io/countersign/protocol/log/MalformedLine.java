@@ -1,6 +1,8 @@
 package io.countersign.protocol.log;
 
-/** A line is not what must stand at its place; the message says what was seen and wanted. */
+/**
+ * Thrown if a log line is malformed or out of place. The message gives the reason.
+ */
 final class MalformedLine extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -3,11 +3,9 @@ package io.countersign.protocol.log;
 import java.util.regex.Pattern;
 
 /**
- * Whose log it is. Immutable; nothing secret.
- *
+ * The name and key serial that identify a log's owner. Immutable; holds no secret.
  * @param name the node's name in the ring, {@code [a-z0-9-]{1,32}}
- * @param serial first 16 octets of the SHA-256 of the node's SubjectPublicKeyInfo, 32 lower-case
- *     hexadecimal digits (DESIGN.md "Decided now" 3)
+ * @param serial first 16 bytes of the SHA-256 of the node's SubjectPublicKeyInfo, 32 lower-case hex digits
  */
 public record NodeIdentity(String name, String serial) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");

@@ -18,17 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one node (I7). {@link #commit} returns only when its records are durable, so the order
- * of every act is: commit, act, answer. When a commit fails, nothing of it may be done. A later
- * commit first removes what the failed one may have left; if the process ends before that, it may
- * be found written after a restart, and then counts.
- *
- * <p>Thread: one writer. Commits block on the disk and belong on a thread of their own, which must
- * not be interrupted: an interrupt closes the file and the log stays unwritable until it is opened
- * again. Secrets: the signer's key, behind {@link LogSigner}.
+ * A node's hash-chained, signed audit log, which is also its write-ahead log (I7). {@link #commit} returns only once its entries are durable, so every action follows the order commit, act, answer.
+ * <p>If a commit fails, its actions must not be taken. The next commit first removes any remains. If the process ends before that, the batch may be found after the restart, and then counts.
+ * <p>Commits block on the disk and belong on one dedicated thread. Never interrupt it: that closes the file, and the log stays unwritable until reopened. The signing key stays behind {@link LogSigner}.
  */
 public final class NodeLog implements Closeable {
-  /** Clocks are set back by less than this all the time. */
+  /**
+   * Backward clock adjustments smaller than this are routine and are ignored.
+   */
   private static final Duration CLOCK_STEP = Duration.ofMinutes(1);
 
   private final LogStore store;
@@ -44,10 +41,14 @@ public final class NodeLog implements Closeable {
   private boolean doubtful;
   private @Nullable LogMemory memory;
 
-  /** The latest time of this life. */
+  /**
+   * The latest wall-clock time seen since the log was opened.
+   */
   private Instant latest;
 
-  /** Octets at the beginning of the tail that are its memory. */
+  /**
+   * Length of the snapshot at the start of the tail segment, in bytes.
+   */
   private long remembered;
 
   private NodeLog(
@@ -70,17 +71,17 @@ public final class NodeLog implements Closeable {
     this.latest = recovered.at();
   }
 
-  /** True when the folder holds a log, sound or not. */
+  /**
+   * Returns true if the directory holds a log, even a damaged one.
+   */
   public static boolean exists(Path folder) throws IOException {
     return FileLogStore.exists(folder);
   }
 
   /**
-   * Creates the log of a new node. A separate act from {@link #open}, so that a node whose log was
-   * lost does not begin a new one and forget what it has voted for.
-   *
-   * @param folder created with mode 0700 if it is missing; its parent must exist
-   * @throws FileAlreadyExistsException if there is a log already
+   * Creates the log of a new node. This is separate from {@link #open} so that a node that lost its log cannot start an empty one and forget its votes.
+   * @param folder created with mode 0700 if missing; its parent must exist
+   * @throws FileAlreadyExistsException if a log exists already
    */
   public static NodeLog create(Path folder, LogOwner owner, Clock clock) throws IOException {
     FileLogStore.createFolder(folder);
@@ -88,9 +89,8 @@ public final class NodeLog implements Closeable {
   }
 
   /**
-   * Creates the log in a store; the store is closed if that fails.
-   *
-   * @param segmentOctets size from which a new segment is begun, at least 1
+   * Creates a log in a store. Closes the store on failure.
+   * @param segmentOctets size in bytes at which a new segment is started, at least 1
    */
   public static NodeLog create(LogStore store, LogOwner owner, Clock clock, long segmentOctets)
       throws IOException {
@@ -128,22 +128,19 @@ public final class NodeLog implements Closeable {
   }
 
   /**
-   * Opens the log of a node that has run: replays its records and verifies them, from the last
-   * {@link LogMemory} on if it has one, else from the first.
-   *
-   * @param replay receives every record but genesis and seals, in order, or first what was
-   *     remembered of those before. It is called while the log is being verified: if this method
-   *     throws, what was built from the records is void.
-   * @throws LogDamaged if the log is missing, altered or of another node, or records a {@link
-   *     Rollback} that nobody has accepted; the node must not act
-   * @throws LogInUse if another process has the log
+   * Opens an existing log, verifying and replaying it from the last snapshot ({@link LogMemory}), or from the start if there is none.
+   * @param replay receives the snapshot's entries, then all later ones except genesis and seals, in order. It is called during verification: if this method throws, discard what was replayed
+   * @throws LogDamaged if the log is missing, altered or another node's, or has a {@link Rollback} that no operator has accepted; the node must not act
+   * @throws LogInUse if another process holds the log
    */
   public static NodeLog open(Path folder, LogOwner owner, Clock clock, Consumer<LogRecord> replay)
       throws IOException {
     return open(FileLogStore.open(folder), owner, clock, LogLimits.SEGMENT_OCTETS, replay);
   }
 
-  /** Opens the log in a store; the store is closed if that fails. */
+  /**
+   * Opens the log in a store. Closes the store on failure.
+   */
   public static NodeLog open(
       LogStore store, LogOwner owner, Clock clock, long segmentOctets, Consumer<LogRecord> replay)
       throws IOException {
@@ -166,7 +163,9 @@ public final class NodeLog implements Closeable {
         });
   }
 
-  /** Opens the log even if it records a rollback; the store is closed if that fails. */
+  /**
+   * Opens the log even if a rollback is pending. Closes the store on failure.
+   */
   static NodeLog openForRepair(LogStore store, LogOwner owner, Clock clock) throws IOException {
     return orClose(
         store,
@@ -177,60 +176,63 @@ public final class NodeLog implements Closeable {
         });
   }
 
-  /** The rollback that was pending when the log was opened. */
+  /**
+   * Returns the rollback that was pending when the log was opened.
+   */
   Optional<Rollback> rollback() {
     return rollback;
   }
 
   /**
-   * True if this head is certainly not a seal of this log. Heads that are older than the recent
-   * seals, or than an accepted rollback, are not judged. Any thread; never waits for the disk.
+   * Returns true if this head is certainly not a seal of this log. Returns false for heads older than the recent seals or than an accepted rollback. Thread-safe; does no I/O.
    */
   public boolean lacks(LogHead other) {
     return seals.lacks(other);
   }
 
   /**
-   * Records a rollback durably, so that the log does not open again until it is accepted. The node
-   * must stop acting, whether or not this succeeds. Any thread; waits for the disk.
+   * Durably logs a rollback, so that the log does not open again until an operator accepts it. The node must stop acting even if this fails. Thread-safe; blocks on the disk.
    */
   public synchronized void halt(Rollback found) throws LogUnwritable {
-    memory = null; // A later memory would let the next start skip this entry.
+    memory = null; // A later snapshot would let the next startup skip this entry.
     commit(List.of(found.entry()));
   }
 
-  /** What an interrupted write had left and opening set aside; never acknowledged. */
+  /**
+   * Returns the remains of an interrupted write that opening moved aside, if any.
+   */
   public Optional<TornEnd> torn() {
     return torn;
   }
 
   /**
-   * Has this written at the beginning of each new segment, as long as nothing fails.
-   *
-   * @param all knows what was replayed, and is told what is committed from now on
+   * Registers the snapshot to write at the start of each new segment. A failed write unregisters it.
+   * @param all must already reflect the replayed entries; it receives every entry committed from now on
    */
   public synchronized void remember(LogMemory all) {
     memory = all;
   }
 
-  /** As {@link LogStore#writer}. */
+  /**
+   * See {@link LogStore#writer}.
+   */
   Optional<Executor> writer() {
     return store.writer();
   }
 
-  /** The last durable seal. Any thread; never waits for the disk. */
+  /**
+   * Returns the last durable seal. Thread-safe; does no I/O.
+   */
   public LogHead head() {
     return head;
   }
 
   /**
-   * Writes the entries as one batch with its seal, in one write, and makes them durable with one
-   * sync before it returns.
-   *
+   * Durably appends the entries as one sealed batch, with one write and one sync.
    * @param entries 1 to {@link LogLimits#BATCH_RECORDS}
-   * @return the records as they stand in the log, in the order of the entries
-   * @throws LogUnwritable if that is not certain: nothing of the batch counts
-   * @throws IllegalArgumentException if the batch is empty, or longer than {@link LogLimits} allow
+   * @return the entries as written, in the same order
+   * @throws LogUnwritable if durability is not certain; none of the batch is committed
+   * @throws IllegalArgumentException if the batch is empty or exceeds {@link LogLimits}
    */
   public synchronized List<LogRecord> commit(List<LogEntry> entries) throws LogUnwritable {
     if (entries.isEmpty() || entries.size() > LogLimits.BATCH_RECORDS) {
@@ -239,7 +241,7 @@ public final class NodeLog implements Closeable {
     }
     Instant now = now();
     latest = now.isAfter(latest) ? now : latest;
-    // A segment has more that is new than what it repeats.
+    // Start a new segment only once this one holds at least as much new data as snapshot.
     if (length - remembered >= Math.max(segmentOctets, remembered)) {
       orUnwritable(
           () -> {
@@ -263,8 +265,7 @@ public final class NodeLog implements Closeable {
   }
 
   /**
-   * Where this fails half-way, the next start reads from an earlier segment on. So it does if the
-   * clock was ahead in this life: then much was believed to be over that is not.
+   * Writes the snapshot. If that fails midway, the next startup replays from an earlier segment. Writes nothing if the clock ran ahead since opening, because state may then have expired too early.
    */
   private void writeMemory(Instant at) throws LogUnwritable {
     if (memory == null || at.isBefore(latest.minus(CLOCK_STEP))) {
@@ -311,7 +312,7 @@ public final class NodeLog implements Closeable {
     LogHead sealed = batch.seal(owner);
     if (batch.octets > LogLimits.BATCH_OCTETS) {
       throw new IllegalArgumentException(
-          "a batch has at most " + LogLimits.BATCH_OCTETS + " octets, got " + batch.octets);
+          "a batch has at most " + LogLimits.BATCH_OCTETS + " bytes, got " + batch.octets);
     }
     orUnwritable(
         () -> {
@@ -329,7 +330,9 @@ public final class NodeLog implements Closeable {
     void run() throws IOException;
   }
 
-  /** After what an earlier failure may have left is taken away. */
+  /**
+   * Removes the remains of an earlier failure, then runs the write.
+   */
   private void orUnwritable(Writing writing) throws LogUnwritable {
     try {
       if (doubtful) {
@@ -339,19 +342,16 @@ public final class NodeLog implements Closeable {
       writing.run();
     } catch (IOException e) {
       clearAway();
-      memory = null; // Its node may believe that it has done what has come to nothing.
+      memory = null; // The node's state may now include actions that were never logged.
       throw new LogUnwritable(
           store.name(segment)
-              + " cannot be written, so this node does not act: "
-              + e
-              + ". Free space or repair the disk; it goes on by itself",
+              + " cannot be written, so this node does not act: " + e + ". Free space or repair the disk; the node resumes automatically",
           e);
     }
   }
 
   /**
-   * What a failed write left takes no space to remove, but a node that finds it at its start sets a
-   * copy aside, which a full disk does not take. Where even this fails, the next write tries again.
+   * Removes the remains of a failed write at once. Truncating needs no space, whereas recovery at startup copies them aside, which fails on a full disk. If this fails too, the next write retries.
    */
   private void clearAway() {
     try {
@@ -364,7 +364,9 @@ public final class NodeLog implements Closeable {
     }
   }
 
-  /** Closes the files and gives the folder free. */
+  /**
+   * Closes the files and releases the directory's lock.
+   */
   @Override
   public synchronized void close() throws IOException {
     store.close();

@@ -9,7 +9,9 @@ import java.util.HexFormat;
  * node itself wrote. Thread: safe for concurrent use.
  */
 final class RecentSeals {
-  /** The older half is dropped when this many are held. */
+  /**
+   * When the index reaches this size, its older half is dropped.
+   */
   static final int CAPACITY = 65_536;
 
   private static final int PREFIX_DIGITS = 16;
@@ -33,12 +35,16 @@ final class RecentSeals {
     size++;
   }
 
-  /** Forgets all seals, so that no head before the next seal is judged. */
+  /**
+   * Empties the index, so that no head before the next seal is reported as missing.
+   */
   synchronized void clear() {
     size = 0;
   }
 
-  /** True if the log certainly lacks this head; false also if it is older than the index. */
+  /**
+   * Returns true if the log certainly lacks this head, and false for heads older than the index.
+   */
   synchronized boolean lacks(LogHead head) {
     if (size == 0 || head.n() < numbers[0]) {
       return false;

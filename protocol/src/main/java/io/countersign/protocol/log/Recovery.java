@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Brings a store to its last seal: verifies the chain from its {@link Beginning} on, replays the
- * records, sets an unfinished end aside. The signature of the last seal covers every line before
- * it, so that one is verified; when anything is wrong, {@link LogVerification} names the first bad
- * line.
+ * Startup recovery of a log: verifies the hash chain from its {@link Beginning}, replays the entries and moves an interrupted write aside. Only the last seal's signature is verified, since it covers all earlier lines. If it is wrong, {@link LogVerification} locates the first bad line.
  */
 final class Recovery {
   private final LogStore store;
@@ -26,11 +23,10 @@ final class Recovery {
   }
 
   /**
-   * Where writing goes on, and what was set aside.
-   *
-   * @param remembered octets at the beginning of the tail that are its memory
-   * @param at when it was read
-   * @param rollback one that was found and not yet accepted
+   * The state of a log after recovery.
+   * @param remembered length of the snapshot at the start of the tail, in bytes
+   * @param at the time of recovery
+   * @param rollback a logged rollback that is not yet accepted
    */
   record Recovered(
       LogHead head,
@@ -60,8 +56,7 @@ final class Recovery {
   }
 
   /**
-   * Passes records on. Of a memory it passes on what is remembered, but only where reading begins
-   * with it: all others say what is known.
+   * Forwards entries to the reader. Unpacks the snapshot at which replay starts, and skips later snapshots, which add nothing.
    */
   private static final class Replay implements LogWalk.Visitor {
     private final Consumer<LogRecord> reader;
@@ -102,7 +97,7 @@ final class Recovery {
 
     private void recall(LogRecord record) throws MalformedLine {
       if (record.at().isAfter(now)) {
-        throw new MalformedLine("what is remembered is of a time to come");
+        throw new MalformedLine("the snapshot is dated in the future");
       }
       if (record.isEndOfMemory(first)) {
         recalls = false;
@@ -111,17 +106,18 @@ final class Recovery {
       }
     }
 
-    /** The same was read before: if not, the files change while they are read. */
+    /**
+     * Requires that the snapshot ended. It was complete when first read, so a failure means that the files are changing.
+     */
     void requireWhole(String segment) throws LogDamaged {
       if (recalls) {
-        throw LogDamaged.at(segment, 1, "what is remembered there does not end");
+        throw LogDamaged.at(segment, 1, "the snapshot in this segment has no end marker");
       }
     }
   }
 
   /**
-   * Whether a store holds nothing that was ever sealed: it is empty, or its creation was
-   * interrupted.
+   * Returns true if the store has no sealed batch: it is empty, or its creation was interrupted.
    */
   static boolean isUnborn(LogStore store, LogOwner owner) throws IOException {
     LogWalk walk = LogWalk.over(store, owner.identity(), (records, seal, head) -> {});
@@ -140,7 +136,7 @@ final class Recovery {
           store.name(0),
           0,
           "there is no log in it, or its creation was interrupted",
-          "A new node: create its log. A node that has run: restore the folder");
+          "For a new node, create its log. For a node that has run before, restore the folder");
     }
   }
 
@@ -168,7 +164,9 @@ final class Recovery {
     return Optional.of(new TornEnd(store.setAside(segment, length, clock.instant()), segment));
   }
 
-  /** Why what follows the last seal is not an unfinished write; empty if it is one. */
+  /**
+   * Returns the damage after the last seal, or empty if there is at most an interrupted write.
+   */
   static Optional<String> damageAtEnd(
       LogStore store, LogWalk walk, NodeIdentity identity, LogVerifier verifier)
       throws IOException {

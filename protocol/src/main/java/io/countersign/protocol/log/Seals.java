@@ -7,18 +7,24 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** What a seal signs, and how lines are chained. Source: package documentation, format 1. */
+/**
+ * Seal signatures and line hashes of log format 1, as specified in the package documentation.
+ */
 final class Seals {
   static final int SIGNATURE_OCTETS = 64;
 
-  /** Key of a seal's one field; no other record may have it. */
+  /**
+   * The key of a seal's only field. No other entry may use it.
+   */
   static final String SIGNATURE = "seal";
 
   static final String NO_LINE_BEFORE = "0".repeat(64);
 
   private Seals() {}
 
-  /** {@code Enc("countersign/log", serial, n, prev, at)} of the seal's own line. */
+  /**
+   * Returns the bytes that a seal signs: {@code Enc("countersign/log", serial, n, prev, at)}.
+   */
   static byte[] message(NodeIdentity identity, LogRecord seal) {
     return enc(
         "countersign/log".getBytes(StandardCharsets.US_ASCII),
@@ -28,7 +34,9 @@ final class Seals {
         octets(seal.at().toEpochMilli()));
   }
 
-  /** A message that is never a seal's, to try a key with. */
+  /**
+   * Returns a test message for a key. It can never be mistaken for a seal.
+   */
   static byte[] probe(NodeIdentity identity) {
     return enc(
         "countersign/log-probe".getBytes(StandardCharsets.US_ASCII),
@@ -44,7 +52,7 @@ final class Seals {
   static String encode(byte[] signature) {
     if (signature.length != SIGNATURE_OCTETS) {
       throw new IllegalStateException(
-          "a seal's signature has " + SIGNATURE_OCTETS + " octets, got " + signature.length);
+          "a seal's signature has " + SIGNATURE_OCTETS + " bytes, got " + signature.length);
     }
     return Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
   }
@@ -57,7 +65,9 @@ final class Seals {
     }
   }
 
-  /** Exactly one text stands for a signature: unused bits of the last character are zero. */
+  /**
+   * Returns true if the text is a signature in canonical base64url, with unused bits zero.
+   */
   private static boolean isSignature(String text) {
     if (text.length() != 86 || !text.chars().allMatch(Seals::isBase64Url)) {
       return false;
@@ -77,7 +87,9 @@ final class Seals {
     return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
   }
 
-  /** CRYPTO.md, appendix A: each field after its length in 4 octets, big-endian. */
+  /**
+   * Encodes each field as a 4-byte big-endian length and its bytes (Enc in docs/cryptography.md).
+   */
   private static byte[] enc(byte[]... fields) {
     int octets = 0;
     for (byte[] field : fields) {

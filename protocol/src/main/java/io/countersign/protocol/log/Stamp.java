@@ -9,8 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A record's time and its one spelling. The last is remembered, for the records of a batch share
- * it. Thread: safe for concurrent use.
+ * A log timestamp with its canonical text. The last one is cached, because the entries of a batch share it. Thread-safe.
  */
 record Stamp(Instant at, String text) {
   private static final DateTimeFormatter FORM =
@@ -28,7 +27,8 @@ record Stamp(Instant at, String text) {
   }
 
   /**
-   * @throws java.time.DateTimeException if it is no time; other spellings of one are read
+   * Parses a timestamp, canonical or not.
+   * @throws java.time.DateTimeException if the text is not a timestamp
    */
   static Instant parse(String text) {
     Stamp last = Objects.requireNonNull(LAST.get());

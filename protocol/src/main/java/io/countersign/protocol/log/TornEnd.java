@@ -1,9 +1,8 @@
 package io.countersign.protocol.log;
 
 /**
- * What an interrupted write left after the last seal. It was never acknowledged.
- *
- * @param copy where it was copied to before it was cut off
- * @param segment number of the segment it was cut from
+ * A torn write: the never-acknowledged bytes that an interrupted write left after the last seal.
+ * @param copy the file to which they were copied before truncation
+ * @param segment number of the truncated segment
  */
 public record TornEnd(String copy, int segment) {}

@@ -4,12 +4,8 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 
 /**
- * Tells an unfinished write from damage, for the octets that follow the last good seal.
- *
- * <p>A process that dies leaves a beginning of its last batch. A machine that loses power may
- * besides leave whole sectors of zeros where octets of that batch did not reach the disk. Anything
- * else, such as a whole line that is wrong, was not made by an interrupted write: it may have been
- * acknowledged, and is damage. So a changed octet in the last acknowledged batch, too, is found.
+ * Classifies the bytes after the last valid seal as an interrupted write or as damage.
+ * <p>A process crash leaves a prefix of the last batch. A power failure may also leave whole sectors of zeros in it. Anything else, such as a complete but invalid line, may have been acknowledged and is damage. This also detects a changed byte in the last acknowledged batch.
  */
 final class UnsealedEnd {
   private static final int SECTOR = 512;
@@ -18,8 +14,8 @@ final class UnsealedEnd {
   private final long offset;
 
   /**
-   * @param octets what follows the last good seal
-   * @param offset where that begins in its file
+   * @param octets the bytes after the last valid seal
+   * @param offset their position in the file
    */
   UnsealedEnd(byte[] octets, long offset) {
     this.octets = octets;
@@ -27,8 +23,9 @@ final class UnsealedEnd {
   }
 
   /**
-   * @param flaw index of the first line that was not accepted; the length if all were
-   * @param isSeal whether a line is a seal with a good signature, whatever precedes it
+   * Returns true if an interrupted write explains the bytes.
+   * @param flaw index at which the first rejected line starts; the length if there is none
+   * @param isSeal tests whether a line is a validly signed seal, ignoring its hash link
    */
   boolean isUnfinishedWrite(int flaw, Predicate<byte[]> isSeal) {
     if (flaw == octets.length) {
@@ -43,7 +40,9 @@ final class UnsealedEnd {
         && !LogLines.isObjectThenMore(Arrays.copyOfRange(octets, flaw, feed));
   }
 
-  /** Index after the line feed that ends the line, or the length. */
+  /**
+   * Returns the index after the next line feed, or the length if there is none.
+   */
   private int lineEnd(int from) {
     int at = from;
     while (at < octets.length && octets[at] != '\n') {
@@ -71,7 +70,9 @@ final class UnsealedEnd {
     return at == 0 || at == octets.length || (offset + at) % SECTOR == 0;
   }
 
-  /** Only one batch was under way: a good seal that something follows belongs to an older one. */
+  /**
+   * Returns true if a valid seal has data after it. Only one batch is written at a time, so that seal's batch was acknowledged.
+   */
   private boolean sealBeforeTheLastLine(int from, Predicate<byte[]> isSeal) {
     int at = from;
     while (at < octets.length) {
