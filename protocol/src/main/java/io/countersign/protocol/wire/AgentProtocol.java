@@ -7,18 +7,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Between a coordinator and the node that hosts agents' cards (M6, M15, M16). Asking twice gets the
- * same answer.
+ * Messages between a coordinator and an agents' node, which hosts approvers' cards. Requests are idempotent.
  */
 public sealed interface AgentProtocol extends WireMessage {
 
   /**
-   * Asks one agent to approve one request at one device.
-   *
+   * Asks one agent to approve one request for one device.
    * @param agent name of the agent
-   * @param device name of the device he is registered at
+   * @param device name of the device at which the agent is registered
    * @param signedRequest the requester's JWS
-   * @param content the document, where the request's form is {@code content}
+   * @param content the document, if the request's form is {@code content}
    */
   record AskApproval(
       Octets request,
@@ -29,23 +27,22 @@ public sealed interface AgentProtocol extends WireMessage {
       implements AgentProtocol {}
 
   /**
-   * @param approval the card's JWS
+   * An agent's approval.
+   * @param approval the JWS signed by the agent's card
    */
   record Approved(Octets request, String agent, String device, String approval)
       implements AgentProtocol {}
 
   /**
-   * A no, or a question that the agent's node cannot put to him.
-   *
-   * @param lasting true when he will not change his mind; false when asking again may help
+   * Reports that the agent refused, or that the node cannot ask the agent.
+   * @param lasting true if the refusal is final, false if a retry may succeed
    */
   record Declined(Octets request, String agent, String device, boolean lasting, Refusal refusal)
       implements AgentProtocol {}
 
   /**
-   * Tells the node where other nodes' logs stand, and asks where its own does.
-   *
-   * @param heads what other nodes last said of their logs, up to {@link HeadStatement#MOST}
+   * Passes other nodes' log heads to the node and asks for its own.
+   * @param heads the latest known heads, up to {@link HeadStatement#MOST}
    */
   record AgentHeads(List<HeadStatement> heads) implements AgentProtocol {
     public AgentHeads {
@@ -53,22 +50,24 @@ public sealed interface AgentProtocol extends WireMessage {
     }
   }
 
-  /** A recent head of the node's log, for others to record. */
+  /**
+   * A recent head of the node's log, for other nodes to record.
+   */
   record AgentHeadTold(HeadStatement head) implements AgentProtocol {}
 
   /**
-   * Tells the node the ring's next record; it believes the swa key's signature and not who says it.
-   *
+   * Delivers the next configuration record. The node trusts the admin key's signature, not the sender.
    * @param record compact JWS
    */
   record AgentNextRecord(String record) implements AgentProtocol {}
 
-  /** Asks how the node is. */
+  /**
+   * Asks for the node's status.
+   */
   record AgentProbe(long id) implements AgentProtocol {}
 
   /**
-   * Answers a probe in the place of {@link AgentState}: the node does nothing, for its log cannot
-   * be written (I7), and goes on by itself.
+   * The reply to a probe, instead of {@link AgentState}, while the node is halted because it cannot write its log (I7). It resumes automatically.
    */
   record AgentHalted(long id, String node, String reason) implements AgentProtocol {
     public AgentHalted {
@@ -78,18 +77,24 @@ public sealed interface AgentProtocol extends WireMessage {
   }
 
   /**
-   * @param agents {@code name policy} of each card that is unlocked, and {@code name ask} of each
-   *     agent who decides himself: the node answers nothing for him
+   * The status of an agents' node.
+   * @param agents {@code name policy} for each unlocked card, and {@code name ask} for each agent who decides in person, for whom the node never answers
    */
   record AgentState(long id, String node, List<String> agents, long ring, long residentBytes)
       implements AgentProtocol {
-    /** The policy of who decides himself. */
+    /**
+     * The policy name for an agent who decides in person.
+     */
     public static final String ASK = "ask";
 
-    /** Longest text, in characters; longer ones are cut. */
+    /**
+     * Maximum length of a string, in characters. Longer ones are truncated.
+     */
     public static final int MAX_TEXT = 128;
 
-    /** Most agents; more are left out. */
+    /**
+     * Maximum number of agents listed. Further ones are dropped.
+     */
     public static final int MAX_AGENTS = 256;
 
     public AgentState {

@@ -4,13 +4,14 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Objects;
 
 /**
- * What is encrypted in an envelope.
- *
- * @param type the payload's registered word
- * @param payload CBOR
+ * The plaintext of an envelope.
+ * @param type the registered type name of the payload
+ * @param payload the message, in CBOR
  */
 record Body(String type, Octets payload) {
-  /** Refuses a body that lacks a part, as {@link Opening} does. */
+  /**
+   * Rejects null fields, as {@link Opening} does.
+   */
   Body {
     Objects.requireNonNull(type, "type");
     Objects.requireNonNull(payload, "payload");

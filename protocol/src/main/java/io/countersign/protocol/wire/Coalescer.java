@@ -13,14 +13,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps refusals from filling the disk (I8): of each kind and check at most {@link #BURST} records
- * in {@link #WINDOW}; the rest are counted, and the count is recorded. Thread: one.
+ * A rate limiter for logging refusals, so that bad input cannot fill the disk (I8). It allows {@link #BURST} entries per kind and check in each {@link #WINDOW}, and logs only a count of the rest. Not thread-safe.
  */
 public final class Coalescer {
   public static final Duration WINDOW = Duration.ofSeconds(60);
   public static final int BURST = 8;
 
-  /** Kinds and checks told apart in one window; more are counted together. */
+  /**
+   * Maximum number of kind and check pairs tracked at once. Further ones share one counter per kind.
+   */
   static final int WINDOWS_MAX = 1024;
 
   private static final int DETAIL_CHARS = 512;
@@ -47,17 +48,17 @@ public final class Coalescer {
     this.clock = clock;
   }
 
-  /** The record to write, or nothing because enough like it were written. */
+  /**
+   * Returns the entry to log, or empty if the rate limit is reached.
+   */
   public Optional<LogEntry> note(
       String kind, String check, @Nullable Octets request, String detail) {
     return note(kind, Map.of(CHECK, check), request, detail);
   }
 
   /**
-   * As {@link #note(String, String, Octets, String)}, where more than the check makes records
-   * alike.
-   *
-   * @param alike fields of the record, {@code check} among them: those with the same count together
+   * Like {@link #note(String, String, Octets, String)}, grouping by more fields than the check.
+   * @param alike entry fields, including {@code check}; entries with equal values share one limit
    */
   public Optional<LogEntry> note(
       String kind, Map<String, Object> alike, @Nullable Octets request, String detail) {
@@ -83,7 +84,9 @@ public final class Coalescer {
         full ? kind : key, k -> new Window(kind, counted, clock.millis() + WINDOW.toMillis()));
   }
 
-  /** Ends the windows that are over; what they left out, as one record each. */
+  /**
+   * Closes expired windows and returns a count entry for each one that suppressed something.
+   */
   public List<LogEntry> flush() {
     List<LogEntry> counts = new ArrayList<>();
     windows

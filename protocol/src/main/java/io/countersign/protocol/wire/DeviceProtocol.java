@@ -7,34 +7,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Between a coordinator and a device (M16, M15, A2). One attempt: {@link Prepare} / {@link Voted}
- * with every signer, then either {@link SignPartially} / {@link PartiallySigned} with every signer
- * at once or {@link SignHop} / {@link HopSigned} with one after another; {@link Prove} / {@link
- * Proved} only after a combined signature failed, {@link ProveHop} / {@link Proved} after a chain
- * did. Any of them may be repeated: the answer is the same. {@link Refused} answers any of them.
- *
- * <p>{@code request} is always the 32-octet request id, {@code header} the 32-octet session header
- * hash H.
+ * Messages between a coordinator and a signing device.
+ * <p>An attempt starts with {@link Prepare} / {@link Voted} at every signer. Then comes {@link SignPartially} / {@link PartiallySigned} at all signers at once (parallel mode), or {@link SignHop} / {@link HopSigned} at each in turn (serial mode). Only if the resulting signature is invalid does the coordinator send {@link Prove} or {@link ProveHop}, answered by {@link Proved}. Every request is idempotent and may be answered with {@link Refused}.
+ * <p>{@code request} is always the 32-byte request id, and {@code header} the 32-byte hash H of the session header.
  */
 public sealed interface DeviceProtocol extends WireMessage {
 
-  /** What a device made with its share or vouches for, in one attempt. */
+  /**
+   * A device's contribution to one attempt: a vote, partial signature, hop or proof.
+   */
   interface Act {
-    /** 32 octets: the request. */
+    /**
+     * Returns the 32-byte request id.
+     */
     Octets request();
 
     int attempt();
   }
 
   /**
-   * One plan to carry out a request; everything else of the session header the device derives by
-   * itself (A1, A7).
-   *
+   * The parameters of one signing attempt. The device derives the rest of the session header itself.
    * @param attempt counts from 1 per request
    * @param mode {@code parallel} or {@code serial}
-   * @param keyId 32 octets: which family's public record
-   * @param epoch the record's epoch
-   * @param row 0-based row of the perfect hash family
+   * @param keyId 32-byte id of the sharing's public record
+   * @param epoch the epoch of that public record
+   * @param row row of the perfect hash family, from 0
    * @param signers device indices in the key, strictly ascending
    */
   record Plan(int attempt, String mode, Octets keyId, int epoch, int row, List<Integer> signers) {
@@ -44,12 +41,11 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * Asks for a vote.
-   *
+   * Asks a device to check a request and vote for the attempt.
    * @param signedRequest the requester's JWS
-   * @param content the document, where the request's form is {@code content}
-   * @param header H as the coordinator computed it; the device computes its own and compares
-   * @param approvals JWS of agents of this device
+   * @param content the document, if the request's form is {@code content}
+   * @param header H as the coordinator computed it; the device recomputes and compares it
+   * @param approvals JWS approvals from this device's agents
    */
   record Prepare(
       Octets request,
@@ -65,18 +61,21 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * An irrevocable vote for (key, document, algorithm).
-   *
+   * A device's irrevocable vote to sign this document with this key and algorithm.
    * @param device index in the key
    * @param signature identity signature over {@code Enc("countersign/vote", H, i)}
    */
   record Voted(Octets request, int attempt, Octets header, int device, Octets signature)
       implements DeviceProtocol, Act {}
 
-  /** One signer's vote, as shown to the others. */
+  /**
+   * One signer's vote, as forwarded to the other signers.
+   */
   record Vote(int device, Octets signature) {}
 
-  /** Asks for the partial signature, showing the votes of all t signers. */
+  /**
+   * Asks for a partial signature. Carries the votes of all t signers.
+   */
   record SignPartially(Octets request, int attempt, Octets header, List<Vote> votes)
       implements DeviceProtocol {
     public SignPartially {
@@ -85,7 +84,8 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * @param y the partial signature, k octets
+   * A device's partial signature.
+   * @param y the partial signature, as long as the modulus
    * @param signature identity signature over {@code Enc("countersign/partial", H, i, y)}
    */
   record PartiallySigned(
@@ -93,17 +93,17 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
-   * One hop of the serial chain (A4).
-   *
+   * One device's step (hop) in serial signing.
    * @param device index in the key
-   * @param y k octets
-   * @param proof c || z (A14), or empty where no proof is due
-   * @param signature identity signature over {@code Enc("countersign/hop", H, q, i, y_in, y_q, c,
-   *     z)}
+   * @param y the hop's output, as long as the modulus
+   * @param proof the proof of correctness, c || z; empty if none is required
+   * @param signature identity signature over {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)}
    */
   record Hop(int device, Octets y, Octets proof, Octets signature) {}
 
-  /** Asks for the next hop, showing the votes of all t signers and all earlier hops in order. */
+  /**
+   * Asks for the next hop. Carries the votes of all t signers and all earlier hops in order.
+   */
   record SignHop(Octets request, int attempt, Octets header, List<Vote> votes, List<Hop> earlier)
       implements DeviceProtocol {
     public SignHop {
@@ -116,14 +116,12 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
-   * Asks for the proof that the device's partial signature of this attempt is right; only after
-   * combining failed.
+   * Asks for a proof that the device's partial signature is correct. Sent only after combining failed.
    */
   record Prove(Octets request, int attempt, Octets header) implements DeviceProtocol {}
 
   /**
-   * The same for the hop before the last, which is given without its proof; shows the hops before
-   * it again.
+   * Asks for the proof of the next-to-last hop, which is first sent without one. Carries the earlier hops again.
    */
   record ProveHop(Octets request, int attempt, Octets header, List<Hop> earlier)
       implements DeviceProtocol {
@@ -133,23 +131,22 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * @param proof c || z (A14)
+   * A device's proof of correctness.
+   * @param proof challenge and response, c || z
    */
   record Proved(Octets request, int attempt, Octets header, int device, Octets proof)
       implements DeviceProtocol, Act {}
 
   /**
-   * @param request the request asked about
-   * @param attempt the attempt asked about
+   * A device's refusal of a message about this request and attempt.
    * @param device name of the refusing device
    */
   record Refused(Octets request, int attempt, String device, Refusal refusal)
       implements DeviceProtocol {}
 
   /**
-   * Tells the device where other nodes' logs stand, and asks where its own does.
-   *
-   * @param heads what other nodes last said of their logs, up to {@link HeadStatement#MOST}
+   * Passes other nodes' log heads to the device and asks for its own.
+   * @param heads the latest known heads, up to {@link HeadStatement#MOST}
    */
   record Heads(List<HeadStatement> heads) implements DeviceProtocol {
     public Heads {
@@ -157,28 +154,30 @@ public sealed interface DeviceProtocol extends WireMessage {
     }
   }
 
-  /** A recent head of the device's log, for others to record. */
+  /**
+   * A recent head of the device's log, for other nodes to record.
+   */
   record HeadTold(HeadStatement head) implements DeviceProtocol {}
 
   /**
-   * Tells the device the ring's next record; it believes the swa key's signature and not who says
-   * it. How the device is shows which record it obeys.
-   *
+   * Delivers the next configuration record. The device trusts the admin key's signature, not the sender. There is no reply; {@link DeviceState} shows which record the device has applied.
    * @param record compact JWS
    */
   record NextRecord(String record) implements DeviceProtocol {}
 
-  /** Asks how the device is. */
+  /**
+   * Asks for the device's status.
+   */
   record Probe(long id) implements DeviceProtocol {}
 
   /**
-   * Answers a probe in the place of {@link DeviceState}: the device does nothing, for its log
-   * cannot be written (I7), and goes on by itself.
-   *
+   * The reply to a probe, instead of {@link DeviceState}, while the device is halted because it cannot write its log (I7). It resumes automatically.
    * @param reason such as {@code its log cannot be written (No space left on device)}
    */
   record Halted(long id, String device, String reason) implements DeviceProtocol {
-    /** Longest reason, in characters; longer ones are cut. */
+    /**
+     * Maximum length of the reason, in characters. Longer ones are truncated.
+     */
     public static final int MAX_REASON = 256;
 
     public Halted {
@@ -188,11 +187,10 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * A sender whom a device has locked out (M8).
-   *
-   * @param sender his name
-   * @param times how often by now; each lock-out is twice as long as the one before
-   * @param leftMillis how long it lasts yet
+   * A sender that a device has locked out.
+   * @param sender the sender's name
+   * @param times number of lock-outs so far; each lasts twice as long as the previous one
+   * @param leftMillis remaining duration
    */
   record LockedOut(String sender, int times, long leftMillis) {
     public LockedOut {
@@ -201,11 +199,10 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * Alarms that a device raised (M29).
-   *
-   * @param event what happened, such as {@code missing-beats}
+   * The number of alarms of one kind that a device has raised.
+   * @param event the alarm's name, such as {@code missing-beats}
    * @param severity {@code notice}, {@code warning} or {@code critical}
-   * @param count how often since its process began
+   * @param count occurrences since the process started
    */
   record AlarmCount(String event, String severity, long count) {
     public AlarmCount {
@@ -215,20 +212,20 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
-   * @param keys {@code name/family} of each share it holds and could use now
-   * @param engine name of the engine in use
+   * The status of a device.
+   * @param keys {@code name/family} of each share that is usable now
+   * @param engine name of the exponentiation engine in use
    * @param eraseGuarantee false is shown as "no erase guarantee"
-   * @param ring sequence of the ring's record it obeys
+   * @param ring sequence number of its current configuration record
    * @param ringHash SHA-256 of that record's payload
-   * @param logRecords number of records in its log
+   * @param logRecords number of entries in its log
    * @param logHead SHA-256 of its log's last line
    * @param inFlight computations running or queued
    * @param capacity computations it accepts before it answers Busy
    * @param residentBytes resident memory of the process
-   * @param silentMillis since its guard last heard as many heartbeat sources as it needs (M27), in
-   *     milliseconds; -1 without a guard
-   * @param lockedOut whom it has locked out
-   * @param alarms those that it raised since its process began (M29)
+   * @param silentMillis time since its guard last heard enough heartbeat sources; -1 without a guard
+   * @param lockedOut the senders it has locked out
+   * @param alarms alarms raised since the process started
    */
   record DeviceState(
       long id,
@@ -247,16 +244,24 @@ public sealed interface DeviceProtocol extends WireMessage {
       List<LockedOut> lockedOut,
       List<AlarmCount> alarms)
       implements DeviceProtocol {
-    /** Longest text, in characters; longer ones are cut. */
+    /**
+     * Maximum length of a string, in characters. Longer ones are truncated.
+     */
     public static final int MAX_TEXT = 64;
 
-    /** Most keys; more are left out. */
+    /**
+     * Maximum number of keys listed. Further ones are dropped.
+     */
     public static final int MAX_KEYS = 256;
 
-    /** Most kinds of alarms. */
+    /**
+     * Maximum number of alarm kinds listed.
+     */
     public static final int MAX_ALARMS = 32;
 
-    /** Most senders that are shown as locked out. */
+    /**
+     * Maximum number of locked-out senders listed.
+     */
     public static final int MAX_LOCKED_OUT = 64;
 
     public DeviceState {
@@ -267,7 +272,9 @@ public sealed interface DeviceProtocol extends WireMessage {
       engine = Refusal.shown(engine, MAX_TEXT);
     }
 
-    /** The same of a device whose shares are not to be used. */
+    /**
+     * Returns a copy with no keys, for a device whose shares must not be used.
+     */
     public DeviceState withoutKeys() {
       return new DeviceState(
           id,
@@ -287,7 +294,9 @@ public sealed interface DeviceProtocol extends WireMessage {
           alarms);
     }
 
-    /** The same with those whom the device's front has locked out. */
+    /**
+     * Returns a copy with the given locked-out senders.
+     */
     public DeviceState lockingOut(List<LockedOut> senders) {
       return new DeviceState(
           id,

@@ -14,25 +14,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Opens what others sealed: size, form, address, sender, the opening's signature, freshness and
- * order, the message's own tag, in that order, before anything of the payload is parsed (M7, I8).
- * One per party, used by one thread.
- *
- * <p>A message that is refused up to its tag changes nothing. The session keys of a sender's
- * present and previous opening are kept, no more, and only once a message under them was authentic:
- * what nobody signed costs one verification, what a listed sender once signed and another sends
- * again with other octets costs at most two agreements more.
- *
- * <p>An opener remembers nothing of the life before it, so it refuses what was issued before it
- * began. What a restarted party can therefore read twice is a message of the last {@link
- * EnvelopeSealer#LIFETIME} whose sender's clock is ahead of the party's own by more than the time
- * that the restart took; no party acts twice on it, for acts are recorded and answered from the
- * record (I6).
- *
+ * Authenticates and decrypts incoming envelopes. Before parsing any payload it checks, in order: size, syntax, recipient, sender, the {@link Opening}'s signature, freshness and ordering, and the authentication tag (I8). One instance per party; not thread-safe.
+ * <p>A message that fails one of these checks changes no state. Session keys are cached for each sender's current and previous opening, and only after a message under them proved authentic. A forged opening costs one signature verification; a genuine one replayed with altered bytes costs at most two more key agreements.
+ * <p>Replay state does not survive a restart, so messages issued before this object was created are rejected. A message of the last {@link EnvelopeSealer#LIFETIME} can still be read twice if its sender's clock is ahead by more than the restart took. That is harmless, because actions are logged and repeats are answered from the log (I6).
  * <p>Secrets: session keys, erased by {@link #close}.
  */
 public final class EnvelopeOpener implements AutoCloseable {
-  /** Openings kept of one sender. */
+  /**
+   * Number of sessions cached per sender.
+   */
   static final int SESSIONS_MAX = 2;
 
   private final String self;
@@ -42,7 +32,7 @@ public final class EnvelopeOpener implements AutoCloseable {
   private final Clock clock;
 
   /**
-   * When it began; earlier if its clock was set back since, which shows that it had begun ahead.
+   * Creation time in epoch milliseconds. Moves back if the clock is later set back.
    */
   private long began;
 
@@ -51,26 +41,29 @@ public final class EnvelopeOpener implements AutoCloseable {
   private final Map<String, Deque<Session>> sessionsBySender = new HashMap<>();
 
   /**
-   * How far one sender was heard.
-   *
-   * @param issued the latest time of issue of all that was opened, whatever the channel
-   * @param channel the channel of what was opened last
-   * @param sequence the greatest of that channel
+   * The replay-protection state for one sender.
+   * @param issued the latest issue time of any accepted message, on any channel
+   * @param channel the channel of the last accepted message
+   * @param sequence the highest accepted sequence number on that channel
    */
   private record Position(long issued, String channel, long sequence) {}
 
-  /** An opening that was verified, and its key. */
+  /**
+   * A verified opening and its session key.
+   */
   private record Session(
       Octets octets, Octets signature, Octets salt, Opening opening, SessionKey key) {}
 
-  /** A message whose sender is known: it was encrypted under a key that only he could agree on. */
+  /**
+   * A decrypted message and its authenticated sender.
+   */
   public record Opened(String from, WireMessage message) {}
 
   /**
-   * @param ring the ring's record in force
-   * @param admitted roles whose messages this party reads
-   * @param agreement this party's agreement key; stays its owner's
-   * @param clock it begins now: what was issued earlier is refused
+   * Creates an opener that rejects messages issued before now.
+   * @param ring the ring's current configuration
+   * @param admitted the roles from which this party accepts messages
+   * @param agreement this party's agreement key; the caller keeps ownership
    */
   public EnvelopeOpener(
       String self, Ring ring, Set<Role> admitted, AgreementKey agreement, Clock clock) {
@@ -83,10 +76,8 @@ public final class EnvelopeOpener implements AutoCloseable {
   }
 
   /**
-   * @throws WireException {@code envelope:size}, {@code envelope:form}, {@code envelope:version},
-   *     {@code envelope:to}, {@code envelope:from}, {@code envelope:revoked}, {@code
-   *     envelope:epoch}, {@code envelope:signature}, {@code envelope:expired}, {@code
-   *     envelope:replay}, {@code envelope:seal}, {@code wire:type}, {@code wire:payload}
+   * Authenticates and decrypts an envelope.
+   * @throws WireException {@code envelope:size}, {@code envelope:form}, {@code envelope:version}, {@code envelope:to}, {@code envelope:from}, {@code envelope:revoked}, {@code envelope:epoch}, {@code envelope:signature}, {@code envelope:expired}, {@code envelope:replay}, {@code envelope:seal}, {@code wire:type}, {@code wire:payload}
    */
   public Opened open(SealedEnvelope sealed) {
     requireSize(sealed);
@@ -110,7 +101,7 @@ public final class EnvelopeOpener implements AutoCloseable {
         || sealed.sealed().length() > SealedEnvelope.MAX_OCTETS) {
       throw new WireException(
           "envelope:size",
-          "opening of %d octets, at most %d; message of %d, at most %d"
+          "opening of %d bytes, at most %d; message of %d, at most %d"
               .formatted(
                   sealed.opening().length(),
                   Opening.MAX_OCTETS,
@@ -144,7 +135,9 @@ public final class EnvelopeOpener implements AutoCloseable {
     return opening;
   }
 
-  /** Who was revoked is no sender from that moment on, whatever he opened before. */
+  /**
+   * Looks up the sender. Runs for every message, so a revocation also ends existing sessions.
+   */
   private Ring.Party listed(Opening opening) {
     Ring.Party from =
         ring.party(opening.from())
@@ -160,11 +153,13 @@ public final class EnvelopeOpener implements AutoCloseable {
     return from;
   }
 
-  /** An opening is signed once, so another signature under it is not its sender's. */
+  /**
+   * Requires the cached signature. A sender signs each opening once, so any other is not genuine.
+   */
   private static Opening sameSignature(Session known, SealedEnvelope sealed) {
     if (!known.signature().equals(sealed.signature())) {
       throw new WireException(
-          "envelope:signature", "not the signature that " + known.opening().from() + " gave");
+          "envelope:signature", "not the signature that " + known.opening().from() + " made for this session");
     }
     return known.opening();
   }
@@ -173,7 +168,7 @@ public final class EnvelopeOpener implements AutoCloseable {
     long now = clock.millis();
     began = Math.min(began, now);
     long lifetime = EnvelopeSealer.LIFETIME.toMillis();
-    // In this order no difference overflows.
+    // This order of comparisons avoids overflow.
     if (now > envelope.expires()
         || envelope.issued() > now + lifetime
         || envelope.issued() < envelope.expires() - lifetime) {
@@ -205,16 +200,8 @@ public final class EnvelopeOpener implements AutoCloseable {
   }
 
   /**
-   * Nothing is opened twice: what was opened in the present channel has no greater sequence, and
-   * what was opened in any other was issued no later than the latest that was opened. "Later" is
-   * strict, so that it holds within one millisecond too: a life that began in the millisecond of
-   * its predecessor's last message would have its messages of that millisecond refused.
-   *
-   * <p>Order between two lives goes by when a message was issued and not by when its life began. A
-   * life's begin is compared with no clock, so one that began while its clock was hours ahead would
-   * lock its successors out for hours; a time of issue is at most {@link EnvelopeSealer#LIFETIME}
-   * ahead. Only a message of an earlier life that never came may still be opened, while it is
-   * valid.
+   * Returns true if the message is not a replay: on the current channel its sequence number must be higher, and on any other channel its issue time must be later than all accepted so far. The comparison is strict, so a sender that restarts within a millisecond loses that millisecond's messages.
+   * <p>Incarnations are ordered by issue time, not start time. Start times are not checked against any clock, so an incarnation that started hours ahead would lock out its successors, whereas an issue time is at most {@link EnvelopeSealer#LIFETIME} ahead. From an earlier incarnation, only an undelivered and unexpired message can still be accepted.
    */
   private static boolean follows(Opening opening, SealedEnvelope envelope, Position seen) {
     return seen.channel().equals(opening.channel())
@@ -248,7 +235,7 @@ public final class EnvelopeOpener implements AutoCloseable {
           salt.toByteArray(),
           SessionBinding.info(opening));
     } catch (IllegalArgumentException noPoint) {
-      throw new WireException("envelope:form", "the key of the opening is no point on P-256");
+      throw new WireException("envelope:form", "the key of the opening is not a point on P-256");
     }
   }
 
@@ -267,11 +254,7 @@ public final class EnvelopeOpener implements AutoCloseable {
             () ->
                 new WireException(
                     "envelope:seal",
-                    "message "
-                        + sealed.sequence()
-                        + " is not what "
-                        + session.opening().from()
-                        + " sealed"));
+                    "message " + sealed.sequence() + " from " + session.opening().from() + " failed authentication"));
   }
 
   private void keep(Session session) {
@@ -298,12 +281,16 @@ public final class EnvelopeOpener implements AutoCloseable {
     }
   }
 
-  /** How many session keys are kept. */
+  /**
+   * Returns the number of cached session keys.
+   */
   int sessions() {
     return sessions.size();
   }
 
-  /** Erases the session keys. Idempotent; what comes later is opened as if it were the first. */
+  /**
+   * Erases the session keys. Idempotent; a later message derives its key again.
+   */
   @Override
   public void close() {
     sessions.values().forEach(session -> session.key().close());

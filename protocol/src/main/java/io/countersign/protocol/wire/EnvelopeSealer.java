@@ -14,32 +14,25 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts a party's messages to their recipients under session keys (M7). One per process and
- * party: it numbers what it seals, so it is used by one thread and what it seals is sent in that
- * order.
- *
- * <p>The first message to a recipient makes a key pair, an {@link Opening} that the identity key
- * signs, and from both parties' keys a {@link SessionKey}; each message after it costs one AES-GCM.
- * After {@link #KEY_MESSAGES} messages or {@link #KEY_LIFE} there is a new opening of the same
- * channel; the numbers go on, so that order does not depend on a clock.
- *
- * <p>What it gives: only the recipient reads a message, and only the sender can have made it, for
- * that takes his identity key (signature of the opening) and his agreement key (second part of the
- * session key). Who gets all keys of the sender later reads nothing that was sent before, as the
- * key pair of an opening is closed at once. Who gets the RECIPIENT's agreement key reads what was
- * sent to him, and could go on under an opening that the sender signed until it is too old; he
- * cannot make an opening.
- *
+ * Encrypts and authenticates a party's outgoing messages under per-recipient session keys. It numbers the messages, so use one instance per process and party, on one thread, and send in sealing order.
+ * <p>The first message to a recipient generates an ephemeral key pair, an {@link Opening} signed by the identity key, and a {@link SessionKey} from both parties' keys. Later messages cost one AES-GCM operation. After {@link #KEY_MESSAGES} messages or {@link #KEY_LIFE} the channel is rekeyed with a new opening. Sequence numbers continue, so ordering does not depend on a clock.
+ * <p>Only the recipient can read a message. Only the sender can create one, since that takes both its identity key and its agreement key. Stealing the sender's keys reveals no past messages, because the ephemeral key is erased at once. Stealing the <em>recipient's</em> agreement key reveals the messages sent to it, and allows forging messages under an existing opening until that expires, but not forging an opening.
  * <p>Secrets: session keys, erased by {@link #close}.
  */
 public final class EnvelopeSealer implements AutoCloseable {
-  /** Lifetime of a message; clocks may differ by this much less the transport's delay. */
+  /**
+   * Lifetime of a message. Clock skew plus transport delay must stay below it.
+   */
   public static final Duration LIFETIME = Duration.ofSeconds(60);
 
-  /** How long one opening is used. */
+  /**
+   * Maximum lifetime of a session key.
+   */
   public static final Duration KEY_LIFE = Duration.ofHours(1);
 
-  /** How many messages one key seals at most. */
+  /**
+   * Maximum number of messages under one session key.
+   */
   public static final long KEY_MESSAGES = 1L << 20;
 
   private final String self;
@@ -53,26 +46,32 @@ public final class EnvelopeSealer implements AutoCloseable {
   private final Map<String, Line> lines = new HashMap<>();
   private boolean closed;
 
-  /** Signs octets with the party's identity key: 64 octets r || s. */
+  /**
+   * Signs with the party's identity key, returning 64 bytes, r || s.
+   */
   @FunctionalInterface
   public interface Signer {
     byte[] sign(byte[] octets);
   }
 
-  /** One opening and its key. */
+  /**
+   * An opening and its session key.
+   */
   private record Session(
       Octets opening, Octets signature, Octets salt, SessionKey key, long issued, long last) {}
 
-  /** What was sent to one recipient. */
+  /**
+   * The sequence number and current session for one recipient.
+   */
   private static final class Line {
     private long sequence;
     private @Nullable Session session;
   }
 
   /**
-   * @param ring the ring's record in force, which must list every recipient
-   * @param agreement the party's agreement key; stays its owner's
-   * @param random names this life's channel; no key comes from it
+   * @param ring the ring's current configuration, which must list every recipient
+   * @param agreement the party's agreement key; the caller keeps ownership
+   * @param random used only to name this incarnation's channel, never for keys
    */
   public EnvelopeSealer(
       String self,
@@ -114,8 +113,9 @@ public final class EnvelopeSealer implements AutoCloseable {
   }
 
   /**
-   * @throws IllegalArgumentException if the ring lists no such recipient
-   * @throws IllegalStateException if this sealer was closed
+   * Encrypts a message for one recipient.
+   * @throws IllegalArgumentException if the ring has no such recipient
+   * @throws IllegalStateException if this sealer is closed
    */
   public SealedEnvelope seal(String to, WireMessage message) {
     if (closed) {

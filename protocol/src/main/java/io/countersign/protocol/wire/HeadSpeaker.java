@@ -7,9 +7,7 @@ import io.countersign.protocol.log.NodeIdentity;
 import java.time.Duration;
 
 /**
- * States a node's own head, signed once per new head and at most once a second, however often it is
- * asked; in between the last statement is repeated. Thread: one. Secrets: none, the key stays
- * behind the signer.
+ * Signs checkpoints of a node's own log head. It signs each head once and at most once a second, and returns the last checkpoint in between. Not thread-safe; the key stays behind the signer.
  */
 public final class HeadSpeaker {
   private static final Duration LEAST = Duration.ofSeconds(1);
@@ -24,16 +22,17 @@ public final class HeadSpeaker {
     this.signer = signer;
   }
 
-  /** Of the node that has this key. */
+  /**
+   * Creates an instance for the node with this identity key.
+   */
   public static HeadSpeaker of(String node, IdentitySigner identity) {
     return new HeadSpeaker(new NodeIdentity(node, identity.publicKey().serial()), identity::sign);
   }
 
   /**
-   * What to say now.
-   *
+   * Returns the checkpoint to announce now.
    * @param head the last durable seal
-   * @param monotonic the reading of a clock that never jumps
+   * @param monotonic a monotonic clock reading
    */
   public HeadStatement state(LogHead head, Duration monotonic) {
     boolean fresh = last.formed() && monotonic.minus(signed).compareTo(LEAST) < 0;

@@ -10,20 +10,21 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * A node's signed word on where its log stands (I7). Coordinators carry it to other nodes, who
- * record it; so a coordinator can withhold a head, and repeat an old one, but invent none. It has
- * no time: whoever repeats an old one says nothing false.
- *
+ * A signed log checkpoint: a node's statement of its log head (I7). Coordinators relay it to other nodes, which record it. A coordinator can withhold or replay one but not forge it. It has no timestamp, because an old checkpoint remains true.
  * @param node name of the node
- * @param n number of the last seal of its log, from 1; 0 says nothing
- * @param hash SHA-256 of that seal's line, 32 octets
- * @param signature of the node's identity key over {@link #octets}: 64 octets r || s
+ * @param n entry number of the last seal, from 1; 0 means no checkpoint
+ * @param hash SHA-256 of that seal's line, 32 bytes
+ * @param signature by the node's identity key over {@link #octets}: 64 bytes, r || s
  */
 public record HeadStatement(String node, long n, Octets hash, Octets signature) {
-  /** Most statements in one message; more are left out. */
+  /**
+   * Maximum number of checkpoints in one message. Further ones are dropped.
+   */
   public static final int MOST = 64;
 
-  /** What a node without a log says. */
+  /**
+   * The placeholder for a node without a log.
+   */
   public static final HeadStatement NONE = new HeadStatement("", 0, Octets.EMPTY, Octets.EMPTY);
 
   private static final int NAME_CHARS = 32;
@@ -34,7 +35,9 @@ public record HeadStatement(String node, long n, Octets hash, Octets signature) 
     node = Refusal.shown(node, NAME_CHARS);
   }
 
-  /** A node's statement of its own head, which must be durable. */
+  /**
+   * Signs a node's own head, which must already be durable.
+   */
   public static HeadStatement sign(NodeIdentity identity, LogHead head, LogSigner signer) {
     Octets hash = Octets.ofHex(head.hash());
     Octets octets = octets(identity.serial(), head.n(), hash);
@@ -43,10 +46,8 @@ public record HeadStatement(String node, long n, Octets hash, Octets signature) 
   }
 
   /**
-   * What is signed: {@code Enc("countersign/log-head", serial, n, hash)}, serial 16 octets, n 8
-   * octets, hash 32 octets.
-   *
-   * @param serial of the node's identity key, 32 hexadecimal digits
+   * Returns the signed bytes, {@code Enc("countersign/log-head", serial, n, hash)}, with fields of 16, 8 and 32 bytes.
+   * @param serial of the node's identity key, 32 hex digits
    */
   public static Octets octets(String serial, long n, Octets hash) {
     return new Enc()
@@ -57,19 +58,25 @@ public record HeadStatement(String node, long n, Octets hash, Octets signature) 
         .toOctets();
   }
 
-  /** Whether all parts have their lengths. */
+  /**
+   * Returns true if n is positive and the hash and signature have the right lengths.
+   */
   public boolean formed() {
     return n > 0 && hash.length() == HASH_OCTETS && signature.length() == SIGNATURE_OCTETS;
   }
 
-  /** Whether this party said it. */
+  /**
+   * Returns true if this party signed the checkpoint.
+   */
   public boolean saidBy(Ring.Party party) {
     return formed()
         && node.equals(party.name())
         && party.verify(octets(party.serial(), n, hash).toByteArray(), signature.toByteArray());
   }
 
-  /** Whether both name the same head. */
+  /**
+   * Returns true if both checkpoints name the same head of the same node.
+   */
   public boolean sameHead(HeadStatement other) {
     return node.equals(other.node) && n == other.n && hash.equals(other.hash);
   }

@@ -17,37 +17,46 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node records of other nodes' heads, so that a log that was cut off, rolled back or forked
- * shows in the others' logs (I7). A pure function of what it recorded and what it is told:
+ * Records other nodes' log checkpoints, so that a truncated, rolled-back or forked log can be
+ * detected from the other logs (I7). It compares each checkpoint with the last one recorded:
  *
  * <pre>
- *   larger n, right signature       witness    at most one per node and period, and one per life
- *   same n, other hash, both right  fork-seen  proof: the node signed both
- *   smaller n, right signature      fork-seen  no proof: an old statement repeated looks the same
- *   same head, own head             nothing
- *   form or signature is wrong      nothing, told to the caller; what follows is not looked at
+ *   checkpoint                      entry      note
+ *   higher n, valid signature       witness    at most one per node and interval
+ *   same n, different hash, valid   fork-seen  proof: the node signed both
+ *   lower n, valid signature        fork-seen  no proof: a replayed checkpoint looks the same
+ *   same head, or this node's own   none
+ *   malformed or forged             none       reported to the caller; the rest are skipped
  * </pre>
  *
- * <p>Of each node at most one {@code fork-seen} with proof and one without are written in a period;
- * the first of a life at once. A {@code witness} record makes a new head of its own log, which
- * others record in turn; the period bounds that, so that it is no more than one small record per
- * pair of nodes and period. A signature is verified only where a record depends on it.
+ * <p>Per node and interval it logs at most one {@code fork-seen} with proof and one without. After
+ * a restart the first entry of each kind is logged at once. Each {@code witness} entry moves this
+ * node's own head, which others record in turn; the interval limits that to one small entry per
+ * pair of nodes. A signature is verified only if an entry depends on it.
  *
- * <p>Immutable; holds one statement per node. No secrets.
+ * <p>Immutable; holds one checkpoint per node and no secrets.
  */
 public final class HeadWitness {
-  /** Kind of record: another node's head. */
+  /**
+   * Log entry kind: another node's head.
+   */
   public static final String WITNESS = "witness";
 
-  /** Kind of record: another node's statements do not fit one log. */
+  /**
+   * Log entry kind: another node's checkpoints contradict each other.
+   */
   public static final String FORK_SEEN = "fork-seen";
 
-  /** Knows of nobody's head. */
+  /**
+   * The initial state, with no known heads.
+   */
   public static final HeadWitness NONE = new HeadWitness(Map.of());
 
   private final Map<String, Known> nodes;
 
-  /** The last statement that was recorded of a node, and when what was recorded in this life. */
+  /**
+   * A node's last recorded checkpoint, and when each kind of entry was last logged in this process.
+   */
   private record Known(
       HeadStatement last,
       @Nullable Instant witnessed,
@@ -55,18 +64,15 @@ public final class HeadWitness {
       @Nullable Instant suspected) {}
 
   /**
-   * Something to record.
-   *
-   * @param alarm whether it needs attention: {@code fork-seen}
-   * @param text one sentence
+   * An entry to write to the log.
+   * @param alarm true for {@code fork-seen}, which needs an operator's attention
+   * @param text a one-sentence description
    */
   public record Finding(LogEntry entry, boolean alarm, String text) {}
 
   /**
-   * What came of statements.
-   *
-   * @param wrong one sentence about the first statement that was wrong, for nobody could have meant
-   *     it; empty if none was
+   * The result of processing checkpoints.
+   * @param wrong describes the first malformed or forged checkpoint; empty if there was none
    */
   public record Taken(HeadWitness witness, List<Finding> findings, Optional<String> wrong) {
     public Taken {
@@ -79,7 +85,7 @@ public final class HeadWitness {
   }
 
   /**
-   * With a record of the node's own log, as it is replayed; those of other kinds change nothing.
+   * Returns the state after replaying an entry of this node's log. Only {@link #WITNESS} entries count.
    */
   public HeadWitness replayed(LogRecord record) {
     if (!record.kind().equals(WITNESS)) {
@@ -90,8 +96,7 @@ public final class HeadWitness {
   }
 
   /**
-   * The statements that a record of kind {@link #WITNESS} or {@link #FORK_SEEN} holds, of which no
-   * signature was verified; none for other kinds and for what cannot be read.
+   * Returns the unverified checkpoints in a {@link #WITNESS} or {@link #FORK_SEEN} entry, and none for other kinds or malformed entries.
    */
   public static List<HeadStatement> statements(LogRecord record) {
     try {
@@ -110,21 +115,18 @@ public final class HeadWitness {
   }
 
   /**
-   * Takes what a coordinator passed on, up to the first statement that is wrong: an honest one
-   * passes none on, so what follows is not worth a verification.
-   *
-   * @param self name of this node, whose own head is nothing
-   * @param every the period: a positive time
+   * Processes checkpoints relayed by a coordinator. Stops at the first invalid one, since an honest coordinator relays none.
+   * @param self name of this node, whose own checkpoint is ignored
+   * @param every minimum interval between entries of one kind about one node; positive
    */
   public Taken take(List<HeadStatement> told, Ring ring, String self, Instant now, Duration every) {
     return take(told, ring, self, now, every, every);
   }
 
   /**
-   * As {@link #take(List, Ring, String, Instant, Duration)}, with a period for each kind of entry.
-   *
-   * @param every the period of {@link #WITNESS} entries
-   * @param forkEvery the period of {@link #FORK_SEEN} entries
+   * Like {@link #take(List, Ring, String, Instant, Duration)}, with an interval for each kind of entry.
+   * @param every the interval for {@link #WITNESS} entries
+   * @param forkEvery the interval for {@link #FORK_SEEN} entries
    */
   public Taken take(
       List<HeadStatement> told,
@@ -140,7 +142,7 @@ public final class HeadWitness {
       if (!node.equals(self)) {
         Optional<Ring.Party> party = ring.party(node).filter(HeadWitness::keepsALog);
         if (party.isEmpty() || !statement.formed()) {
-          String wrong = "a head of '" + Name.printable(node) + "' that is none";
+          String wrong = "a malformed log head, or one of an unknown node: '" + Name.printable(node) + "'";
           return new Taken(witness, findings, Optional.of(wrong));
         }
         if (witness.isNews(statement, now, every, forkEvery)) {
@@ -155,7 +157,9 @@ public final class HeadWitness {
     return new Taken(witness, findings, Optional.empty());
   }
 
-  /** The greatest head of each node that was taken. */
+  /**
+   * Returns the highest recorded checkpoint of each node.
+   */
   public Collection<HeadStatement> latest() {
     return nodes.values().stream().map(known -> known.last).toList();
   }
@@ -168,7 +172,9 @@ public final class HeadWitness {
     return nodes.getOrDefault(node, new Known(HeadStatement.NONE, null, null, null));
   }
 
-  /** Whether it would be recorded. */
+  /**
+   * Returns true if the checkpoint would be logged now.
+   */
   private boolean isNews(HeadStatement told, Instant now, Duration every, Duration forkEvery) {
     Known known = known(told.node());
     long last = known.last.n();
@@ -177,7 +183,9 @@ public final class HeadWitness {
     return !told.sameHead(known.last) && isDue(before, now, told.n() > last ? every : forkEvery);
   }
 
-  /** With news that the node signed. */
+  /**
+   * Returns the state after a new, verified checkpoint, and adds its finding.
+   */
   private HeadWitness with(HeadStatement told, Instant now, List<Finding> findings) {
     Known known = known(told.node());
     HeadStatement last = known.last;
@@ -200,7 +208,9 @@ public final class HeadWitness {
     return new HeadWitness(more);
   }
 
-  /** A clock that went back makes it due, too. */
+  /**
+   * Returns true if the interval has passed or the clock has moved backwards.
+   */
   private static boolean isDue(@Nullable Instant before, Instant now, Duration every) {
     return before == null || now.isBefore(before) || !now.isBefore(before.plus(every));
   }

@@ -3,13 +3,14 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.log.LogRecord;
 import java.util.Optional;
 
-/** Records that every kind of node has, of which only the latest has to be known later. */
+/**
+ * Snapshot topics for the log entries that all node roles share. Only the latest entry of each topic is needed after a restart.
+ */
 public final class NodeNotices {
   private NodeNotices() {}
 
   /**
-   * What a record is the latest word on: the ring's record in force, or where another node's log
-   * stands.
+   * Returns an entry's topic, if it has one: the current configuration record, or one node's log head.
    */
   public static Optional<String> topic(LogRecord record) {
     return switch (record.kind()) {

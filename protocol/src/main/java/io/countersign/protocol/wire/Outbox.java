@@ -1,9 +1,7 @@
 package io.countersign.protocol.wire;
 
 /**
- * Where sealed messages leave a party. It never blocks and never fails: a message to a party that
- * is not there is lost, and the sender's deadline notices. Thread: safe for concurrent use;
- * messages of one thread to one party keep their order.
+ * The transport for a party's outgoing envelopes. It never blocks or fails: a message to an unreachable party is lost, and the sender times out. Thread-safe; messages from one thread to one party keep their order.
  */
 @FunctionalInterface
 public interface Outbox {
@@ -13,9 +11,8 @@ public interface Outbox {
   void send(String to, SealedEnvelope message);
 
   /**
-   * The same, telling who carries the message what it is about, which he cannot see.
-   *
-   * @param about for the log of a message server (M8)
+   * Sends an envelope and tells the transport which request it concerns, which encryption hides.
+   * @param about for a message server's log
    */
   default void send(String to, SealedEnvelope message, Subject about) {
     send(to, message);

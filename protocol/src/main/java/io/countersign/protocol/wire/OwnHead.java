@@ -50,13 +50,10 @@ public final class OwnHead {
   }
 
   /**
-   * Checks the last seal only, and records nothing. Nodes use {@link #require(String, List,
-   * Ring.Party, NodeLog)}, which also finds a fork that has outgrown the lost head.
-   *
-   * @param told what was passed on, of all nodes; of this one an honest coordinator passes on one,
-   *     so no more than one signature is verified
-   * @param own where the log stands, no earlier than what was said of it
-   * @throws RolledBack if this node signed a later head, or another one of that number
+   * Checks only the last seal, and logs nothing. Nodes use {@link #require(String, List, Ring.Party, NodeLog)}, which also detects a fork that has grown past the lost head.
+   * @param told relayed heads of all nodes; only the first of this node is checked, so at most one signature is verified
+   * @param own the log's head, read after {@code told} was received
+   * @throws RolledBack if this node signed a later head, or a different one with the same number
    */
   public static void require(List<HeadStatement> told, Ring.Party self, LogHead own) {
     Optional<HeadStatement> mine =
@@ -74,7 +71,9 @@ public final class OwnHead {
     }
   }
 
-  /** This node forgot what it did: it must not act, and no restart helps. */
+  /**
+   * Thrown if the node's log has lost entries. The node must not act, and a restart does not help.
+   */
   public static final class RolledBack extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

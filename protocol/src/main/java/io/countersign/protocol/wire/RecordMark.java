@@ -12,10 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The latest of the ring's records that a node's log says it took: a node whose records were rolled
- * back or replaced, and who would believe a revoked party again, does not start (I3). Nor does one
- * that is shown another ring than at its first start: who can write its node.conf can pin a record
- * of his own there, and cannot write its log. Thread: one.
+ * Rollback protection for the ring's configuration (I3): tracks the latest configuration record that the node's log says it applied.
+ * <p>A node whose record files were rolled back or replaced, and which would trust a revoked party again, does not start. Nor does one whose {@code node.conf} pins a different ring than at its first start: an attacker who can edit that file still cannot forge the log. Not thread-safe.
  */
 public final class RecordMark implements Consumer<LogRecord> {
   private static final long NONE = -1;
@@ -32,12 +30,9 @@ public final class RecordMark implements Consumer<LogRecord> {
   }
 
   /**
-   * Holds the log against the node's records. Those in force that it does not tell of, because they
-   * came as files or the node died between keeping and recording them, are recorded.
-   *
-   * @throws IllegalArgumentException if the log tells of a later record than the node has, or of
-   *     another one of that number
-   * @throws LogUnwritable if they cannot be recorded
+   * Checks the node's configuration records against its log. Logs those that the log lacks, because they were copied in as files or the node crashed between storing and logging them.
+   * @throws IllegalArgumentException if the log names a later record than the node has, or a different one with the same number
+   * @throws LogUnwritable if the missing ones cannot be logged
    */
   public void agree(Ring ring, NodeLog log) throws LogUnwritable {
     if (sequence > ring.sequence()) {

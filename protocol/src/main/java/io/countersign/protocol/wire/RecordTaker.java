@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node takes the ring's next record (I3): read and checked, kept on disk, recorded in the
- * node's log (I7), and then in force. One record at a time; whoever tells it believes nothing but
- * the swa key's signature. Thread: one, but for what the executor runs.
+ * Applies the ring's next configuration record at a node (I3), one at a time and in this order: verify, store on disk, log (I7), make current. It trusts only the admin key's signature, not the sender. Not thread-safe; only the disk write runs on the executor.
  */
 public final class RecordTaker {
-  /** Kind of log record: a record of the ring comes into force at this node. */
+  /**
+   * Log entry kind: this node applied a configuration record.
+   */
   public static final String KIND = "node-record-taken";
 
   private static final Logger LOG = LoggerFactory.getLogger(RecordTaker.class);
@@ -31,19 +31,19 @@ public final class RecordTaker {
   private final Executor disk;
   private boolean busy;
 
-  /** Where a node keeps the records after number 0. */
+  /**
+   * A node's storage for the configuration records after record 0.
+   */
   @FunctionalInterface
   public interface Keeper {
     /**
-     * Keeps a record, synced.
-     *
+     * Stores and syncs a record.
      * @throws IOException naming the file
      */
     void keep(Ring.Next next) throws IOException;
 
     /**
-     * A record that was kept, or number 0, where its file is known.
-     *
+     * Returns a stored record, or record 0 if its file is known.
      * @param sequence from 0
      * @throws IOException naming the file
      */
@@ -53,7 +53,7 @@ public final class RecordTaker {
   }
 
   /**
-   * @param disk runs what waits for the disk
+   * @param disk runs the blocking disk write
    */
   public RecordTaker(Ring ring, Keeper keeper, Executor disk) {
     this.ring = ring;
@@ -62,11 +62,9 @@ public final class RecordTaker {
   }
 
   /**
-   * Begins with a record that came. When the stage is complete the caller asks {@link #kept}, logs
-   * {@link #entry} and calls {@link #obey}, or {@link #giveUp} if it cannot.
-   *
-   * @return empty if another is in work, or the ring obeys this one or a later one
-   * @throws EvidenceException as {@link Ring#next}, but for a record whose turn it is not
+   * Verifies a received record and starts storing it. When the stage completes, the caller calls {@link #kept}, logs {@link #entry} and calls {@link #obey}, or {@link #giveUp} on failure.
+   * @return empty if another record is in progress, or this one is not next in sequence
+   * @throws EvidenceException as {@link Ring#next}, except for a record out of sequence
    */
   public Optional<CompletionStage<Ring.Next>> begin(String text) {
     if (busy) {
@@ -77,7 +75,7 @@ public final class RecordTaker {
       next = ring.next(text);
     } catch (EvidenceException e) {
       if (e.check().equals("ring-record:sequence")) {
-        return Optional.empty(); // It was told twice, or one before it was not heard yet.
+        return Optional.empty(); // A duplicate, or an earlier record has not arrived yet.
       }
       throw e;
     }
@@ -85,19 +83,20 @@ public final class RecordTaker {
   }
 
   /**
-   * As {@link #begin(String)} with a record that was read.
-   *
-   * @throws IllegalStateException if another is in work
+   * Like {@link #begin(String)}, for a record that is already verified.
+   * @throws IllegalStateException if another record is in progress
    */
   public CompletionStage<Ring.Next> begin(Ring.Next next) {
     if (busy) {
-      throw new IllegalStateException("another record is in work");
+      throw new IllegalStateException("another configuration record is being applied");
     }
     busy = true;
     return CompletableFuture.supplyAsync(() -> kept(next), disk);
   }
 
-  /** Whether a record is in work. */
+  /**
+   * Returns true if a record is in progress.
+   */
   public boolean isBusy() {
     return busy;
   }
@@ -107,36 +106,41 @@ public final class RecordTaker {
       keeper.keep(next);
       return next;
     } catch (IOException e) {
-      throw new UncheckedIOException("the ring's record cannot be kept: " + e.getMessage(), e);
+      throw new UncheckedIOException("the ring's configuration record cannot be stored: " + e.getMessage(), e);
     }
   }
 
   /**
-   * What came of keeping it, in the caller's own thread.
-   *
-   * @return the record, or empty if it could not be kept: then another may begin
+   * Handles the result of storing a record, on the caller's thread.
+   * @return the record, or empty if storing failed, in which case another may begin
    */
   public Optional<Ring.Next> kept(Ring.@Nullable Next next, @Nullable Throwable failure) {
     if (next == null) {
-      LOG.error("a record of the ring was not taken", failure);
+      LOG.error("a configuration record could not be stored and was not applied", failure);
       giveUp();
     }
     return Optional.ofNullable(next);
   }
 
-  /** It is in the node's log, and in force from here on. */
+  /**
+   * Makes the record current. Call it only after its entry is in the node's log.
+   */
   public void obey(Ring.Next next) {
     busy = false;
     ring.take(next);
     LOG.info("record {} of the ring is in force", next.sequence());
   }
 
-  /** It cannot be taken, and is waited for again. */
+  /**
+   * Abandons the record in progress, so that it can be received again.
+   */
   public void giveUp() {
     busy = false;
   }
 
-  /** What the log says of it. */
+  /**
+   * Returns the log entry for applying a record.
+   */
   public static LogEntry entry(long sequence, Octets hash) {
     return LogEntry.of(KIND, Map.of("sequence", sequence, "hash", hash.hex()));
   }

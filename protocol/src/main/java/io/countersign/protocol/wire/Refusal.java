@@ -3,34 +3,41 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.evidence.Name;
 
 /**
- * Why something was not done, by what its receiver can do about it. Its texts are short and hold
- * nothing that could forge a line or a terminal's state, whoever wrote them: they are shown to
- * people, logged and stored.
- *
- * @param code what kind
+ * The reason for refusing a message, classified by what the receiver can do about it. Its strings are shown, logged and stored, so they are truncated and cleared of control characters.
+ * @param code the category
  * @param check the failed check, such as {@code approval:signature} or {@code hop:release}
- * @param detail one sentence: what was seen, what was wanted, what is missing by name
- * @param have for {@code NOT_AUTHORIZED}: approvals that counted; else 0
- * @param need for {@code NOT_AUTHORIZED}: approvals needed; else 0
- * @param retryAfterMillis for {@code BUSY}: when to try again; else 0
+ * @param detail one sentence that says what was found, expected or missing
+ * @param have for {@code NOT_AUTHORIZED}, the number of valid approvals; otherwise 0
+ * @param need for {@code NOT_AUTHORIZED}, the number of required approvals; otherwise 0
+ * @param retryAfterMillis for {@code BUSY}, the delay before a retry; otherwise 0
  */
 public record Refusal(
     Code code, String check, String detail, int have, int need, long retryAfterMillis) {
-  /** Longest name of a check, in characters. */
+  /**
+   * Maximum length of a check name, in characters.
+   */
   public static final int MAX_CHECK = 64;
 
-  /** Longest detail, in characters. */
+  /**
+   * Maximum length of the detail, in characters.
+   */
   public static final int MAX_DETAIL = 512;
 
-  /** Cuts both texts and replaces what must not be shown. */
+  /**
+   * Truncates and sanitizes both strings.
+   */
   public Refusal {
     check = shown(check, MAX_CHECK);
     detail = shown(detail, MAX_DETAIL);
   }
 
-  /** Kinds of refusal. */
+  /**
+   * Categories of refusal.
+   */
   public enum Code {
-    /** The sender's mistake; the same message will never do. */
+    /**
+     * The message is invalid; resending it cannot succeed.
+     */
     BAD_REQUEST,
     /** Too few valid approvals, or the key's policy forbids it. */
     NOT_AUTHORIZED,
@@ -40,9 +47,13 @@ public record Refusal(
     ATTEMPT_USED,
     /** The request is outside its validity. */
     EXPIRED,
-    /** Another party's contribution does not verify; named in detail. */
+    /**
+     * Another party's contribution does not verify. The detail names the party.
+     */
     BAD_CONTRIBUTION,
-    /** The device cannot act now: no share, no log, disarmed. */
+    /**
+     * The device cannot act now: it has no share, cannot write its log, or is disarmed.
+     */
     NOT_READY
   }
 
@@ -59,10 +70,8 @@ public record Refusal(
   }
 
   /**
-   * A text from outside as it may be stored and shown: cut, and with a question mark for every
-   * control, line separator, mark of direction and lone surrogate.
-   *
-   * @param most longest, in characters
+   * Sanitizes untrusted text for storage and display: truncates it, and replaces control characters, line separators, direction marks and lone surrogates with '?'.
+   * @param most maximum length, in characters
    */
   public static String shown(String text, int most) {
     String cut = text.length() > most ? text.substring(0, most) : text;

@@ -3,29 +3,29 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * One message, encrypted to its recipient: all that a party hears of another. Its last part holds
- * type and payload; the tag in it covers all the others.
- *
- * @param opening CBOR of an {@link Opening}, kept as signed
- * @param signature 64 octets r || s of the sender's identity key over {@code
- *     Enc("countersign/session-open", opening)}
- * @param sequence counts from 1 in its channel, and on when the key is changed; the nonce
- * @param issued milliseconds since 1970
- * @param expires milliseconds since 1970; refused later
+ * An encrypted, authenticated message: the only type that parties send each other. The ciphertext holds the type and payload, and its tag also covers all other fields.
+ * @param opening CBOR of an {@link Opening}, exactly as signed
+ * @param signature by the sender's identity key over {@code Enc("countersign/session-open", opening)}: 64 bytes, r || s
+ * @param sequence counts from 1 per channel and continues across rekeying; also the nonce
+ * @param issued epoch milliseconds
+ * @param expires epoch milliseconds; the envelope is rejected afterwards
  * @param sealed AES-256-GCM ciphertext and tag
  */
 public record SealedEnvelope(
     Octets opening, Octets signature, long sequence, long issued, long expires, Octets sealed) {
   /**
-   * Upper bound of {@code sealed}: a document of at most {@link Wire#MAX_CONTENT} octets and its
-   * evidence.
+   * Maximum size of {@code sealed}: a document of {@link Wire#MAX_CONTENT} bytes and its evidence.
    */
   public static final int MAX_OCTETS = Wire.MAX_CONTENT + 256 * 1024;
 
-  /** What sequence, issued and expires take. */
+  /**
+   * Combined size of sequence, issued and expires, in bytes.
+   */
   static final int NUMBERS_OCTETS = 3 * Long.BYTES;
 
-  /** How many octets all parts have together. */
+  /**
+   * Returns the total size of all fields, in bytes.
+   */
   public int length() {
     return opening.length() + signature.length() + NUMBERS_OCTETS + sealed.length();
   }

@@ -6,15 +6,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Akka's serializer of {@link SealedEnvelope}: octet 2 (version); length of the opening in two
- * octets, big-endian, and the opening; length of the signature in one octet, and the signature;
- * sequence, issued and expires in eight octets each; the sealed message to the end. It compresses
- * nothing and inflates nothing; anything else is refused.
+ * The Akka serializer for {@link SealedEnvelope}. The layout, big-endian, is: version 2 (1 byte); opening length (2) and opening; signature length (1) and signature; sequence, issued and expires (8 each); then the ciphertext. It uses no compression and rejects any other input.
  */
 public final class SealedEnvelopeSerializer extends JSerializer {
   private static final byte VERSION = 2;
 
-  /** All but opening, signature and message. */
+  /**
+   * Size of the fixed-length fields, in bytes.
+   */
   private static final int FRAME_OCTETS = 1 + 2 + 1 + SealedEnvelope.NUMBERS_OCTETS;
 
   private static final int SIGNATURE_MAX = 127;
@@ -51,6 +50,7 @@ public final class SealedEnvelopeSerializer extends JSerializer {
   }
 
   /**
+   * Parses a serialized envelope.
    * @throws WireException {@code envelope:form} or {@code envelope:size}
    */
   public static SealedEnvelope read(byte[] bytes) {
@@ -58,17 +58,17 @@ public final class SealedEnvelopeSerializer extends JSerializer {
       throw new WireException(
           "envelope:form",
           bytes.length < FRAME_OCTETS
-              ? bytes.length + " octets"
-              : "version octet " + (bytes[0] & 0xff) + ", want " + VERSION);
+              ? bytes.length + " bytes"
+              : "version byte " + (bytes[0] & 0xff) + ", want " + VERSION);
     }
     ByteBuffer in = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
     Octets opening = octets(in, in.getShort() & 0xffff, Opening.MAX_OCTETS, "opening");
     if (in.remaining() < 1 + SealedEnvelope.NUMBERS_OCTETS) {
-      throw new WireException("envelope:form", "cut short in " + bytes.length + " octets");
+      throw new WireException("envelope:form", "truncated after " + bytes.length + " bytes");
     }
     Octets signature = octets(in, in.get() & 0xff, SIGNATURE_MAX, "signature");
     if (in.remaining() <= SealedEnvelope.NUMBERS_OCTETS) {
-      throw new WireException("envelope:form", "no message in " + bytes.length + " octets");
+      throw new WireException("envelope:form", "no message in " + bytes.length + " bytes");
     }
     long sequence = in.getLong();
     long issued = in.getLong();
@@ -76,7 +76,7 @@ public final class SealedEnvelopeSerializer extends JSerializer {
     int sealedLength = in.remaining();
     if (sealedLength > SealedEnvelope.MAX_OCTETS) {
       throw new WireException(
-          "envelope:size", sealedLength + " octets, at most " + SealedEnvelope.MAX_OCTETS);
+          "envelope:size", sealedLength + " bytes, at most " + SealedEnvelope.MAX_OCTETS);
     }
     Octets sealed = octets(in, sealedLength, SealedEnvelope.MAX_OCTETS, "message");
     return new SealedEnvelope(opening, signature, sequence, issued, expires, sealed);
@@ -86,7 +86,7 @@ public final class SealedEnvelopeSerializer extends JSerializer {
     if (length > most || length > in.remaining()) {
       throw new WireException(
           "envelope:form",
-          what + " of " + length + " octets, " + in.remaining() + " are left, at most " + most);
+          what + " of " + length + " bytes, " + in.remaining() + " are left, at most " + most);
     }
     byte[] octets = new byte[length];
     in.get(octets);

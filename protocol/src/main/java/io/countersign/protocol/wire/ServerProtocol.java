@@ -5,22 +5,25 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Between a coordinator and the message server of a device, where that is a node of its own (M8).
- * The envelope in a {@link Pass} is sealed for the device: its message server reads who sent it and
- * for whom, and nothing of what is in it.
+ * Messages between a coordinator and a device's message server, when that runs as a separate node. The envelope in a {@link Pass} is encrypted for the device, so the server sees only its sender and recipient.
  */
 public sealed interface ServerProtocol extends WireMessage {
 
-  /** In which order what waits goes on; the first is the most urgent. */
+  /**
+   * Forwarding priority, highest first.
+   */
   enum Urgency {
     /**
-     * How the device is, where logs stand and which record is in force: small or rare, and silence
-     * looks like death.
+     * Status probes, log heads and configuration records. They are small or rare, and an unanswered probe looks like a dead device.
      */
     PROBE,
-    /** What belongs to an attempt that others have voted for. */
+    /**
+     * Messages of an attempt that devices have already voted for.
+     */
     ATTEMPT,
-    /** What begins an attempt. */
+    /**
+     * Messages that start an attempt.
+     */
     NEW;
 
     private static boolean isSmall(DeviceProtocol message) {
@@ -29,7 +32,9 @@ public sealed interface ServerProtocol extends WireMessage {
           || message instanceof DeviceProtocol.NextRecord;
     }
 
-    /** That of a message to a device. */
+    /**
+     * Returns the priority of a message to a device.
+     */
     public static Urgency of(DeviceProtocol message) {
       if (isSmall(message)) {
         return PROBE;
@@ -39,16 +44,16 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
-   * Asks to hand an envelope to the device.
-   *
-   * @param request the 32-octet request id, empty where it is about none; for the message server's
-   *     log and for its answer, the device does not see it
-   * @param attempt counts from 1 per request, 0 where it is about none
-   * @param envelope as {@link SealedEnvelopeSerializer} writes it, sealed for the device
+   * Asks the message server to forward an envelope to its device.
+   * @param request the 32-byte request id, or empty; used for the server's log and reply, and not forwarded
+   * @param attempt counts from 1 per request; 0 if there is none
+   * @param envelope encrypted for the device, as {@link SealedEnvelopeSerializer} writes it
    */
   record Pass(Octets request, int attempt, Urgency urgency, Octets envelope)
       implements ServerProtocol {
-    /** Length of a request id. */
+    /**
+     * Length of a request id, in bytes.
+     */
     public static final int REQUEST_OCTETS = 32;
 
     /**
@@ -58,11 +63,13 @@ public sealed interface ServerProtocol extends WireMessage {
       Objects.requireNonNull(urgency, "urgency");
       Objects.requireNonNull(envelope, "envelope");
       if (request.length() != 0 && request.length() != REQUEST_OCTETS) {
-        throw new IllegalArgumentException("request of " + request.length() + " octets");
+        throw new IllegalArgumentException("request of " + request.length() + " bytes");
       }
     }
 
-    /** Of a message and what was sealed of it for its device. */
+    /**
+     * Wraps an envelope, taking request, attempt and priority from its plaintext message.
+     */
     public static Pass of(DeviceProtocol message, SealedEnvelope sealed) {
       Subject subject = Subject.of(message);
       return new Pass(
@@ -74,8 +81,7 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
-   * The message was not handed on: too much waits, or its sender is locked out. Only {@link
-   * Refusal.Code#BUSY}; it says nothing for the device.
+   * Reports that a message was not forwarded, because the queue is full or the sender is locked out. The code is always {@link Refusal.Code#BUSY}, and it is not an answer from the device.
    */
   record TurnedAway(Octets request, int attempt, Refusal refusal) implements ServerProtocol {
     public TurnedAway {
@@ -85,16 +91,13 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
-   * Tells the message server the ring's next record; it believes the swa key's signature and not
-   * who says it.
-   *
+   * Delivers the next configuration record. The server trusts the admin key's signature, not the sender.
    * @param record compact JWS
    */
   record ServerNextRecord(String record) implements ServerProtocol {}
 
   /**
-   * Sent for each probe in the place of {@link ServerState}: the message server hands nothing on,
-   * for its log cannot be written (I7), and goes on by itself.
+   * The reply to a probe, instead of {@link ServerState}, while the message server forwards nothing because it cannot write its log (I7). It resumes automatically.
    */
   record ServerHalted(String reason) implements ServerProtocol {
     public ServerHalted {
@@ -103,13 +106,12 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
-   * How the message server is; sent after each probe that it handed on.
-   *
-   * @param head a recent head of its own log, for others to record (I7)
-   * @param waiting messages that wait for the device
-   * @param linked whether it has a connection with its device
-   * @param ring sequence of the ring's record it obeys
-   * @param lockedOut whom it has locked out
+   * The status of a message server, sent after each probe that it forwards.
+   * @param head a recent head of its own log, for other nodes to record
+   * @param waiting number of messages queued for the device
+   * @param linked true if it is connected to its device
+   * @param ring sequence number of its current configuration record
+   * @param lockedOut the senders it has locked out
    */
   record ServerState(
       HeadStatement head,

@@ -4,16 +4,22 @@ import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.ByteBuffer;
 
-/** The octets that bind session keys and messages to what they are for (M7). Public values. */
+/**
+ * Domain-separated inputs for a session's signature, key derivation and associated data. All are public.
+ */
 final class SessionBinding {
   private SessionBinding() {}
 
-  /** What the sender's identity key signs. */
+  /**
+   * Returns the bytes that the sender's identity key signs.
+   */
   static byte[] signed(Octets opening) {
     return open(opening).toOctets().toByteArray();
   }
 
-  /** The salt of the key derivation: SHA-256 of what was signed. */
+  /**
+   * Returns the salt for key derivation: the SHA-256 of the signed bytes.
+   */
   static Octets salt(Octets opening) {
     return open(opening).sha256();
   }
@@ -22,7 +28,9 @@ final class SessionBinding {
     return new Enc().text("countersign/session-open").octets(opening);
   }
 
-  /** The info of the key derivation. */
+  /**
+   * Returns the info parameter for key derivation.
+   */
   static byte[] info(Opening opening) {
     return new Enc()
         .text("countersign/session")
@@ -35,10 +43,8 @@ final class SessionBinding {
   }
 
   /**
-   * What a message's tag covers besides its ciphertext. The signature is in it, so that no other
-   * signature under the same opening, such as (r, q - s), ever passes.
-   *
-   * @param salt of the opening
+   * Returns a message's AES-GCM associated data. It includes the signature, so that another valid signature of the same opening, such as (r, q - s), is rejected.
+   * @param salt the opening's {@link #salt}
    */
   static byte[] associatedData(
       Octets salt, Octets signature, long sequence, long issued, long expires) {

@@ -4,16 +4,19 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message to or from a device is about, as far as it says so.
- *
- * @param request the request's id; empty where it is about none
- * @param attempt 0 where it is about none
+ * The request and attempt that a device message claims to concern.
+ * @param request the request id; empty if there is none
+ * @param attempt 0 if there is none
  */
 public record Subject(Octets request, int attempt) {
-  /** About no request. */
+  /**
+   * The subject of a message that concerns no request.
+   */
   public static final Subject NONE = new Subject(Octets.EMPTY, 0);
 
-  /** That of a message of which nothing was checked yet. */
+  /**
+   * Extracts the subject of a message, which need not be validated.
+   */
   public static Subject of(DeviceProtocol message) {
     if (message instanceof DeviceProtocol.Prepare m) {
       return new Subject(orEmpty(m.request()), m.plan() == null ? 0 : m.plan().attempt());

@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The payloads' code: CBOR, with the allow-list of types. */
+/**
+ * The CBOR codec for message payloads, with an allow-list of types.
+ */
 public final class Wire {
   /**
-   * Longest document that travels with its request, in octets; longer ones are signed by digest.
+   * Maximum size of a document enclosed in its request, in bytes. Larger ones are signed by digest.
    */
   public static final int MAX_CONTENT = 1024 * 1024;
 
@@ -51,7 +53,9 @@ public final class Wire {
           .addModule(new OctetsModule())
           .build();
 
-  /** Status reports, to which a later build may add fields. Nothing is signed on their word. */
+  /**
+   * Status reports, to which a later build may add fields. No signing decision depends on them.
+   */
   private static final Set<Class<?>> REPORTS =
       Set.of(
           DeviceProtocol.DeviceState.class,
@@ -74,8 +78,7 @@ public final class Wire {
   private Wire() {}
 
   /**
-   * Every nested message of a conversation, by its simple name in kebab case: {@code
-   * sign-partially}.
+   * Registers each message of a protocol under its simple name in kebab case, such as {@code sign-partially}.
    */
   private static void register(Class<? extends WireMessage> conversation) {
     for (Class<?> type : conversation.getPermittedSubclasses()) {
@@ -87,7 +90,9 @@ public final class Wire {
     return type.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
   }
 
-  /** The registered words and their types, for tests that walk them all. */
+  /**
+   * Returns the registered type names and their classes, for exhaustive tests.
+   */
   public static Map<String, Class<? extends WireMessage>> types() {
     return Map.copyOf(TYPES);
   }
@@ -105,8 +110,8 @@ public final class Wire {
   }
 
   /**
-   * @throws WireException {@code wire:type} for an unknown word, {@code wire:payload} if the octets
-   *     are not exactly one value of it
+   * Decodes a payload.
+   * @throws WireException {@code wire:type} for an unknown type name, {@code wire:payload} if the bytes are not exactly one value of that type
    */
   public static WireMessage decode(String type, byte[] payload) {
     Class<? extends WireMessage> wanted = TYPES.get(type);

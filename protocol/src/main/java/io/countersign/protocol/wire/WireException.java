@@ -3,8 +3,7 @@ package io.countersign.protocol.wire;
 import java.util.Optional;
 
 /**
- * A message that is refused before it reaches anyone: malformed, unauthentic, stale, repeated or
- * not for us.
+ * Thrown if a message is rejected before delivery: it is malformed, forged, expired, replayed or misaddressed.
  */
 public final class WireException extends RuntimeException {
   private final String check;
@@ -20,17 +19,23 @@ public final class WireException extends RuntimeException {
     this.sender = sender;
   }
 
-  /** The same of a message that this sender, and nobody else, sealed. */
+  /**
+   * Returns a copy that names the message's authenticated sender.
+   */
   public WireException sentBy(String name) {
     return new WireException(check, String.valueOf(getMessage()), name);
   }
 
-  /** Who sealed the message, if that was found out before it was refused. */
+  /**
+   * Returns the sender, if it was authenticated before the message was rejected.
+   */
   public Optional<String> sender() {
     return sender.isEmpty() ? Optional.empty() : Optional.of(sender);
   }
 
-  /** The check that failed, such as {@code envelope:signature}. */
+  /**
+   * Returns the failed check, such as {@code envelope:signature}.
+   */
   public String check() {
     return check;
   }

@@ -1,4 +1,6 @@
 package io.countersign.protocol.wire;
 
-/** A payload of an {@link Envelope}: one of the three conversations. */
+/**
+ * The payload of a {@link SealedEnvelope}: a message of one of the three protocols.
+ */
 public sealed interface WireMessage permits DeviceProtocol, AgentProtocol, ServerProtocol {}

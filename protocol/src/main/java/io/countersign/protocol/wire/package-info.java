@@ -1,16 +1,12 @@
 /**
- * What parties say to each other: one envelope from the first day, and the messages it carries.
- * Parties are addressed by name; no {@code ActorRef} is in a message (DESIGN.md "Decided now" 2).
- *
- * <p>A {@link io.countersign.protocol.wire.SealedEnvelope} is the only thing of ours that crosses a
- * process boundary. Its shape: from, to, epoch and channel in an {@link
- * io.countersign.protocol.wire.Opening} that the sender signs once; sequence, issued and expires;
- * and, encrypted to the recipient under the channel's session key, type and payload (M7). Votes,
- * partial signatures, approvals and requests are signed on their own besides, being evidence.
- *
- * <p>The payload is Jackson CBOR of the types listed in {@link
- * io.countersign.protocol.wire.WireMessage}, chosen by a registered word, never by a class name;
- * sizes are bounded before anything is parsed and nothing is ever decompressed.
+ * Messages between parties, and the encrypted envelope that carries them. Parties are addressed by name; no message holds an {@code ActorRef}.
+ * <ul>
+ * <li>Messages: {@link DeviceProtocol}, {@link AgentProtocol}, {@link ServerProtocol}, {@link Refusal}.
+ * <li>Transport: {@link EnvelopeSealer} creates a {@link SealedEnvelope}, an {@link Outbox} sends it, and {@link EnvelopeOpener} checks it. It is the only application type that nodes exchange.
+ * <li>Log checkpoints: {@link HeadSpeaker} signs a {@link HeadStatement}, {@link HeadWitness} records those of other nodes, and {@link OwnHead} detects a rollback.
+ * <li>Configuration updates: {@link RecordTaker} applies them, and {@link RecordMark} detects a rollback.
+ * </ul>
+ * <p>{@link Wire} encodes payloads as CBOR and selects their type by a registered name, never a class name. Sizes are checked before parsing, and nothing is decompressed. Votes, partial signatures, approvals and requests also carry their own signatures, because they serve as evidence.
  */
 @NullMarked
 package io.countersign.protocol.wire;

@@ -40,7 +40,7 @@ class ContentKindTest {
   void neverThrowsOnATruncatedOrAlteredSample(String name) {
     byte[] whole = octets(name);
     for (int length = 0; length < Math.min(whole.length, 4096); length++) {
-      assertThat(ContentKind.of(Arrays.copyOf(whole, length))).as(length + " octets").isNotNull();
+      assertThat(ContentKind.of(Arrays.copyOf(whole, length))).as(length + " bytes").isNotNull();
     }
     long seed = 20261121;
     Random random = new Random(seed);

@@ -64,7 +64,7 @@ class WireTest {
   void refusesEveryTruncationAndEveryLongerMessage(String type) {
     byte[] whole = Wire.encode(message(type));
     for (int length = 0; length < whole.length; length++) {
-      assertRefused(type, Arrays.copyOf(whole, length), length + " octets");
+      assertRefused(type, Arrays.copyOf(whole, length), length + " bytes");
     }
     assertRefused(type, Arrays.copyOf(whole, whole.length + 1), "one octet more");
   }
