@@ -27,9 +27,8 @@ public record HeartbeatPolicy(
   public static final Duration NEVER = LONGEST_ERASE.minusMillis(1);
 
   /**
-   * Checks it.
-   *
-   * @throws IllegalArgumentException naming what is out of bounds
+   * Validates the fields.
+   * @throws IllegalArgumentException naming the field that is out of bounds
    */
   public HeartbeatPolicy {
     sources = List.copyOf(sources);

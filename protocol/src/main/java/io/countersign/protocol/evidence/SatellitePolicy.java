@@ -22,9 +22,8 @@ public record SatellitePolicy(
   private static final Duration QUICKEST = Duration.ofMillis(100);
 
   /**
-   * Checks it.
-   *
-   * @throws IllegalArgumentException naming what is out of bounds
+   * Validates the fields.
+   * @throws IllegalArgumentException naming the field that is out of bounds
    */
   public SatellitePolicy {
     satellites = List.copyOf(satellites);

@@ -6,32 +6,36 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * One authentic beat of one source for one device.
- *
- * @param source name of the party that sent it
- * @param kind how it was authenticated
- * @param life 16 octets that name one run of the source
- * @param counter greater than that of every beat the source ever sent to this device
+ * An authenticated heartbeat from one source to one device.
+ * @param source name of the sending party
+ * @param kind the authentication method
+ * @param life 16 bytes that identify one incarnation of the source
+ * @param counter higher than in any earlier heartbeat from this source to this device
  * @param epoch {@link #EPOCH}; devices ignore it
- * @param issued milliseconds since 1970 by the source's clock
- * @param software SHA-256 of the software that the source believes the device runs
+ * @param issued epoch milliseconds by the source's clock
+ * @param software SHA-256 of the software that the source expects the device to run
  */
 public record Beat(
     String source, Kind kind, Octets life, long counter, long epoch, long issued, Octets software) {
   /**
-   * The epoch of every beat. Older devices compare it with the latest epoch of their keys, which is
-   * 0 in every ring that they can run in.
+   * The epoch of every heartbeat. Older devices compare it with the latest epoch of their keys, which is 0 in every ring that they can run in.
    */
   public static final long EPOCH = 0;
 
-  /** How far the first beat of a source's life may be from the wall clock. */
+  /**
+   * Maximum difference between the wall clock and the first heartbeat of an incarnation.
+   */
   private static final Duration FIRST = Duration.ofSeconds(60);
 
-  /** How a beat is authenticated. */
+  /**
+   * The authentication method of a heartbeat.
+   */
   public enum Kind {
     /** Encrypted to the device and signed with the source's identity key. */
     SIGNED(1),
-    /** The next value of a pseudo-random sequence that source and device derive alike. */
+    /**
+     * Carries the next value of a pseudo-random sequence that both source and device derive.
+     */
     SEQUENCE(2);
 
     private final int code;
@@ -40,21 +44,23 @@ public record Beat(
       this.code = code;
     }
 
-    /** The octet in a datagram. */
+    /**
+     * Returns the kind byte of a datagram.
+     */
     public int code() {
       return code;
     }
 
-    /** The word in node.conf: {@code signed} or {@code sequence}. */
+    /**
+     * Returns the name used in node.conf: {@code signed} or {@code sequence}.
+     */
     public String label() {
       return this == SIGNED ? "signed" : "sequence";
     }
   }
 
   /**
-   * What was recorded while the device was off, or comes of a source with another time, says
-   * nothing of it; a clock of ours that is wrong has to be mended first.
-   *
+   * Requires {@link #isOfSameTime}. This rejects heartbeats that an attacker recorded while the device was off. If either clock is wrong, an operator must fix it first.
    * @throws BeatRefused {@code beat:time}
    */
   void requireSameTime(Reading now) throws BeatRefused {
@@ -68,12 +74,16 @@ public record Beat(
     }
   }
 
-  /** Returns whether the beat was issued within a minute of the wall clock. */
+  /**
+   * Returns true if the heartbeat was issued within a minute of the wall clock.
+   */
   boolean isOfSameTime(Reading now) {
     return age(now).abs().compareTo(FIRST) <= 0;
   }
 
-  /** How old it is by the wall clock; negative if its source's clock is ahead. */
+  /**
+   * Returns the age by the wall clock, negative if the source's clock is ahead.
+   */
   Duration age(Reading now) {
     return Duration.between(Instant.ofEpochMilli(issued), now.wall());
   }

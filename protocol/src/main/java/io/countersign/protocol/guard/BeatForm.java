@@ -8,29 +8,34 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The form of a datagram.
+ * The layout and key derivation of heartbeat datagrams.
  *
  * <pre>
- *   octets  what
- *   1       version, 1
- *   1       kind: 1 signed, 2 sequence, 3 head
- *   16      serial of the source's identity key
- *   16      life of the source
- *   8       counter
- *   signed:    AES-256-GCM, nonce = 4 zeros || counter, AAD = the 42 octets before, of
- *              epoch 8 || issued 8 || software 32 || P-256 signature 64; then the tag, 16
- *   head:      sealed as signed, of the head of the source's log 104; it is no beat
- *   sequence:  position 8 || epoch 8 || issued 8 || software 32 || value 32 || pass 16
+ *   bytes  field
+ *   1      version, 1
+ *   1      kind: 1 signed, 2 sequence, 3 log checkpoint
+ *   16     serial of the source's identity key
+ *   16     incarnation of the source
+ *   8      counter
+ *   signed:     AES-256-GCM (nonce = 4 zeros || counter, AAD = the 42 header bytes) of
+ *               epoch 8 || issued 8 || software 32 || P-256 signature 64; then the tag, 16
+ *   checkpoint: the source's log checkpoint, 104, encrypted the same way; not a heartbeat
+ *   sequence:   position 8 || epoch 8 || issued 8 || software 32 || value 32 || pass 16
  * </pre>
  *
- * <p>Keys. {@code pair} is the 32-octet secret that source and device derive from their agreement
- * keys. Sealing key: HKDF(pair, salt = life, info = Enc("countersign/beat-key", source, device)).
- * Sequence: k = HKDF(pair, life, Enc("countersign/beat-sequence", source, device)); each {@link
- * Chain#SEGMENT} positions have a chain of their own, so that whoever was away for long comes in
- * anywhere: c_i = HMAC(k, "segment" || i) where i is the first of its segment, value_i = HMAC(c_i,
- * "value" || the datagram before it), c_i+1 = HMAC(c_i, "next"). Pass: the first 16 octets of
- * HMAC(HKDF(pair, life, Enc("countersign/beat-pass", source, device)), the datagram before it); it
- * costs the same for every datagram and is checked before a chain is walked.
+ * <p>Each key is HKDF({@link PairSecret}, salt = incarnation, info = Enc(label, source, device)):
+ *
+ * <pre>
+ *   "countersign/beat-key"       the AES-GCM key
+ *   "countersign/beat-sequence"  k, the seed of the sequence:
+ *       c_i     = HMAC(k, "segment" || i)  if i starts a segment
+ *       c_i+1   = HMAC(c_i, "next")        within a segment
+ *       value_i = HMAC(c_i, "value" || the preceding bytes of the datagram)
+ *   "countersign/beat-pass"      pass = first 16 bytes of the HMAC of the preceding bytes
+ * </pre>
+ *
+ * <p>The chain restarts every {@link Chain#SEGMENT} positions, so a device can catch up after a
+ * long absence. The pass has constant cost and is checked before a chain is walked.
  */
 final class BeatForm {
   static final int VERSION = 1;
@@ -68,7 +73,9 @@ final class BeatForm {
         .array();
   }
 
-  /** What the source signs: both names in it, so that it is good for no other device. */
+  /**
+   * Returns the bytes that the source signs. They include both names, so no other device accepts them.
+   */
   static byte[] signed(String source, String device, byte[] header, byte[] body) {
     return new Enc()
         .text("countersign/beat")
@@ -80,7 +87,9 @@ final class BeatForm {
         .toByteArray();
   }
 
-  /** Opens and seals the signed kind; the caller closes it, as the other two. */
+  /**
+   * Derives the AES-GCM key for signed heartbeats. The caller closes it, like the two keys below.
+   */
   static DerivedKey sealingKey(DerivedKey pair, Octets life, String source, String device) {
     return key("countersign/beat-key", pair, life, source, device);
   }
@@ -93,7 +102,9 @@ final class BeatForm {
     return key("countersign/beat-pass", pair, life, source, device);
   }
 
-  /** The pass of a datagram, over all that is before it. */
+  /**
+   * Computes the pass, a truncated HMAC of all preceding bytes of the datagram.
+   */
   static byte[] pass(DerivedKey key, byte[] before) {
     return Arrays.copyOf(key.hmac(before), PASS);
   }

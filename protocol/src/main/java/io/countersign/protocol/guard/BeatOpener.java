@@ -14,12 +14,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads datagrams as one device (M27, I8): says which are authentic beats of a listed source for
- * this device. Whether a beat is fresh is the {@link Heartbeat}'s to say; a counter that it
- * accepted before is refused from the header alone. What is not authentic changes nothing here, and
- * what is not accepted moves no sequence but its own life's. Secrets: the pair secrets, sequence
- * states, and the key of the life that each source was heard in last, until {@link #close}; all
- * else that follows from them lives for one datagram. Thread: one.
+ * Authenticates incoming heartbeat datagrams for one device (I8). {@link Heartbeat} decides whether they are fresh; here, a counter that was already accepted is rejected from the header alone. A forged datagram changes no state, and an authentic but unaccepted one advances only its own incarnation's sequence. Not thread-safe.
+ * <p>Secrets, until {@link #close}: the pairwise secrets, the sequence states, and the key of each source's latest incarnation. Other derived keys last for one datagram.
  */
 public final class BeatOpener implements AutoCloseable {
   private final String device;
@@ -35,7 +31,7 @@ public final class BeatOpener implements AutoCloseable {
 
   /**
    * @param device name of this device
-   * @param revoked whether the source of a name was revoked, asked for each beat
+   * @param revoked tests whether a source is revoked; called for each heartbeat
    */
   public BeatOpener(String device, Predicate<String> revoked) {
     this.device = device;
@@ -43,9 +39,8 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * Takes a source on, in the place of what was known of it.
-   *
-   * @param pair the secret of source and device; from here on it is closed by {@link #close}
+   * Registers a source, replacing any earlier state for it.
+   * @param pair the pairwise secret of source and device; this object takes ownership
    */
   public void add(Ring.Party source, DerivedKey pair) {
     BeatPeer before = bySerial.put(source.serial(), new BeatPeer(source, pair));
@@ -55,9 +50,8 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * Hears what was accepted: as a mark tells it, and after each beat.
-   *
-   * @param counters last counter accepted, by source
+   * Notes which heartbeats were accepted. Call it with the saved {@link Mark} and after each heartbeat.
+   * @param counters the last accepted counter of each source
    */
   public void accepted(Map<String, Long> counters) {
     for (BeatPeer peer : bySerial.values()) {
@@ -69,10 +63,8 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * Reads a datagram.
-   *
-   * @throws BeatRefused {@code beat:form}, {@code beat:source}, {@code beat:revoked}, {@code
-   *     beat:replay}, {@code beat:seal}, {@code beat:signature} or {@code beat:sequence}
+   * Authenticates and parses a heartbeat datagram.
+   * @throws BeatRefused {@code beat:form}, {@code beat:source}, {@code beat:revoked}, {@code beat:replay}, {@code beat:seal}, {@code beat:signature} or {@code beat:sequence}
    */
   public Beat open(byte[] datagram) throws BeatRefused {
     BeatPeer peer = sender(datagram);
@@ -85,34 +77,37 @@ public final class BeatOpener implements AutoCloseable {
       return sequence(peer, life, counter, datagram);
     }
     throw new BeatRefused(
-        "beat:form", "kind " + datagram[1] + " in " + datagram.length + " octets");
+        "beat:form", "kind " + datagram[1] + " in " + datagram.length + " bytes");
   }
 
-  /** Whether a datagram claims to tell a log's head and is no beat. */
+  /**
+   * Returns true if a datagram claims to be a log checkpoint rather than a heartbeat.
+   */
   public static boolean isHead(byte[] datagram) {
     return datagram.length == BeatForm.HEAD && datagram[1] == BeatForm.HEAD_KIND;
   }
 
   /**
-   * Reads where the log of a source stands (I7). The statement's own signature is not verified.
-   *
-   * @throws BeatRefused as {@link #open}; the same datagram is read once
+   * Decrypts a source's log checkpoint (I7). Does not verify the checkpoint's own signature.
+   * @throws BeatRefused as {@link #open}, including for a replayed datagram
    */
   public HeadStatement head(byte[] datagram) throws BeatRefused {
     BeatPeer peer = sender(datagram);
     long counter = counter(datagram);
     if (counter <= peer.lastHead) {
-      throw new BeatRefused("beat:replay", "a head of " + peer.party.name() + " came again");
+      throw new BeatRefused("beat:replay", "a log head of " + peer.party.name() + " was replayed");
     }
     byte[] plain = unsealed(peer, life(datagram), counter, datagram);
     peer.lastHead = counter;
     return HeadForm.read(peer.party.name(), plain);
   }
 
-  /** Of whom it claims to be, from its open header alone. */
+  /**
+   * Looks up the claimed sender from the unencrypted header.
+   */
   private BeatPeer sender(byte[] datagram) throws BeatRefused {
     if (datagram.length < BeatForm.HEADER || datagram[0] != BeatForm.VERSION) {
-      throw new BeatRefused("beat:form", datagram.length + " octets that are no beat of version 1");
+      throw new BeatRefused("beat:form", datagram.length + " bytes that are not a version 1 heartbeat");
     }
     String serial = HexFormat.of().formatHex(datagram, 2, 2 + BeatForm.SERIAL);
     BeatPeer peer = bySerial.get(serial);
@@ -204,7 +199,9 @@ public final class BeatOpener implements AutoCloseable {
         Arrays.copyOfRange(datagram, body, body + BeatForm.BODY));
   }
 
-  /** At a cost that nobody can raise: what is walked afterwards was made by the source. */
+  /**
+   * Checks the pass, at constant cost, so that only the real source can make the device walk a chain.
+   */
   private void requirePass(BeatPeer peer, Octets life, byte[] datagram) throws BeatRefused {
     int end = datagram.length - BeatForm.PASS;
     byte[] pass = Arrays.copyOfRange(datagram, end, datagram.length);
@@ -216,8 +213,7 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * The state at a position: from where the peer is if that is in its segment and not past it. The
-   * caller closes it.
+   * Returns the chain state at a position, continuing from the peer's state if that is earlier in the same segment. The caller closes it.
    */
   private DerivedKey chainAt(BeatPeer peer, Octets life, long position) {
     long segment = position - position % Chain.SEGMENT;

@@ -5,7 +5,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link BeatOpener} keeps of one source. Secrets: as there. Thread: one. */
+/**
+ * The keys, counters and sequence state that a {@link BeatOpener} keeps for one source. Holds secrets; not thread-safe.
+ */
 final class BeatPeer implements AutoCloseable {
   final Ring.Party party;
   final DerivedKey pair;
@@ -15,12 +17,16 @@ final class BeatPeer implements AutoCloseable {
   long last = Long.MIN_VALUE;
   long lastHead = Long.MIN_VALUE;
 
-  /** Under which messages of a life are sealed; of the life that was authentic last. */
+  /**
+   * The AES-GCM key of the most recently authenticated incarnation.
+   */
   @Nullable DerivedKey sealing;
 
   Octets sealingLife = Octets.EMPTY;
 
-  /** Of a life that begins, until one of its beats is accepted. */
+  /**
+   * The sequence state of a new incarnation, until one of its heartbeats is accepted.
+   */
   private @Nullable Begun begun;
 
   BeatPeer(Ring.Party party, DerivedKey pair) {
@@ -29,8 +35,7 @@ final class BeatPeer implements AutoCloseable {
   }
 
   /**
-   * Takes the state of the next position over; if it is another life's, once its beat counts: a
-   * beat of a life that is over must not cost the one that goes on its place.
+   * Takes ownership of the state for the next position. Another incarnation's state stays pending until its heartbeat is accepted, so an old heartbeat cannot displace the current sequence.
    */
   void expect(Octets ofLife, long counter, long next, DerivedKey state) {
     if (chain == null || ofLife.equals(life)) {
@@ -44,7 +49,9 @@ final class BeatPeer implements AutoCloseable {
     }
   }
 
-  /** The last beat that counts. */
+  /**
+   * Notes the last accepted counter, and switches to the pending incarnation if it is that one's.
+   */
   void accepted(long counter) {
     last = Math.max(last, counter);
     Begun now = begun;
@@ -57,7 +64,9 @@ final class BeatPeer implements AutoCloseable {
     }
   }
 
-  /** Takes a key over whose life has said something authentic. */
+  /**
+   * Takes ownership of the key of an incarnation that has sent an authentic datagram.
+   */
   void sealedUnder(Octets ofLife, DerivedKey key) {
     forgetSealing();
     sealingLife = ofLife;
@@ -92,10 +101,9 @@ final class BeatPeer implements AutoCloseable {
   }
 
   /**
-   * The sequence of a life of which no beat was accepted yet. Secrets: the state.
-   *
-   * @param counter of the beat that it was taken from
-   * @param position which comes next
+   * The secret sequence state of an incarnation with no accepted heartbeat yet.
+   * @param counter of the heartbeat from which it was derived
+   * @param position the next expected position
    */
   private record Begun(Octets life, long counter, long position, DerivedKey chain) {
     @Override

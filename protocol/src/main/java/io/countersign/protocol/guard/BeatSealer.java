@@ -12,9 +12,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Makes the datagrams of one source in one life (M27): for each device its own, sealed under what
- * only the two know. Secrets: what follows from the pair secrets, until {@link #close}. Thread:
- * one.
+ * Creates the heartbeat datagrams of one incarnation of a source, each protected by keys shared only with its device. Holds those keys until {@link #close}. Not thread-safe.
  */
 public final class BeatSealer implements AutoCloseable {
   private final String source;
@@ -25,7 +23,9 @@ public final class BeatSealer implements AutoCloseable {
   private final UnaryOperator<byte[]> signer;
   private final Map<String, Target> targets = new HashMap<>();
 
-  /** What is kept for one device. Secrets: its keys, until closed. */
+  /**
+   * The secret keys, counter and sequence position for one device.
+   */
   private static final class Target implements AutoCloseable {
     private final List<DerivedKey> keys = new ArrayList<>();
     private final DerivedKey sealing;
@@ -52,7 +52,9 @@ public final class BeatSealer implements AutoCloseable {
       return key;
     }
 
-    /** To the next position, or nowhere if its state cannot be computed. */
+    /**
+     * Advances to the next position. Changes nothing if the next state cannot be computed.
+     */
     private void advance() {
       DerivedKey next =
           Chain.begins(position + 1) ? Chain.begin(sequence, position + 1) : Chain.next(chain);
@@ -71,11 +73,10 @@ public final class BeatSealer implements AutoCloseable {
   /**
    * @param source name of this source
    * @param serial of its identity key, 32 hex digits
-   * @param life 16 random octets, new for each run: what is sealed under one life's keys never uses
-   *     a counter twice, whatever the clock does
+   * @param life the incarnation id: 16 random bytes, new for each run, so that no key and counter pair repeats whatever the clock does
    * @param epoch {@link Beat#EPOCH}
    * @param software SHA-256 of the software that the devices run
-   * @param signer signs with the source's identity key, 64 octets r || s
+   * @param signer signs with the source's identity key: 64 bytes, r || s
    */
   public BeatSealer(
       String source,
@@ -85,7 +86,7 @@ public final class BeatSealer implements AutoCloseable {
       Octets software,
       UnaryOperator<byte[]> signer) {
     if (life.length() != BeatForm.LIFE || software.length() != BeatForm.HASH) {
-      throw new IllegalArgumentException("a life has 16 octets and a software hash 32");
+      throw new IllegalArgumentException("an incarnation id has 16 bytes and a software hash 32");
     }
     this.source = source;
     this.serial = serial;
@@ -96,45 +97,46 @@ public final class BeatSealer implements AutoCloseable {
   }
 
   /**
-   * Takes a device on.
-   *
-   * @param pair the secret of source and device; closed here in every case
-   * @throws IllegalArgumentException if it was taken on before: its counter would begin anew
+   * Registers a device.
+   * @param pair the pairwise secret of source and device; always closed by this method
+   * @throws IllegalArgumentException if the device is already registered, since its counter would restart
    * @throws IllegalStateException if libcrypto's secure memory is full
    */
   public void add(String device, DerivedKey pair) {
     try (pair) {
       if (targets.containsKey(device)) {
-        throw new IllegalArgumentException("device " + device + " was taken on before");
+        throw new IllegalArgumentException("device " + device + " is already registered");
       }
       targets.put(device, new Target(pair, life, source, device));
     }
   }
 
-  /** No device is sent a counter up to this one: it may have heard it from an earlier life. */
+  /**
+   * Makes all later counters exceed this one, which an earlier incarnation may have sent.
+   */
   public void startAbove(long counter) {
     targets.values().forEach(target -> target.counter = Math.max(target.counter, counter));
   }
 
-  /** The highest counter that any device was sent. */
+  /**
+   * Returns the highest counter sent to any device.
+   */
   public long highest() {
     return targets.values().stream().mapToLong(target -> target.counter).max().orElse(0);
   }
 
   /**
-   * The next datagram for a device: 170 octets of the signed kind, 146 of the sequence.
-   *
-   * @param now milliseconds since 1970; the counter is never less, so that it grows across restarts
-   * @throws IllegalArgumentException if the device was not taken on
+   * Creates the next heartbeat for a device: 170 bytes for the signed kind, 146 for the sequence kind.
+   * @param now epoch milliseconds; also a lower bound for the counter, so that it grows across restarts
+   * @throws IllegalArgumentException if the device is not registered
    */
   public byte[] beat(String device, Beat.Kind kind, long now) {
     return beat(device, kind, now, software);
   }
 
   /**
-   * As before, for a device that may run other software than the source itself does.
-   *
-   * @param runs SHA-256 of what it may run
+   * Like {@link #beat(String, Beat.Kind, long)}, for a device that runs different software.
+   * @param runs SHA-256 of the software that the device may run
    */
   public byte[] beat(String device, Beat.Kind kind, long now, Octets runs) {
     Target target = counted(device, now);
@@ -146,10 +148,9 @@ public final class BeatSealer implements AutoCloseable {
   }
 
   /**
-   * Tells a device where the source's log stands (I7), in 162 octets. It is no beat.
-   *
-   * @param now as of a beat
-   * @throws IllegalArgumentException if the device was not taken on
+   * Creates a 162-byte datagram with the source's log checkpoint (I7). It does not count as a heartbeat.
+   * @param now epoch milliseconds
+   * @throws IllegalArgumentException if the device is not registered
    */
   public byte[] head(String device, HeadStatement head, long now) {
     Target target = counted(device, now);

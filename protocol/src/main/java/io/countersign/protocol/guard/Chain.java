@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One step of the pseudo-random sequence: a value that shows knowledge of the state, and the next
- * state, from which no earlier value can be found again. Secrets: the state.
+ * The HMAC ratchet behind sequence heartbeats. Each secret state yields a value that proves knowledge of it, and a next state from which earlier values cannot be recovered.
  */
 final class Chain {
-  /** So many positions have one chain: the most steps that reading one datagram takes. */
+  /**
+   * Positions per chain segment, which bounds the steps needed to verify one datagram.
+   */
   static final int SEGMENT = 256;
 
   private static final byte[] BEGIN = "segment".getBytes(StandardCharsets.US_ASCII);
@@ -18,29 +19,39 @@ final class Chain {
 
   private Chain() {}
 
-  /** The state at a position that begins a segment; the caller closes it. */
+  /**
+   * Derives the state at the start of a segment. The caller closes it.
+   */
   static DerivedKey begin(DerivedKey key, long position) {
     return key.next(
         ByteBuffer.allocate(BEGIN.length + Long.BYTES).put(BEGIN).putLong(position).array());
   }
 
-  /** Whether a segment begins there. */
+  /**
+   * Returns true if a segment starts at this position.
+   */
   static boolean begins(long position) {
     return position % SEGMENT == 0;
   }
 
-  /** The value of this state over the octets that it goes with. */
+  /**
+   * Returns this state's HMAC of the given bytes.
+   */
   static byte[] value(DerivedKey state, byte[] octets) {
     return state.hmac(
         ByteBuffer.allocate(VALUE.length + octets.length).put(VALUE).put(octets).array());
   }
 
-  /** The next state; the caller closes both. */
+  /**
+   * Derives the next state. The caller closes both states.
+   */
   static DerivedKey next(DerivedKey state) {
     return state.next(NEXT);
   }
 
-  /** The state that is so many steps on, which the caller closes; this one and all between are. */
+  /**
+   * Advances by some steps, closing each state that it passes. The caller closes the result.
+   */
   static DerivedKey walk(DerivedKey state, long steps) {
     DerivedKey at = state;
     for (long i = 0; i < steps; i++) {

@@ -5,8 +5,7 @@ import io.countersign.protocol.wire.HeadStatement;
 import java.nio.ByteBuffer;
 
 /**
- * Where the log of a heartbeat source or satellite stands, inside of what it says to a device (I7):
- * n 8 octets, hash 32, the statement's signature 64. All zeros say nothing.
+ * The encoding of a log checkpoint in heartbeat and satellite datagrams: n (8 bytes), hash (32) and signature (64). All zeros means no checkpoint.
  */
 final class HeadForm {
   private static final int HASH = 32;
@@ -25,7 +24,7 @@ final class HeadForm {
   }
 
   /**
-   * @param node who says it
+   * @param node name of the sender
    */
   static HeadStatement read(String node, byte[] octets) {
     ByteBuffer in = ByteBuffer.wrap(octets);

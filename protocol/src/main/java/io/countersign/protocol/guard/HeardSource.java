@@ -4,32 +4,30 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 
 /**
- * A source that was heard in this run of the device, and when it issued its last beat (I5). The
- * first beat of a source's life fixes how far its clock is from this device's boot clock (it must
- * agree with the wall clock to a minute, and what is more than a quarter of {@code disarm-after}
- * counts as delay, not as its clock's), and later ones are placed by that difference, which follows
- * at most {@link #DRIFT} per beat. Immutable.
- *
- * @param offset its clock less the boot clock, as if its first beat had come at once
- * @param delay how much older than that its beats count
- * @param at when it issued its last beat, by the boot clock
+ * The clock offset and last heartbeat time of a source heard since the device started (I5). Immutable.
+ * <p>The first heartbeat of an incarnation fixes the offset between the source's clock and the device's boot clock. It must be within a minute of the wall clock, and any lag beyond a quarter of {@code disarm-after} counts as delay rather than offset. Later heartbeats are timed with that offset, which moves by at most {@link #DRIFT} each.
+ * @param offset source clock minus boot clock, as if the first heartbeat had arrived instantly
+ * @param delay extra age added to its heartbeats
+ * @param at when it issued its last heartbeat, by the boot clock
  */
 record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
-  /** How far a beat may be from where its source's clock should be. */
+  /**
+   * Maximum deviation of a heartbeat from the expected source time.
+   */
   private static final Duration TOLERANCE = Duration.ofSeconds(5);
 
   /**
-   * Part of {@code disarm-after} by which a source's clock may be behind the wall clock: what a
-   * delay of all its beats can pass for.
+   * Divisor of {@code disarm-after}: the largest lag attributed to the source's clock, and so the most that an attacker gains by delaying all heartbeats.
    */
   private static final int BEHIND = 4;
 
-  /** How much the difference to a source's clock is corrected with one beat. */
+  /**
+   * Maximum correction of the offset per heartbeat.
+   */
   private static final Duration DRIFT = Duration.ofMillis(1);
 
   /**
-   * A source after the first beat of its life.
-   *
+   * Returns the state after the first heartbeat of an incarnation.
    * @throws BeatRefused {@code beat:time}
    */
   static HeardSource first(Beat beat, Reading now, Duration disarmAfter) throws BeatRefused {
@@ -37,8 +35,7 @@ record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
   }
 
   /**
-   * The same source after a later beat.
-   *
+   * Returns the state after a further heartbeat.
    * @throws BeatRefused {@code beat:time}
    */
   HeardSource next(Beat beat, Reading now, Duration disarmAfter) throws BeatRefused {
@@ -48,7 +45,7 @@ record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
     Duration apart = offset(beat, now).minus(offset);
     if (apart.compareTo(TOLERANCE.negated()) < 0
         && now.boot().minus(at).compareTo(disarmAfter) >= 0) {
-      // Its clock was set back. Whoever holds beats back gains no more than with a new life of it.
+      // Assume that its clock was set back. An attacker gains no more than from a source restart.
       return first(beat, now, disarmAfter, at);
     }
     if (apart.compareTo(TOLERANCE.negated()) < 0) {
@@ -56,7 +53,7 @@ record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
           "beat:time", beat.source() + " sent this " + apart.negated() + " ago: it was held back");
     }
     if (apart.compareTo(TOLERANCE) > 0) {
-      // Fresher than its clock seemed to allow: what the difference was taken from was held back.
+      // Newer than the offset allows, so the heartbeat that fixed the offset was delayed.
       return first(beat, now, disarmAfter, at);
     }
     Duration step = apart.compareTo(DRIFT) > 0 ? DRIFT : apart;
@@ -67,8 +64,7 @@ record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
   }
 
   /**
-   * Fixes how far a source's clock is away; the beat counts from its time of issue. A clock that is
-   * behind and a beat that was held back look alike: little of it is taken for the clock.
+   * Fixes the source's clock offset and dates the heartbeat at its issue time. A slow clock and a delayed heartbeat look alike, so only a small lag is attributed to the clock.
    */
   private static HeardSource first(Beat beat, Reading now, Duration disarmAfter, Duration least)
       throws BeatRefused {

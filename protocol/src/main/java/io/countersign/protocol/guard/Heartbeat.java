@@ -10,43 +10,52 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a device may act (M27, I5): a pure state machine over beats and time.
+ * A pure state machine that arms, disarms or erases a device based on heartbeats and time (I5).
  *
  * <pre>
- *   DISARMED  beat, now k sources fresh              ARMED     ARM
- *   ARMED     beat                                   ARMED     the limit moves on
+ *   state     event                                  next      action
+ *   DISARMED  heartbeat; k sources are now fresh     ARMED     ARM
+ *   ARMED     heartbeat                              ARMED     the deadline is extended
  *   ARMED     silence reaches disarm-after           DISARMED  DISARM
- *   ARMED     boot and wall clock went apart         DISARMED  DISARM; k fresh beats arm it again
+ *   ARMED     boot and wall clocks diverge           DISARMED  DISARM, until k fresh heartbeats
  *   any       running silence reaches erase-after    ERASED    ERASE, unless that is "never"
- *   ERASED    anything                               ERASED    nothing
- *   any       beat that is not fresh                 same      {@link BeatRefused}
+ *   ERASED    anything                               ERASED    none
+ *   any       stale heartbeat                        same      {@link BeatRefused}
  * </pre>
  *
- * <p>A device begins DISARMED. Silence is counted from when the k-th last source <em>issued</em>
- * its beat, so a beat that was held back buys no time: {@link HeardSource} says when that was. All
- * silence counts towards disarming. Only <em>running silence</em> counts towards erasing: the part
- * during which the device ran and could have heard a beat. The {@link Mark} carries it across
- * restarts. The caller must call {@link #tick} at least once a second, because a longer gap is
- * taken for a stopped process or a suspended machine.
+ * <p>A device starts DISARMED. Silence is measured from when the k-th most recent source
+ * <em>issued</em> its heartbeat (see {@link HeardSource}), so delaying a heartbeat gains no time.
+ * All silence counts towards disarming. Only <em>running silence</em> counts towards erasing: the
+ * part during which the device ran and could have heard a heartbeat. The {@link Mark} carries it
+ * across restarts. Call {@link #tick} at least once a second; a longer gap is treated as a stopped
+ * process or a suspended machine.
  */
 public final class Heartbeat {
-  /** The most running time that one gap between two inputs counts for. */
+  /**
+   * Maximum running time counted for the gap between two inputs.
+   */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 
-  /** Boot and wall clock may go apart by so much between two looks. */
+  /**
+   * Maximum divergence of the boot and wall clocks between two inputs.
+   */
   private static final Duration SKEW = Duration.ofSeconds(2);
 
   private final HeartbeatPolicy policy;
   private final Octets software;
 
-  /** What the device may do. */
+  /**
+   * The device's state: only an armed device signs.
+   */
   public enum Phase {
     DISARMED,
     ARMED,
     ERASED
   }
 
-  /** What has to be done. */
+  /**
+   * An action that the caller must carry out.
+   */
   public enum Change {
     ARM,
     DISARM,
@@ -54,13 +63,12 @@ public final class Heartbeat {
   }
 
   /**
-   * All that is known. Immutable.
-   *
-   * @param carried silence up to {@code base}
-   * @param base since when {@code carried} grows, until k sources were heard
-   * @param last when it was looked last
-   * @param heard by source
-   * @param counters last counter accepted, by source
+   * The complete, immutable state of the machine.
+   * @param carried silence accumulated before {@code base}
+   * @param base the time from which silence adds to {@code carried}, until k sources are heard
+   * @param last the time of the last input
+   * @param heard timing state by source
+   * @param counters the last accepted counter by source
    * @param away the part of the silence up to {@code last} that does not count towards erasing
    */
   public record State(
@@ -85,11 +93,13 @@ public final class Heartbeat {
     }
   }
 
-  /** The state after an input, and what has to be done because of it. */
+  /**
+   * The state after an input, and the resulting action.
+   */
   public record Outcome(State state, Optional<Change> change) {}
 
   /**
-   * @param software SHA-256 of what the device runs
+   * @param software SHA-256 of the software that the device runs
    */
   public Heartbeat(HeartbeatPolicy policy, Octets software) {
     this.policy = policy;
@@ -109,14 +119,15 @@ public final class Heartbeat {
     return policy;
   }
 
-  /** The same judgement by another policy, from a state that was {@link #handedOver}. */
+  /**
+   * Returns a machine with another policy. Convert the state with {@link #handedOver} first.
+   */
   public Heartbeat under(HeartbeatPolicy other) {
     return new Heartbeat(other, software);
   }
 
   /**
-   * The state as another policy takes it over: the silence so far goes on, and what this one did
-   * not need to hear is no silence yet.
+   * Converts the state for a change of policy. The silence so far carries over, and newly required sources count as silent only from now.
    */
   public State handedOver(State state, Reading now) {
     return new State(
@@ -129,7 +140,9 @@ public final class Heartbeat {
         state.away());
   }
 
-  /** How a device begins that left this mark. One that never heard a source was not away. */
+  /**
+   * Returns the initial state from a saved mark. Downtime counts only if a source was ever heard.
+   */
   public State begin(Mark mark, Reading now) {
     Duration stopped = mark.counters().isEmpty() ? Duration.ZERO : between(mark.at(), now);
     Duration excused = mark.off().plus(stopped);
@@ -143,7 +156,9 @@ public final class Heartbeat {
         new TimeOff(excused, Map.of()));
   }
 
-  /** The time between two processes. The uptime of another boot or host says nothing about it. */
+  /**
+   * Returns the time between two process runs. Uptime is ignored across boots or hosts.
+   */
   private static Duration between(Reading earlier, Reading now) {
     Duration byWall = Reading.notNegative(Duration.between(earlier.wall(), now.wall()));
     return now.bootId().equals(earlier.bootId()) ? longer(byWall, now.since(earlier)) : byWall;
@@ -160,7 +175,9 @@ public final class Heartbeat {
     return false;
   }
 
-  /** The mark that the device saves for its next start. */
+  /**
+   * Returns the state to save for the device's next start.
+   */
   public Mark mark(State state, Reading now) {
     Duration running = runningSilence(state, now);
     return new Mark(
@@ -173,12 +190,16 @@ public final class Heartbeat {
         false);
   }
 
-  /** The state of a device that is erased for another reason than silence (M29). */
+  /**
+   * Returns the state of a device that was erased for a reason other than silence, such as an alarm.
+   */
   public State erased(State state) {
     return state.in(Phase.ERASED);
   }
 
-  /** How long too few sources have been heard, whether the device ran or not. */
+  /**
+   * Returns how long too few sources have been heard, including downtime.
+   */
   public Duration silence(State state, Reading now) {
     Duration sinceBegin = state.carried().plus(now.since(state.base()));
     return latest(state)
@@ -187,20 +208,26 @@ public final class Heartbeat {
         .orElse(sinceBegin);
   }
 
-  /** The part of the {@link #silence} that counts towards erasing. */
+  /**
+   * Returns the part of the {@link #silence} that counts towards erasing.
+   */
   public Duration runningSilence(State state, Reading now) {
     Duration paused = Reading.notNegative(now.since(state.last()).minus(LONGEST_STEP));
     return Reading.notNegative(silence(state, now).minus(state.away().excused()).minus(paused));
   }
 
-  /** Until when, by the boot clock, the device may act; empty if it may not. */
+  /**
+   * Returns the boot-clock time until which the device is armed, or empty if it is not armed.
+   */
   public Optional<Duration> armedUntil(State state) {
     return state.phase() == Phase.ARMED
         ? latest(state).map(at -> at.plus(policy.disarmAfter()))
         : Optional.empty();
   }
 
-  /** Time went by. */
+  /**
+   * Advances time, and disarms or erases if a limit is reached.
+   */
   public Outcome tick(State state, Reading now) {
     if (state.phase() == Phase.ERASED) {
       return new Outcome(state, Optional.empty());
@@ -217,11 +244,8 @@ public final class Heartbeat {
   }
 
   /**
-   * An authentic beat came. Time is looked at first, so a beat never saves a device that is over
-   * its limit already.
-   *
-   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code
-   *     beat:time}; the state stays as it was
+   * Handles an authenticated heartbeat. Limits are checked first, so a late heartbeat never rescues a device that is already past one.
+   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code beat:time}; the state is unchanged
    */
   public Outcome beat(State state, Beat beat, Reading now) throws BeatRefused {
     Outcome ticked = tick(state, now);
@@ -250,9 +274,7 @@ public final class Heartbeat {
   }
 
   /**
-   * The state after an authentic beat that was refused with {@code beat:software}. Such a beat
-   * never arms. But it shows that its source is there, so a device that was upgraded before its
-   * sources were told is not erased for that.
+   * Handles an authentic heartbeat that was refused with {@code beat:software}. It never arms the device, but shows that the source is alive, so a device upgraded before its sources were told is not erased.
    */
   public State heardForOtherSoftware(State state, Beat beat, Reading now) {
     if (!beat.isOfSameTime(now)) {
@@ -261,14 +283,16 @@ public final class Heartbeat {
     Map<String, Duration> issued = new HashMap<>(state.away().otherSoftware());
     issued.merge(
         beat.source(), now.boot().minus(Reading.notNegative(beat.age(now))), Heartbeat::longer);
-    // Only tick may move the last look on, since it reports a jump of the clocks.
+    // Only tick may advance the time of the last input, because it reports clock jumps.
     return shortened(
         state.with(new TimeOff(state.away().excused(), issued)),
         runningSilence(state, state.last()),
         state.last());
   }
 
-  /** Sets the running silence to what it was, or to the time since k sources were there. */
+  /**
+   * Sets the running silence to its previous value or the time since k sources were alive, whichever is less.
+   */
   private State shortened(State state, Duration before, Reading now) {
     Map<String, Duration> issued = issued(state);
     state
@@ -317,7 +341,9 @@ public final class Heartbeat {
         : before.next(beat, now, policy.disarmAfter());
   }
 
-  /** Forgets whom it heard if the clocks went apart: a machine that was paused or set. */
+  /**
+   * Advances the time of the last input. Forgets all sources if the boot and wall clocks diverged, as after a pause or a clock change.
+   */
   private State looked(State state, Reading now) {
     Duration boot = now.boot().minus(state.last().boot());
     Duration wall = Duration.between(state.last().wall(), now.wall());
@@ -331,19 +357,25 @@ public final class Heartbeat {
         state.phase(), silence(state, now), now, now, Map.of(), state.counters(), away);
   }
 
-  /** Whether k sources issued beats within {@code disarm-after}. */
+  /**
+   * Returns true if k sources issued heartbeats within {@code disarm-after}.
+   */
   private boolean isFresh(State state, Reading now) {
     return latest(state)
         .filter(at -> now.boot().minus(at).compareTo(policy.disarmAfter()) < 0)
         .isPresent();
   }
 
-  /** When the k-th last source issued its beat. */
+  /**
+   * Returns the issue time of the k-th most recent source's last heartbeat.
+   */
   private Optional<Duration> latest(State state) {
     return kthLatest(issued(state));
   }
 
-  /** When each source issued its last accepted beat, in a map that the caller may change. */
+  /**
+   * Returns the issue time of each source's last accepted heartbeat, in a mutable map.
+   */
   private static Map<String, Duration> issued(State state) {
     Map<String, Duration> issued = new HashMap<>();
     state.heard().forEach((source, heard) -> issued.put(source, heard.at()));

@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What a device remembers of its heartbeat across restarts, so that none resets the clock (I5).
- *
+ * The heartbeat state that a device persists, so that a restart does not reset its timers (I5).
  * @param at when it was written
  * @param silence how long the device had run without hearing enough sources; counts towards erasing
- * @param counters the last counter of each source that was accepted
- * @param erased whether the secrets were destroyed; it is never undone
- * @param held how long the device stays disarmed yet whatever it hears (M29)
- * @param off the rest of its silence, such as time switched off; never counts towards erasing
+ * @param counters the last accepted counter of each source
+ * @param erased true, permanently, once the secrets were destroyed
+ * @param held how much longer an alarm keeps the device disarmed, regardless of heartbeats
+ * @param off the rest of the silence, such as downtime; never counts towards erasing
  * @param rebooted no longer used: always false
  */
 public record Mark(
@@ -29,20 +28,23 @@ public record Mark(
     }
   }
 
-  /** A mark of a device that is not held. */
+  /**
+   * Creates a mark without a hold or downtime.
+   */
   public static Mark of(Reading at, Duration silence, Map<String, Long> counters, boolean erased) {
     return new Mark(at, silence, counters, erased, Duration.ZERO, Duration.ZERO, false);
   }
 
-  /** The same of a device that is held; a time that is over is none. */
+  /**
+   * Returns a copy with the given hold. A negative duration means none.
+   */
   public Mark heldFor(Duration time) {
     Duration left = time.isNegative() ? Duration.ZERO : time;
     return new Mark(at, silence, counters, erased, left, off, rebooted);
   }
 
   /**
-   * How long it is held yet. Across boots, time has gone by only as far as both clocks say so:
-   * neither a wrong date nor the uptime of another host ends a hold.
+   * Returns the remaining hold. Across boots it subtracts the lesser of uptime and wall-clock time, so neither a wrong date nor another host's uptime ends a hold.
    */
   public Duration heldAt(Reading now) {
     Duration ran = now.ranSince(at);

@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Those with whom one party of the satellites' protocol shares a secret (M28), by name and by the
- * serial of the identity key. Secrets: the pair secrets, until {@link #close}. Thread: one.
- *
- * @param <P> what is kept of each
+ * The peers with which a device or satellite shares a pairwise secret, indexed by name and by identity key serial. Holds the secrets until {@link #close}. Not thread-safe.
+ * @param <P> the state kept per peer
  */
 final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
   private final Map<String, P> byName = new HashMap<>();
   private final Map<String, P> bySerial = new HashMap<>();
 
-  /** One of them. */
+  /**
+   * A party and the secret shared with it.
+   */
   interface Peer {
     Ring.Party party();
 
@@ -24,15 +24,14 @@ final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
   }
 
   /**
-   * Takes one on, and its secret over, which is closed at once if it is not taken.
-   *
-   * @throws IllegalArgumentException if it was taken on before
+   * Registers a peer and takes ownership of its secret, closing it on failure.
+   * @throws IllegalArgumentException if the peer is already registered
    */
   void add(P peer) {
     String name = peer.party().name();
     if (byName.containsKey(name)) {
       peer.pair().close();
-      throw new IllegalArgumentException(name + " was taken on before");
+      throw new IllegalArgumentException(name + " is already registered");
     }
     byName.put(name, peer);
     bySerial.put(peer.party().serial(), peer);
@@ -43,7 +42,7 @@ final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
   }
 
   /**
-   * @throws BeatRefused {@code satellite:source} if nobody has it
+   * @throws BeatRefused {@code satellite:source} if no peer has this serial
    */
   P ofSerial(String serial) throws BeatRefused {
     P peer = bySerial.get(serial);

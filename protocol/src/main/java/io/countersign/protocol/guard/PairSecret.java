@@ -6,8 +6,7 @@ import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * The secret that a heartbeat source and a device derive from their P-256 agreement keys: 32
- * octets, with the ring's name in it. Secrets: the result, which the caller closes or hands on.
+ * Derives the 32-byte pairwise secret of a device and a heartbeat source or satellite from their P-256 agreement keys and the ring's name.
  */
 public final class PairSecret {
   private static final byte[] NO_SALT = new byte[32];
@@ -15,11 +14,10 @@ public final class PairSecret {
   private PairSecret() {}
 
   /**
-   * Derives it.
-   *
-   * @param own the agreement key of this end
-   * @param peer SubjectPublicKeyInfo of the other's, from the ring's record
-   * @throws IllegalArgumentException if the other's is no P-256 key
+   * Derives the secret. The caller must close it or pass on ownership.
+   * @param own this party's agreement key
+   * @param peer SubjectPublicKeyInfo of the peer's agreement key, from the configuration record
+   * @throws IllegalArgumentException if the peer's key is not a P-256 key
    */
   public static DerivedKey of(String ring, AgreementKey own, Octets peer) {
     Octets info = new Enc().text("countersign/heartbeat-pair").text(ring).toOctets();

@@ -4,20 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What a device's clocks say at one moment. The boot clock rules: the monotonic clock that counts
- * sleep too, which goes on while the process is stopped, and nobody sets it. The wall clock never
- * decides whether a device is erased.
- *
- * @param boot time since the machine was started, sleep included
- * @param bootId names one run of the machine
- * @param wall time of day, which may be set by anybody
+ * A reading of a device's clocks. The boot clock is authoritative: it is monotonic, cannot be set, and runs while the machine sleeps or the process is stopped. The wall clock never decides whether a device is erased.
+ * @param boot time since the machine started, including sleep
+ * @param bootId identifies one boot of the machine
+ * @param wall the wall-clock time, which is not trusted
  */
 public record Reading(Duration boot, String bootId, Instant wall) {
 
   /**
-   * Time that has gone by since an earlier reading, never negative. Across a restart of the machine
-   * it is what the wall clock says, and never less than the machine has been running since: a wall
-   * clock that was set back shortens nothing but the time during which the machine was off.
+   * Returns the time since an earlier reading, never negative. Across a reboot it uses the wall clock, but at least the current uptime, so setting the wall clock back can hide only downtime.
    */
   public Duration since(Reading earlier) {
     if (bootId.equals(earlier.bootId())) {
@@ -27,7 +22,9 @@ public record Reading(Duration boot, String bootId, Instant wall) {
     return byWall.compareTo(boot) > 0 ? byWall : boot;
   }
 
-  /** As much of {@link #since} as no wall clock has to tell: how long the machine ran. */
+  /**
+   * Returns the part of {@link #since} that the boot clock alone proves: across a reboot, the uptime.
+   */
   public Duration ranSince(Reading earlier) {
     return bootId.equals(earlier.bootId()) ? since(earlier) : boot;
   }

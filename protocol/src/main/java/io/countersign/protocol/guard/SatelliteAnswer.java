@@ -4,13 +4,12 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.HeadStatement;
 
 /**
- * One authentic answer of one satellite to one question of this device (M28).
- *
- * @param satellite name of the party that signed it
- * @param nonce of the question, 16 octets
- * @param on whether the device may go on, as far as this satellite is concerned
- * @param number of the switch order that it obeys, 0 if there was none
- * @param head where its log stands, for the device to record (I7); its signature was not verified
+ * A satellite's authenticated reply to a device's poll.
+ * @param satellite name of the signing party
+ * @param nonce of the poll, 16 bytes
+ * @param on true if this satellite permits the device to operate
+ * @param number of the switch order currently applied; 0 if there is none
+ * @param head the satellite's log checkpoint, for the device to record; its signature is not yet verified
  */
 public record SatelliteAnswer(
     String satellite, Octets nonce, boolean on, long number, HeadStatement head) {}

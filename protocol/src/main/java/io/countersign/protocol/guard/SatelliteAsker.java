@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Makes a device's questions to its satellites and reads their answers (M28, I8): says which are
- * authentic answers of a listed satellite to this device under this ring's record. Whether the
- * question is one that was asked, and not answered before, is the caller's to say. Secrets: the
- * pair secrets, until {@link #close}. Thread: one.
+ * The device side of the satellite protocol: creates polls (questions) and authenticates that answers come from a registered satellite, for this device and ring (I8). The caller checks that the nonce is outstanding. Holds the pairwise secrets until {@link #close}. Not thread-safe.
  */
 public final class SatelliteAsker implements AutoCloseable {
   private static final byte[] NO_NONCE = new byte[SatelliteForm.GCM_NONCE];
@@ -28,7 +25,7 @@ public final class SatelliteAsker implements AutoCloseable {
   /**
    * @param device name of this device
    * @param serial of its identity key, 32 hex digits
-   * @param record hash of the ring's record number 0
+   * @param record hash of the ring's configuration record 0
    */
   public SatelliteAsker(String device, String serial, Octets record) {
     this(device, serial, record, satellite -> false);
@@ -37,8 +34,8 @@ public final class SatelliteAsker implements AutoCloseable {
   /**
    * @param device name of this device
    * @param serial of its identity key, 32 hex digits
-   * @param record hash of the ring's record number 0
-   * @param revoked whether the satellite of a name was revoked, asked for each answer
+   * @param record hash of the ring's configuration record 0
+   * @param revoked tests whether a satellite is revoked; called for each answer
    */
   public SatelliteAsker(String device, String serial, Octets record, Predicate<String> revoked) {
     this.device = device;
@@ -48,30 +45,29 @@ public final class SatelliteAsker implements AutoCloseable {
   }
 
   /**
-   * Takes a satellite on.
-   *
-   * @param pair the secret of satellite and device; from here on it is closed by {@link #close}, or
-   *     at once if it is not taken
-   * @throws IllegalArgumentException if it was taken on before
+   * Registers a satellite.
+   * @param pair the pairwise secret; this object takes ownership, and closes it on failure
+   * @throws IllegalArgumentException if the satellite is already registered
    */
   public void add(Ring.Party satellite, DerivedKey pair) {
     peers.add(new Peer(satellite, pair));
   }
 
-  /** Whether a datagram claims to be an answer; beats have other kinds. */
+  /**
+   * Returns true if a datagram claims to be a satellite's answer rather than a heartbeat.
+   */
   public static boolean isAnswer(byte[] datagram) {
     return datagram.length >= 2 && datagram[1] == SatelliteForm.ANSWER_KIND;
   }
 
   /**
-   * A question of 240 octets.
-   *
-   * @param nonce 16 random octets, never used before
-   * @throws IllegalArgumentException if the satellite was not taken on or the nonce is none
+   * Creates a 240-byte question.
+   * @param nonce 16 fresh random bytes
+   * @throws IllegalArgumentException if the satellite is not registered or the nonce has another length
    */
   public byte[] ask(String satellite, Octets nonce) {
     if (nonce.length() != SatelliteForm.NONCE) {
-      throw new IllegalArgumentException("a nonce of " + nonce.length() + " octets");
+      throw new IllegalArgumentException("a nonce of " + nonce.length() + " bytes");
     }
     Peer peer =
         peers
@@ -86,17 +82,15 @@ public final class SatelliteAsker implements AutoCloseable {
   }
 
   /**
-   * Reads an answer.
-   *
-   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code
-   *     satellite:revoked}, {@code satellite:seal} or {@code satellite:signature}
+   * Authenticates and parses an answer.
+   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:revoked}, {@code satellite:seal} or {@code satellite:signature}
    */
   public SatelliteAnswer open(byte[] datagram) throws BeatRefused {
     if (datagram.length != SatelliteForm.ANSWER
         || datagram[0] != SatelliteForm.VERSION
         || !isAnswer(datagram)) {
       throw new BeatRefused(
-          "satellite:form", datagram.length + " octets that are no answer of version 2");
+          "satellite:form", datagram.length + " bytes that are not a version 2 answer");
     }
     Peer peer = peers.ofSerial(SatelliteForm.serial(datagram));
     String satellite = peer.party().name();
@@ -126,7 +120,7 @@ public final class SatelliteAsker implements AutoCloseable {
       throw new BeatRefused("satellite:signature", "is not signed by " + satellite);
     }
     if (word[0] != 0 && word[0] != 1) {
-      throw new BeatRefused("satellite:form", "the word of " + satellite + " is " + word[0]);
+      throw new BeatRefused("satellite:form", "the on/off flag from " + satellite + " is " + word[0]);
     }
     return new SatelliteAnswer(
         satellite,

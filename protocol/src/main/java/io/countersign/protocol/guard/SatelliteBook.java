@@ -14,23 +14,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a satellite says of each device, and who may change it (M28, I7): a pure state machine over
- * authentic orders, and the fold over the satellite's log. A device is on until enough operators
- * have switched it off.
+ * A satellite's on/off switch for each device: a pure state machine over authenticated orders,
+ * rebuilt from the satellite's log (I7). A device is on until a quorum of operators switches it
+ * off.
  *
  * <pre>
- *   ask                                         told       nothing changes
- *   order of an operator, one of too few        pending    record satellite-order, then counts until it expires
- *   order of an operator, and now enough        done       record satellite-switched, then the device is on or off
- *   the same order again                        as before  nothing changes
- *   anything else                               order:...  nothing changes
+ *   input                         receipt    effect
+ *   query                         told       none
+ *   order, still below quorum     pending    log satellite-order; it counts until it expires
+ *   order that completes quorum   done       log satellite-switched, then switch the device
+ *   repeated order                as before  none
+ *   anything else                 order:...  none
  * </pre>
  */
 public final class SatelliteBook {
-  /** Kind of the record of an order that is not enough. */
+  /**
+   * Log entry kind: an order that still lacks a quorum.
+   */
   public static final String ORDERED = "satellite-order";
 
-  /** Kind of the record of a switch. */
+  /**
+   * Log entry kind: a device was switched on or off.
+   */
   public static final String SWITCHED = "satellite-switched";
 
   private static final long SKEW_SECONDS = 60;
@@ -40,20 +45,30 @@ public final class SatelliteBook {
   private final Ring ring;
   private final SatelliteOperators operators;
 
-  /** What counts for one device; {@code orders} are the ids of those that made it so. */
+  /**
+   * A device's switch position, with the ids of the orders that set it.
+   */
   record Standing(boolean on, long number, Set<Octets> orders) {
     static final Standing NEW = new Standing(true, 0, Set.of());
   }
 
-  /** What one operator wants of a device. */
+  /**
+   * One operator's pending order for a device.
+   */
   record Vote(String device, String operator, boolean on, long number, long expires, Octets id) {}
 
-  /** All that is known. Immutable. */
+  /**
+   * The switch positions and pending orders of all devices. Immutable.
+   */
   public record State(Map<String, Standing> standings, Map<String, Vote> votes) {
-    /** Of a new satellite: every device is on. */
+    /**
+     * The initial state, in which every device is on.
+     */
     public static final State NEW = new State(Map.of(), Map.of());
 
-    /** Checks nothing. */
+    /**
+     * Copies the maps without validating them.
+     */
     public State {
       standings = Map.copyOf(standings);
       votes = Map.copyOf(votes);
@@ -63,21 +78,24 @@ public final class SatelliteBook {
       return standings.getOrDefault(device, Standing.NEW);
     }
 
-    /** Whether the device may go on, as far as this satellite is concerned. */
+    /**
+     * Returns true if this satellite permits the device to operate.
+     */
     public boolean isOn(String device) {
       return of(device).on();
     }
 
-    /** Number of the order that the satellite obeys for it, 0 if there was none. */
+    /**
+     * Returns the number of the order currently applied to the device, or 0 if there is none.
+     */
     public long number(String device) {
       return of(device).number();
     }
   }
 
   /**
-   * What follows from an order.
-   *
-   * @param record must be durable before the state counts or the receipt is sent
+   * The result of an order.
+   * @param record a log entry that must be durable before the state is used or the receipt is sent
    */
   public record Outcome(State state, SatelliteReceipt receipt, Optional<LogEntry> record) {}
 
@@ -87,7 +105,9 @@ public final class SatelliteBook {
     this.operators = operators;
   }
 
-  /** An authentic order came. */
+  /**
+   * Handles an authenticated order.
+   */
   public Outcome take(State state, SignedSatelliteOrder signed, Instant now) {
     SatelliteOrder order = signed.order();
     if (order.asks()) {
@@ -127,13 +147,12 @@ public final class SatelliteBook {
     if (expired(order, now)) {
       return "order:expired";
     }
-    // Else one order could keep every later one out.
+    // Otherwise one order with a huge number would block all later ones.
     return order.number() > now.toEpochMilli() + FARTHEST_MILLIS ? "order:number" : "";
   }
 
   /**
-   * Expired cards may switch a device on in this case alone. Otherwise a ring that was switched off
-   * until its cards expired could never sign their renewal.
+   * Returns true if too few cards are valid for a quorum. Only then may expired cards switch a device on; otherwise a ring that was off until its cards expired could never sign their renewal.
    */
   private boolean tooFewValidOperators(Instant now) {
     long valid =
@@ -203,7 +222,9 @@ public final class SatelliteBook {
     return new State(state.standings(), votes);
   }
 
-  /** A switch settles what was voted before; older orders are refused by its number. */
+  /**
+   * Applies a switch and drops pending orders up to its number. Older orders are rejected from now on.
+   */
   private static State with(State state, String device, Standing standing) {
     Map<String, Standing> standings = new HashMap<>(state.standings());
     standings.put(device, standing);
@@ -214,7 +235,9 @@ public final class SatelliteBook {
     return new State(standings, votes);
   }
 
-  /** Whether the vote is of an operator, and he was not revoked since. */
+  /**
+   * Returns true if the vote is from a current, unrevoked operator.
+   */
   private boolean counts(Vote vote) {
     return operators.names().contains(vote.operator())
         && ring.agent(vote.operator()).filter(agent -> !ring.revokes(agent)).isPresent();
@@ -251,8 +274,7 @@ public final class SatelliteBook {
   }
 
   /**
-   * The state after a record of the satellite's own log; others change nothing.
-   *
+   * Returns the state after replaying an entry of the satellite's log. Other kinds change nothing.
    * @throws IllegalArgumentException if a field is missing
    */
   public static State replayed(State state, LogRecord record) {

@@ -7,24 +7,23 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * The form of what a device and a satellite say to each other (M28).
+ * The layout and key derivation of datagrams between a device and a satellite.
  *
  * <pre>
- *   octets  what
- *   1       version, 2
- *   1       kind: 17 question, 18 answer
- *   16      serial of the sender's identity key
- *   16      nonce of the question
- *   question:  AES-256-GCM, nonce = 12 zeros, AAD = the 34 octets before, of 190 zeros; then the tag, 16
- *   answer:    12 random octets || AES-256-GCM, nonce = those, AAD = the 46 octets before, of
- *              on 1 || number 8 || P-256 signature 64 || head of its log 104; then the tag, 16
+ *   bytes  field
+ *   1      version, 2
+ *   1      kind: 17 question, 18 answer
+ *   16     serial of the sender's identity key
+ *   16     nonce of the question
+ *   question:  AES-256-GCM (nonce = 12 zeros, AAD = the 34 header bytes) of 190 zeros; tag 16
+ *   answer:    12 random bytes || AES-256-GCM (nonce = those, AAD = the 46 preceding bytes) of
+ *              on 1 || number 8 || P-256 signature 64 || log checkpoint 104; tag 16
  * </pre>
  *
- * <p>A question is longer than its answer, so that a satellite amplifies nothing; they are told
- * from each other, and from beats, by their kind. Keys: {@code pair} is the secret of the two
- * agreement keys; each question has a key of its own and its answer another, HKDF(pair, salt =
- * nonce, info = Enc("countersign/satellite-question" or "countersign/satellite-answer", satellite,
- * device, hash of the ring's record)).
+ * <p>A question is longer than its answer, so a satellite cannot amplify traffic. The kind byte
+ * distinguishes both from heartbeats. Each question and its answer have their own keys:
+ * HKDF({@link PairSecret}, salt = nonce, info = Enc(label, satellite, device, hash of record 0)),
+ * with the label "countersign/satellite-question" or "countersign/satellite-answer".
  */
 final class SatelliteForm {
   static final int VERSION = 2;
@@ -62,13 +61,17 @@ final class SatelliteForm {
     return Octets.of(nonce);
   }
 
-  /** The key of one question; the caller closes it. */
+  /**
+   * Derives the key for one question. The caller closes it.
+   */
   static DerivedKey questionKey(
       DerivedKey pair, Octets nonce, String satellite, String device, Octets record) {
     return key("countersign/satellite-question", pair, nonce, satellite, device, record);
   }
 
-  /** The key of the answers to one question; the caller closes it. */
+  /**
+   * Derives the key for the answers to one question. The caller closes it.
+   */
   static DerivedKey answerKey(
       DerivedKey pair, Octets nonce, String satellite, String device, Octets record) {
     return key("countersign/satellite-answer", pair, nonce, satellite, device, record);
@@ -90,7 +93,9 @@ final class SatelliteForm {
     return ByteBuffer.allocate(WORD).put((byte) (on ? 1 : 0)).putLong(number).array();
   }
 
-  /** What the satellite signs: good for one question of one device under one record. */
+  /**
+   * Returns the bytes that the satellite signs, bound to one question, device and ring.
+   */
   static byte[] signed(String satellite, String device, Octets record, Octets nonce, byte[] word) {
     return new Enc()
         .text("countersign/satellite-word")

@@ -5,16 +5,14 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Who may switch devices at a satellite (M28).
- *
- * @param names agents of the ring's record
- * @param needed how many of them must want the same, 1 to their number
+ * The operators who may switch devices on or off at a satellite, and their quorum.
+ * @param names agents in the ring's configuration record
+ * @param needed how many must give the same order, from 1 to their number
  */
 public record SatelliteOperators(List<String> names, int needed) {
   /**
-   * Checks it.
-   *
-   * @throws IllegalArgumentException naming what is out of bounds
+   * Validates the fields.
+   * @throws IllegalArgumentException naming the field that is out of bounds
    */
   public SatelliteOperators {
     names = List.copyOf(names);

@@ -4,20 +4,16 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 
 /**
- * What an operator wants of one satellite for one device (M28): the payload of a {@link
- * SignedSatelliteOrder}. It names the satellite, so that an order for one is none for another.
- *
+ * A command to one satellite to switch one device on or off, or to report its state: the payload of a {@link SignedSatelliteOrder}. It names the satellite, so it cannot be replayed to another.
  * @param v version, 1
  * @param ring name of the ring
  * @param satellite name of the satellite
  * @param device name of the device
- * @param wish {@code on} or {@code off}, signed with an agent's card; {@code ask}, signed by a
- *     requester, changes nothing
+ * @param wish {@code on} or {@code off}, signed with an agent's card; or the read-only {@code ask}, signed by a requester
  * @param by name of the agent or requester
- * @param number greater than that of every order for this device before it; milliseconds since 1970
- *     where nothing speaks against it
- * @param issued seconds since 1970
- * @param expires seconds since 1970, at most a day after {@code issued}
+ * @param number higher than in any earlier order for this device; normally epoch milliseconds
+ * @param issued epoch seconds
+ * @param expires epoch seconds, at most a day after {@code issued}
  */
 public record SatelliteOrder(
     int v,
@@ -38,8 +34,7 @@ public record SatelliteOrder(
   private static final long LONGEST_SECONDS = 86_400;
 
   /**
-   * Checks it.
-   *
+   * Validates the fields.
    * @throws EvidenceException check {@code order}
    */
   public SatelliteOrder {
@@ -57,12 +52,16 @@ public record SatelliteOrder(
         "validity must be positive and at most " + LONGEST_SECONDS + " s");
   }
 
-  /** Whether it only asks. */
+  /**
+   * Returns true if this is a read-only query.
+   */
   public boolean asks() {
     return wish.equals(ASK);
   }
 
-  /** Whether the device shall go on; not for an order that only asks. */
+  /**
+   * Returns true if this orders the device on. Meaningless for a query.
+   */
   public boolean on() {
     return wish.equals(ON);
   }

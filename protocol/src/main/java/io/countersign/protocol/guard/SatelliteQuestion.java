@@ -3,9 +3,8 @@ package io.countersign.protocol.guard;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * One authentic question of a device (M28).
- *
- * @param device name of the party that asked
- * @param nonce 16 octets, fresh for each question
+ * A device's authenticated poll of a satellite.
+ * @param device name of the polling device
+ * @param nonce 16 bytes, fresh for each poll
  */
 public record SatelliteQuestion(String device, Octets nonce) {}

@@ -7,18 +7,16 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * A satellite's signed answer to an order (M28).
- *
+ * A satellite's signed reply to an order.
  * @param v version, 1
- * @param satellite its name
- * @param device the device that the order names
+ * @param satellite name of the satellite
+ * @param device the device named in the order
  * @param order SHA-256 of the order's text, hex
- * @param result {@code done}: it is so, and durable; {@code pending}: more operators are needed;
- *     {@code told}; else the check that refused it, {@code order:...}
- * @param on whether the device is on
- * @param number of the order that it obeys, 0 if there was none
- * @param votes operators who want it switched over now and are not enough
- * @param needed operators that are needed
+ * @param result {@code done} (applied and durable), {@code pending} (more operators are needed), {@code told} (reply to a query), or the failed check, {@code order:...}
+ * @param on true if the device is on
+ * @param number of the order currently applied; 0 if there is none
+ * @param votes number of operators with a pending order to flip the switch
+ * @param needed the operator quorum
  */
 public record SatelliteReceipt(
     int v,
@@ -36,20 +34,22 @@ public record SatelliteReceipt(
   public static final String PENDING = "pending";
   public static final String TOLD = "told";
 
-  /** The check that refuses an order which is not newer than what is known. */
+  /**
+   * The check code for an order that is not newer than one already accepted.
+   */
   public static final String OLD = "order:old";
 
-  /** Signs it with the satellite's identity key. */
+  /**
+   * Signs the receipt with the satellite's identity key.
+   */
   public Jws sign(String serial, Jws.Signer identity) {
     return Jws.sign("ES256", TYPE, serial, Json.write(this), identity);
   }
 
   /**
-   * Reads and verifies the receipt of one order.
-   *
+   * Parses and verifies the receipt for one order.
    * @param order id of the order
-   * @throws EvidenceException {@code jws}, {@code receipt} if it cannot be read or is for another
-   *     order, {@code receipt:signature}
+   * @throws EvidenceException {@code jws} or {@code receipt} if it is malformed or for another order; {@code receipt:signature}
    */
   public static SatelliteReceipt verified(String text, Ring.Party satellite, Octets order) {
     Jws jws = Jws.parse(text, TYPE, SignedSatelliteOrder.OCTETS);

@@ -12,13 +12,12 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads devices' questions as one satellite and makes its answers (M28, I8). What no listed device
- * sealed for this satellite gets none, and neither does one of the last {@link #REMEMBERED}
- * questions of a device that comes again. Secrets: the pair secrets, until {@link #close}. Thread:
- * one.
+ * The satellite side of the satellite protocol: authenticates devices' polls (questions) and creates answers (I8). It rejects questions from unregistered devices, and replays of a device's last {@link #REMEMBERED} questions. Holds the pairwise secrets until {@link #close}. Not thread-safe.
  */
 public final class SatelliteResponder implements AutoCloseable {
-  /** Questions of each device that are known when they come again. */
+  /**
+   * Number of nonces kept per device to detect replays.
+   */
   static final int REMEMBERED = 1024;
 
   private static final byte[] NO_NONCE = new byte[SatelliteForm.GCM_NONCE];
@@ -32,7 +31,9 @@ public final class SatelliteResponder implements AutoCloseable {
 
   private record Peer(Ring.Party party, DerivedKey pair, Set<Octets> asked)
       implements PairPeers.Peer {
-    /** Whether it is new; the oldest is forgotten for it. */
+    /**
+     * Records a nonce, evicting the oldest if full. Returns false if it was already known.
+     */
     private boolean isNew(Octets nonce) {
       if (!asked.add(nonce)) {
         return false;
@@ -47,8 +48,8 @@ public final class SatelliteResponder implements AutoCloseable {
   /**
    * @param satellite name of this satellite
    * @param serial of its identity key, 32 hex digits
-   * @param record hash of the ring's record that it obeys
-   * @param signer signs with its identity key, 64 octets r || s
+   * @param record hash of the ring's configuration record 0
+   * @param signer signs with its identity key: 64 bytes, r || s
    */
   public SatelliteResponder(
       String satellite,
@@ -64,33 +65,31 @@ public final class SatelliteResponder implements AutoCloseable {
   }
 
   /**
-   * Takes a device on.
-   *
-   * @param pair the secret of satellite and device; from here on it is closed by {@link #close}, or
-   *     at once if it is not taken
-   * @throws IllegalArgumentException if it was taken on before
+   * Registers a device.
+   * @param pair the pairwise secret; this object takes ownership, and closes it on failure
+   * @throws IllegalArgumentException if the device is already registered
    */
   public void add(Ring.Party device, DerivedKey pair) {
     peers.add(new Peer(device, pair, new LinkedHashSet<>()));
   }
 
-  /** Whether a datagram claims to be a question; orders are text. */
+  /**
+   * Returns true if a datagram claims to be a question rather than an order, which is text.
+   */
   public static boolean isQuestion(byte[] datagram) {
     return datagram.length >= 2 && datagram[1] == SatelliteForm.QUESTION_KIND;
   }
 
   /**
-   * Reads a question.
-   *
-   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:seal} or
-   *     {@code satellite:replay}: it gets no answer
+   * Authenticates and parses a question. A rejected question gets no answer.
+   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:seal} or {@code satellite:replay}
    */
   public SatelliteQuestion open(byte[] datagram) throws BeatRefused {
     if (datagram.length != SatelliteForm.QUESTION
         || datagram[0] != SatelliteForm.VERSION
         || !isQuestion(datagram)) {
       throw new BeatRefused(
-          "satellite:form", datagram.length + " octets that are no question of version 2");
+          "satellite:form", datagram.length + " bytes that are not a version 2 question");
     }
     Peer peer = peers.ofSerial(SatelliteForm.serial(datagram));
     String device = peer.party().name();
@@ -104,17 +103,16 @@ public final class SatelliteResponder implements AutoCloseable {
       }
     }
     if (!peer.isNew(nonce)) {
-      throw new BeatRefused("satellite:replay", "a question of " + device + " came again");
+      throw new BeatRefused("satellite:replay", "a question of " + device + " was replayed");
     }
     return new SatelliteQuestion(device, nonce);
   }
 
   /**
-   * The answer, 239 octets: shorter than the question.
-   *
-   * @param number of the switch order that is obeyed, 0 if there was none
-   * @param head where the satellite's log stands
-   * @throws IllegalArgumentException if the device was not taken on
+   * Creates an answer of 239 bytes, shorter than the question.
+   * @param number of the switch order currently applied; 0 if there is none
+   * @param head the satellite's log checkpoint
+   * @throws IllegalArgumentException if the device is not registered
    */
   public byte[] answer(SatelliteQuestion question, boolean on, long number, HeadStatement head) {
     Peer peer =
@@ -125,7 +123,7 @@ public final class SatelliteResponder implements AutoCloseable {
     byte[] signature =
         signer.apply(
             SatelliteForm.signed(satellite, question.device(), record, question.nonce(), word));
-    // Twice the same question may get two answers under one key, so its nonce is the answer's own.
+    // A repeated question may get two answers under one key, so each answer has its own GCM nonce.
     byte[] fresh = new byte[SatelliteForm.GCM_NONCE];
     random.nextBytes(fresh);
     byte[] before =

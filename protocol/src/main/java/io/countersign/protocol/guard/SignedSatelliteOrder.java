@@ -11,20 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An order with the octets that were signed (M28). An instance made by {@link #authentic} was
- * signed by the agent or requester that it names, for that satellite of this ring; whether he may,
- * and whether it is fresh, is the {@link SatelliteBook}'s to say.
+ * A satellite order with its JWS. An instance from {@link #authentic} was signed by the agent or requester that it names, for that satellite and ring. {@link SatelliteBook} checks authorization and freshness.
  */
 public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
   /**
-   * Octets of a datagram with an order: the text, then spaces. Every answer is shorter, and it fits
-   * the least MTU of IPv6.
+   * Size of an order datagram in bytes, padded with spaces. It exceeds every reply and fits the minimum IPv6 MTU.
    */
   public static final int OCTETS = 1232;
 
   /**
-   * Signs a switch with a card's RSA user key.
-   *
+   * Signs an on or off order with a card's RSA user key.
    * @param serial of that key
    */
   public static SignedSatelliteOrder byCard(SatelliteOrder order, String serial, Jws.Signer card) {
@@ -33,8 +29,7 @@ public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
   }
 
   /**
-   * Signs a question with a requester's identity key.
-   *
+   * Signs a query with a requester's identity key.
    * @param serial of that key
    */
   public static SignedSatelliteOrder byRequester(
@@ -44,16 +39,13 @@ public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
   }
 
   /**
-   * Reads what came to a satellite.
-   *
-   * @param datagram {@link #OCTETS} octets
-   * @throws EvidenceException {@code jws}, {@code order} if it cannot be read; {@code order:ring},
-   *     {@code order:satellite}, {@code order:device} if it is for another; {@code order:signer},
-   *     {@code order:signature} if nobody of this ring signed it
+   * Parses an order datagram and verifies its signature.
+   * @param datagram {@link #OCTETS} bytes
+   * @throws EvidenceException {@code jws} or {@code order} if it is malformed; {@code order:ring}, {@code order:satellite} or {@code order:device} if it is misaddressed; {@code order:signer} or {@code order:signature} if no member of this ring signed it
    */
   public static SignedSatelliteOrder authentic(byte[] datagram, Ring ring, String satellite) {
     if (datagram.length != OCTETS) {
-      throw new EvidenceException("order", datagram.length + " octets, want " + OCTETS);
+      throw new EvidenceException("order", datagram.length + " bytes, want " + OCTETS);
     }
     return authentic(
         new String(datagram, StandardCharsets.US_ASCII).stripTrailing(), ring, satellite);
@@ -90,25 +82,22 @@ public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
         "the ring has nobody named " + Name.printable(order.by()) + " who may sign");
   }
 
-  /** SHA-256 of the whole text: what its receipt names. */
+  /**
+   * Returns the order's id, which its receipt cites: the SHA-256 of the whole JWS.
+   */
   public Octets id() {
     return jws.textSha256();
   }
 
   /**
-   * As it is sent.
-   *
-   * @throws IllegalArgumentException if the key that signed it is too long for a datagram
+   * Returns the padded datagram.
+   * @throws IllegalArgumentException if the signature is too long to fit
    */
   public byte[] datagram() {
     byte[] text = jws.text().getBytes(StandardCharsets.US_ASCII);
     if (text.length > OCTETS) {
       throw new IllegalArgumentException(
-          "the order has "
-              + text.length
-              + " octets, at most "
-              + OCTETS
-              + " fit a datagram: use a card with a key of 4096 bits at most");
+          "the order has " + text.length + " bytes, at most " + OCTETS + " fit a datagram: use a card with a key of 4096 bits at most");
     }
     byte[] padded = Arrays.copyOf(text, OCTETS);
     Arrays.fill(padded, text.length, OCTETS, (byte) ' ');
