@@ -15,24 +15,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The whole check of an evidence file, in this order; the first that does not hold ends it.
- *
+ * Verifies an evidence file offline. The checks run in this order and stop at the first failure:
  * <ol>
- *   <li>the ring: record number 0 is the pinned one, each later one follows it (I3)
- *   <li>the request is signed by a requester of that ring
- *   <li>the signature, if there is one, is an ordinary signature of the document (M4), and the
- *       document is the request's
- *   <li>the coordinator logged the release (I7), while exactly the last of these records was in
- *       force; from here on everything is judged as of then
- *   <li>the request was valid, its requester and the devices were not revoked, the key allows its
- *       purpose, algorithm and mode
- *   <li>at each device that signed a quorum of its agents had approved (I2)
- *   <li>the header is derived anew (A1), and each device voted for it (A2)
- *   <li>what the devices gave is signed by them and makes exactly this signature (M3)
+ * <li>Configuration record 0 matches the pin, and each later record follows from it (I3).
+ * <li>A requester of that ring signed the request.
+ * <li>The signature, if given, is a standard RSA signature of the document, and the document is the one requested.
+ * <li>The coordinator logged the release (I7) under exactly the last of these records. The remaining checks apply as of that time.
+ * <li>The request was valid, neither requester nor devices were revoked, and the key allows the purpose, algorithm and mode.
+ * <li>Each signing device had approvals from a quorum of its agents (I2).
+ * <li>Each device voted for the session header, which is derived again here.
+ * <li>The devices signed their partial signatures, which combine to exactly this signature.
  * </ol>
- *
- * <p>Pure. Refusals are {@link EvidenceException} and {@link
- * io.countersign.protocol.thresholdrsa.CheckFailed}, with the name of the check.
+ * <p>Has no side effects. A failure throws {@link EvidenceException} or {@link io.countersign.protocol.thresholdrsa.CheckFailed} with the name of the check.
  */
 public final class EvidenceCheck {
   private final EvidenceFile file;
@@ -51,9 +45,7 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Which ring a file says that it is of: SHA-256 of the payload of its record number 0. To be
-   * compared, not believed.
-   *
+   * Returns the unverified fingerprint of the file's ring: the SHA-256 of the payload of record 0. Compare it with a trusted value.
    * @throws EvidenceException {@code evidence:missing}, {@code jws}
    */
   public static Octets claimedRing(EvidenceFile file) {
@@ -61,21 +53,22 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Checks a signature and its evidence.
-   *
-   * @param pin SHA-256 of the payload of the ring's record number 0
+   * Verifies a signature and its evidence.
+   * @param pin the ring's trusted fingerprint: SHA-256 of the payload of record 0
    */
   public static Findings verify(EvidenceFile file, Octets pin, Subject document, Octets signature) {
     return new EvidenceCheck(file, ring(file.records(), pin)).run(document, Optional.of(signature));
   }
 
-  /** Makes the signature from what the devices gave, and checks all the same (M3, M17). */
+  /**
+   * Combines the signature from the file's partial signatures, with the same checks as {@link #verify}.
+   */
   public static Findings combine(EvidenceFile file, Octets pin, Subject document) {
     return combine(file, ring(file.records(), pin), document);
   }
 
   /**
-   * @param ring in force when it was signed
+   * @param ring the configuration at the time of signing
    */
   static Findings combine(EvidenceFile file, Ring ring, Subject document) {
     return new EvidenceCheck(file, ring).run(document, Optional.empty());
@@ -89,7 +82,7 @@ public final class EvidenceCheck {
     requireRecordOf(release);
     requireAllowed(asked);
     if (file.signers().isEmpty()) {
-      throw EvidenceFile.missing("what the devices gave");
+      throw EvidenceFile.missing("the list of partial signatures");
     }
     Work work = new Work(ring, key, request, file);
     Instant then = release.judged(asked);
@@ -102,7 +95,7 @@ public final class EvidenceCheck {
     Signature made = work.signature();
     if (signature.isPresent() && !signature.get().equals(made.octets())) {
       throw new EvidenceException(
-          "signature:other", "the signature is good, and not the one that the evidence is of");
+          "signature:other", "the signature is valid, but the evidence is for a different one");
     }
     if (!made.octets().sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
@@ -135,7 +128,9 @@ public final class EvidenceCheck {
     return devices;
   }
 
-  /** Later records may revoke who was trusted then, earlier ones trust who was revoked. */
+  /**
+   * Requires exactly the configuration under which the signature was released. A later one may revoke a party that was trusted then, and an earlier one may trust a revoked party.
+   */
   private void requireRecordOf(Release release) {
     if (ring.sequence() < release.ringRecord()) {
       throw EvidenceFile.missing("record " + (ring.sequence() + 1) + " of the ring");
@@ -160,7 +155,7 @@ public final class EvidenceCheck {
     String mode = file.signingMode().label();
     if (!asked.mode().equals(mode) && !asked.mode().equals(SigningRequest.MODE_ANY)) {
       throw new EvidenceException(
-          "header:mode", "asked for was mode " + asked.mode() + ", it was signed " + mode);
+          "header:mode", "mode " + asked.mode() + " was requested, but it was signed in mode " + mode);
     }
     if (!key.record().algorithms().getOrDefault(mode, List.of()).contains(asked.alg())) {
       throw new EvidenceException(

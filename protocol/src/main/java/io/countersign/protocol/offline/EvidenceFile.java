@@ -12,19 +12,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All that shows how one signature came to be, and enough to make it again (M3): one JSON object,
- * which has exactly one spelling. What was signed stands in it octet for octet. An instance is a
- * claim; {@link EvidenceCheck} checks it.
- *
+ * The evidence for one signature: proof of how it was authorized and made, and enough to recombine it. It is one canonically encoded JSON object that holds all signed items byte for byte. An instance is unverified until {@link EvidenceCheck} accepts it.
  * @param type {@link #TYPE}
  * @param v version, 1
- * @param records the ring's records from number 0 to the one in force when it was signed
+ * @param records the ring's configuration records, from 0 to the one current at signing
  * @param request the requester's JWS
- * @param attempt number of the attempt that succeeded, from 1
+ * @param attempt number of the successful attempt, from 1
  * @param mode {@code parallel} or {@code serial}
- * @param row row of the perfect hash family, from 0; 0 where there are no rows
- * @param signers the devices in the order in which they signed
- * @param log the coordinator's word that it logged the release, a {@link LineStatement}
+ * @param row row of the perfect hash family, from 0; 0 if the sharing has no rows
+ * @param signers the devices, in signing order
+ * @param log the coordinator's {@link LineStatement} that it logged the release
  */
 public record EvidenceFile(
     String type,
@@ -39,24 +36,29 @@ public record EvidenceFile(
   public static final String TYPE = "countersign-evidence";
   public static final int VERSION = 1;
 
-  /** Longest file that is read: a ring's record has some 100 KB, and there are all of them. */
+  /**
+   * Maximum file size. A file holds all configuration records, of about 100 KB each.
+   */
   public static final int MAX_OCTETS = 64 * 1024 * 1024;
 
-  /** Check of whatever cannot be read as such a file. */
+  /**
+   * Check code for a malformed file.
+   */
   static final String FORM = "evidence";
 
-  /** Check of what is not in the file. */
+  /**
+   * Check code for missing evidence.
+   */
   static final String MISSING = "evidence:missing";
 
   /**
-   * What one device gave, and whose yes it had.
-   *
+   * One device's contribution and the approvals behind it.
    * @param device index in the key
-   * @param approvals JWS of the agents of its quorum
+   * @param approvals the JWS approvals of its quorum
    * @param vote identity signature over {@code Enc("countersign/vote", H, i)}
-   * @param y its partial signature or hop, k octets
-   * @param proof c || z (A14) that y is right; empty where none was needed
-   * @param signature identity signature over the partial signature (A3) or hop (A4)
+   * @param y its partial signature or hop, as long as the modulus
+   * @param proof the proof of correctness for y, c || z; empty if none was needed
+   * @param signature identity signature over the partial signature or hop
    */
   public record Signer(
       int device, List<String> approvals, Octets vote, Octets y, Octets proof, Octets signature) {
@@ -87,13 +89,11 @@ public record EvidenceFile(
   }
 
   /**
-   * Reads one.
-   *
-   * @throws EvidenceException {@code evidence} if it is none, {@code evidence:missing} if it lacks
-   *     a field, {@code evidence:spelling} if it is not octet for octet as it was written
+   * Parses an evidence file.
+   * @throws EvidenceException {@code evidence} if it is malformed, {@code evidence:missing} if it lacks a field, {@code evidence:spelling} if it is not canonically encoded
    */
   public static EvidenceFile parse(byte[] octets) {
-    Json.version(FORM, octets, VERSION); // A later version lacks no field: it has other fields.
+    Json.version(FORM, octets, VERSION); // First, so that a later version is not reported as missing fields.
     EvidenceFile file;
     try {
       file = Json.read(FORM, octets, EvidenceFile.class);
@@ -103,12 +103,14 @@ public record EvidenceFile(
     }
     if (Json.spelled(file, octets) != octets.length - 1 || octets[octets.length - 1] != '\n') {
       throw new EvidenceException(
-          "evidence:spelling", "the file is not as it was written: take it as you were given it");
+          "evidence:spelling", "the file was edited or reformatted: use it exactly as you received it");
     }
     return file;
   }
 
-  /** The file. */
+  /**
+   * Returns the file's content.
+   */
   public byte[] octets() {
     byte[] json = Json.write(this);
     byte[] line = Arrays.copyOf(json, json.length + 1);
@@ -116,7 +118,9 @@ public record EvidenceFile(
     return line;
   }
 
-  /** The same with the ring's records, which whoever wrote the rest need not have had. */
+  /**
+   * Returns a copy with the given configuration records, which the file's author may not have had.
+   */
   public EvidenceFile withRecords(List<String> all) {
     return new EvidenceFile(type, v, all, request, attempt, mode, row, signers, log);
   }
@@ -132,14 +136,16 @@ public record EvidenceFile(
     }
   }
 
-  /** Says what is missing, where that is what is wrong. */
+  /**
+   * Reports the first missing field, if there is one.
+   */
   private static void requireFields(byte[] octets) {
     try {
       JsonNode file = Json.reader(JsonNode.class).readTree(octets);
       requireFields(file, EvidenceFile.class);
       file.path("signers").forEach(signer -> requireFields(signer, Signer.class));
     } catch (IOException e) {
-      throw new EvidenceException(FORM, "is no JSON: damaged, cut off, or another file");
+      throw new EvidenceException(FORM, "is not JSON: it is damaged, truncated or the wrong file");
     }
   }
 

@@ -7,18 +7,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What evidence shows, all of it checked.
- *
+ * The verified facts in an evidence file.
  * @param ring name of the ring
- * @param genesis SHA-256 of the payload of its record number 0: which ring it is
- * @param ringRecord number of the record in force then
- * @param requestId 32 octets
- * @param request who asked for what
+ * @param genesis the ring's fingerprint: SHA-256 of the payload of record 0
+ * @param ringRecord number of the configuration record current at signing
+ * @param requestId 32 bytes
+ * @param request the signing request
  * @param mode {@code parallel} or {@code serial}
- * @param devices in the order in which they signed
- * @param coordinator who logged the release
- * @param at when, by his clock
- * @param signature the ordinary RSA signature that the devices' values make
+ * @param devices in signing order
+ * @param coordinator the coordinator that logged the release
+ * @param at the time of release, by that coordinator's clock
+ * @param signature the RSA signature combined from the partial signatures
  */
 public record Findings(
     String ring,
@@ -35,7 +34,9 @@ public record Findings(
     devices = List.copyOf(devices);
   }
 
-  /** A device that signed, and the agents who had approved that. */
+  /**
+   * A signing device and the agents who approved the request for it.
+   */
   public record Device(String name, List<String> approved) {
     public Device {
       approved = List.copyOf(approved);

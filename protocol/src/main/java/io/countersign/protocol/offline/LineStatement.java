@@ -9,13 +9,10 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.LogRecord;
 
 /**
- * A coordinator's signed word that a line stands in its log (I7). Whoever gets the log later looks
- * for the line: a log without it convicts the coordinator. The log's own seals would show the same,
- * together with the lines of other people's requests that stand before the seal.
- *
+ * A coordinator's signed statement that a line is in its audit log (I7). An auditor can later look for the line, and its absence proves misbehaviour. The log's seals would prove the same, but only by disclosing other requests' lines in the batch.
  * @param v version, 1
  * @param node name of the coordinator
- * @param line as it stands in the log, without line feed
+ * @param line exactly as in the log, without the line feed
  */
 public record LineStatement(int v, String node, String line) {
   static final String TYPE = "countersign-log-line+jws";
@@ -31,8 +28,7 @@ public record LineStatement(int v, String node, String line) {
   }
 
   /**
-   * Says it of a line that is durable.
-   *
+   * Signs a statement about a line, which must already be durable.
    * @param serial of the coordinator's identity key
    */
   public static String sign(String node, String line, String serial, Jws.Signer identity) {
@@ -41,10 +37,8 @@ public record LineStatement(int v, String node, String line) {
   }
 
   /**
-   * Parses and verifies.
-   *
-   * @throws EvidenceException {@code jws}, {@code log} if it cannot be read; {@code log:signature}
-   *     if no coordinator of the ring signed it; {@code log:revoked} if he was revoked
+   * Parses and verifies a statement.
+   * @throws EvidenceException {@code jws} or {@code log} if it is malformed; {@code log:signature} if no coordinator of the ring signed it; {@code log:revoked} if the signer is revoked
    */
   static LineStatement verified(String text, Ring ring) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
@@ -56,7 +50,7 @@ public record LineStatement(int v, String node, String line) {
                 () ->
                     new EvidenceException(
                         "log:signature",
-                        "'" + Name.printable(said.node()) + "' is no coordinator of the ring"));
+                        "'" + Name.printable(said.node()) + "' is not a coordinator of the ring"));
     jws.verify("ES256", coordinator.serial(), coordinator::verify, "log:signature");
     if (coordinator.revoked()) {
       throw new EvidenceException(
@@ -65,12 +59,14 @@ public record LineStatement(int v, String node, String line) {
     return said;
   }
 
-  /** What the line says. */
+  /**
+   * Parses the line.
+   */
   LogRecord record() {
     try {
       return LogRecord.ofLine(line);
     } catch (IllegalArgumentException e) {
-      throw new EvidenceException(CHECK, "the line is no record of a log: " + e.getMessage());
+      throw new EvidenceException(CHECK, "the line is not a log entry: " + e.getMessage());
     }
   }
 }

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whether the agents of a device approved a request as its quorum wants it (I2, M15). */
+/**
+ * Checks that a quorum of a device's agents approved a request (I2).
+ */
 final class People {
   private static final Set<String> OVER = Set.of("approval:revoked", "approval:expired");
 
@@ -20,7 +22,7 @@ final class People {
   private final Instant then;
 
   /**
-   * @param then when it was signed
+   * @param then the time of signing
    */
   People(Ring ring, Ring.KeySet key, SignedRequest request, Instant then) {
     this.ring = ring;
@@ -30,12 +32,8 @@ final class People {
   }
 
   /**
-   * The names of those who approved and counted. Whoever was revoked, or whose yes had expired,
-   * does no harm, as at a device; anything else that is wrong was altered.
-   *
-   * @throws EvidenceException {@code quorum} if they are too few, {@code approval:revoked} or
-   *     {@code approval:expired} if that is why; {@code approval:twice} if one is there twice; or
-   *     as {@link SignedApproval#verified}
+   * Returns the names of the valid approvers. Revoked and expired approvals are skipped, as a device does; any other defect means tampering.
+   * @throws EvidenceException {@code quorum} if too few remain, or {@code approval:revoked} or {@code approval:expired} if that is the cause; {@code approval:twice} for a duplicate; or as {@link SignedApproval#verified}
    */
   List<String> approved(Ring.Party device, List<String> approvals) {
     List<String> names = new ArrayList<>();

@@ -12,15 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a coordinator logs before it gives a signature out: a record of kind {@link #KIND}.
- *
- * @param coordinator who logged it
- * @param at when, by his clock
- * @param request id of the request, 64 hexadecimal digits
- * @param attempt that succeeded
- * @param devices names in the order in which they signed
- * @param signature SHA-256 of the signature's octets, hex
- * @param ringRecord number of the ring's record that was in force
+ * The log entry, of kind {@link #KIND}, that a coordinator writes before it releases a signature.
+ * @param coordinator name of the coordinator
+ * @param at the time, by its clock
+ * @param request id of the request, 64 hex digits
+ * @param attempt the successful attempt
+ * @param devices names, in signing order
+ * @param signature SHA-256 of the signature, hex
+ * @param ringRecord number of the current configuration record
  */
 public record Release(
     String coordinator,
@@ -30,10 +29,14 @@ public record Release(
     List<String> devices,
     String signature,
     long ringRecord) {
-  /** Kind of the log's record. */
+  /**
+   * The log entry's kind.
+   */
   public static final String KIND = "signature-released";
 
-  /** The body of the log's record. */
+  /**
+   * Returns the log entry's body.
+   */
   public static Map<String, Object> body(
       int attempt, List<String> devices, Octets signature, long ringRecord) {
     Map<String, Object> body = new HashMap<>();
@@ -45,10 +48,8 @@ public record Release(
   }
 
   /**
-   * Reads the coordinator's statement of it.
-   *
-   * @throws EvidenceException {@code log:signature}, {@code log:revoked}, {@code log} if it is no
-   *     such record
+   * Verifies a coordinator's {@link LineStatement} and parses the release in it.
+   * @throws EvidenceException {@code log:signature}, {@code log:revoked}, or {@code log} if the line is not a release
    */
   static Release verified(String statement, Ring ring) {
     LineStatement said = LineStatement.verified(statement, ring);
@@ -67,13 +68,13 @@ public record Release(
           record.number("record"));
     } catch (IllegalArgumentException e) {
       throw new EvidenceException(
-          "log", "the line shows no signature's release: " + e.getMessage());
+          "log", "the log line is not a signature release: " + e.getMessage());
     }
   }
 
   /**
-   * @throws EvidenceException {@code log:request} if it is of another request or attempt, {@code
-   *     log:devices} if other devices signed, or in another order
+   * Requires that this release matches the request, attempt and signers.
+   * @throws EvidenceException {@code log:request} for another request or attempt, {@code log:devices} for other devices or another order
    */
   void requireOf(SignedRequest asked, int number, List<String> signers) {
     if (!request.equals(asked.id().hex()) || attempt != number) {
@@ -89,8 +90,7 @@ public record Release(
   }
 
   /**
-   * When it was signed, as far as validity is concerned. Devices judge that by their own clocks
-   * before they sign; the coordinator logs a moment later, and by another clock.
+   * Returns the signing time to use for validity checks. Devices check validity just before the coordinator logs, and by other clocks, so a release within the clock skew after expiry counts as on time.
    */
   Instant judged(SigningRequest asked) {
     long late = at.getEpochSecond() - asked.notAfter();

@@ -11,15 +11,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The document that somebody holds, by its size and digests.
- *
- * @param size octets
- * @param digest its hash under an algorithm's hash function
+ * The document being verified, given by its size and digests.
+ * @param size in bytes
+ * @param digest returns its hash under an algorithm's hash function
  */
 public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
   /**
-   * Whether it is the document of a request.
-   *
+   * Requires that this is the request's document.
    * @throws EvidenceException {@code request:digest}
    */
   void requireOf(SigningRequest request) {
@@ -33,17 +31,15 @@ public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
   }
 
   /**
-   * Whether a signature is an ordinary one of this document (M4), before anything else is said.
-   *
-   * @throws EvidenceException {@code signature} if it is none, {@code signature:key} if another key
-   *     made it, {@code signature:algorithm} if it is one of another request
+   * Requires a valid standard RSA signature of this document.
+   * @throws EvidenceException {@code signature} if it is invalid, {@code signature:key} if another key made it, {@code signature:algorithm} if it uses another algorithm than requested
    */
   void requireSigned(Ring ring, Ring.KeySet key, SignatureAlgorithm algorithm, Octets signature) {
     Optional<SignatureAlgorithm> found = algorithm(key, signature);
     if (found.isPresent() && found.get() != algorithm) {
       throw new EvidenceException(
           "signature:algorithm",
-          "the signature is %s, the request wants %s: the evidence is of another one"
+          "the signature is %s, the request wants %s: the evidence is for another signature"
               .formatted(found.get().label(), algorithm.label()));
     }
     if (found.isPresent()) {

@@ -30,8 +30,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What the devices of one attempt did: the header is derived here (A1), every one voted for it
- * (A2), signed what it gave (A3, A4), and all of it together is the signature (M3).
+ * Verifies the devices' contributions to one attempt: it derives the session header, checks each device's vote and signed partial signature or hop, and combines them into the signature.
  */
 final class Work {
   private final Ring ring;
@@ -42,9 +41,8 @@ final class Work {
   private final EncodedMessage message;
 
   /**
-   * @throws EvidenceException {@code header:signers} if the key has no such device, {@code
-   *     header:mode} if it cannot sign that way
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the header fits no attempt
+   * @throws EvidenceException {@code header:signers} if the key has no such device, {@code header:mode} if it has no sharing for the mode
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the header is invalid
    */
   Work(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file) {
     this.ring = ring;
@@ -54,7 +52,7 @@ final class Work {
     this.record =
         key.sharing(mode)
             .orElseThrow(
-                () -> new EvidenceException("header:mode", key.name() + " has no share for that"));
+                () -> new EvidenceException("header:mode", key.name() + " has no shares for that mode"));
     List<Integer> indices = signers.stream().map(Signer::device).sorted().toList();
     if (indices.stream().anyMatch(index -> index < 1 || index > key.n())) {
       throw new EvidenceException(
@@ -68,7 +66,9 @@ final class Work {
     this.message = record.encode(header);
   }
 
-  /** The devices in the order in which they signed. */
+  /**
+   * Returns the devices in signing order.
+   */
   List<Ring.Party> devices() {
     return signers.stream().map(this::party).toList();
   }
@@ -88,14 +88,9 @@ final class Work {
   }
 
   /**
-   * The signature that the devices' values make, which verified.
-   *
-   * @throws EvidenceException {@code evidence:missing}; {@code partial:signature} or {@code
-   *     hop:signature} if a value is not as its device gave it; {@code partial:wrong} or {@code
-   *     hop:wrong} naming the device that gave a wrong one, as its proof shows; {@code
-   *     partial:unproven} if some value is wrong and no proof shows whose
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code partial:length}, {@code
-   *     proof:length}
+   * Combines and verifies the signature.
+   * @throws EvidenceException {@code evidence:missing}; {@code partial:signature} or {@code hop:signature} if a value was altered; {@code partial:wrong} or {@code hop:wrong} naming a device proven wrong; {@code partial:unproven} if a value is wrong and no proof shows which
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code partial:length}, {@code proof:length}
    */
   Signature signature() {
     return header.mode() == SigningMode.PARALLEL ? combined() : finished();
@@ -128,8 +123,7 @@ final class Work {
   }
 
   /**
-   * Nobody signs the proof of a partial signature, so that a wrong one shows nothing, and a right
-   * one clears its device. When a single device is left, its signed value is wrong.
+   * Assigns blame by elimination. These proofs are unsigned, so an invalid one proves nothing, but a valid one clears its device. If only one device remains, its signed value is wrong.
    */
   private EvidenceException byElimination(Blame blame) {
     List<Culprit> left = new ArrayList<>(blame.culprits());
@@ -202,7 +196,9 @@ final class Work {
     }
   }
 
-  /** The ring's record binds its identity key to the key's. */
+  /**
+   * Returns the signer's party. The configuration record ensures that it has the identity key named in the key metadata.
+   */
   private Ring.Party party(Signer signer) {
     return ring.party(key.device(signer.device()).name()).orElseThrow();
   }
