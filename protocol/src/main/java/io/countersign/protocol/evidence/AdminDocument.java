@@ -8,18 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A document for the swa key: the signing input of the ring's next record, and nothing else (I3).
- * Whoever is asked to approve or sign one reads it with this.
- *
+ * A proposed configuration record, parsed from a request to the admin key. That key signs only the signing input of the ring's next record (I3). Approvers and devices validate it with this class.
  * @param sequence number of the record
- * @param previous hash of the record before it
- * @param further keys that it brings (M26)
+ * @param previous hash of the preceding record
+ * @param further the keys that it adds
  */
 public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> further) {
-  /** The one algorithm of records: of another, a device would bind itself to what none can use. */
+  /**
+   * The only algorithm for configuration records. With another, a device would commit to an unusable signature.
+   */
   public static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
-  /** Longest validity of a request for one: so long a device's vote keeps others waiting. */
+  /**
+   * Maximum validity of a request for a record, and so the longest that one vote blocks competing records.
+   */
   public static final long MAX_VALIDITY_SECONDS = 7L * 24 * 3600;
 
   public AdminDocument {
@@ -27,13 +29,9 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
   }
 
   /**
-   * Reads one.
-   *
+   * Parses and validates a proposed record.
    * @param octets the document
-   * @throws EvidenceException {@code content:admin} if it is no signing input of a record under the
-   *     swa key, or is to be signed otherwise than a record is; {@code ring-record}, {@code
-   *     ring-record:sequence}, {@code ring-record:change} if the record is not the one after the
-   *     one in force
+   * @throws EvidenceException {@code content:admin} if it is not a record's signing input for the admin key, or the request's algorithm or validity is not allowed; {@code ring-record}, {@code ring-record:sequence} or {@code ring-record:change} if it is not a valid successor of the current record
    */
   public static AdminDocument read(SigningRequest request, byte[] octets, Ring ring) {
     if (request.algorithm() != ALGORITHM) {
@@ -49,7 +47,7 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     try {
       jws = parse(octets);
     } catch (EvidenceException e) {
-      throw new EvidenceException("content:admin", "is no record of a ring: " + e.getMessage());
+      throw new EvidenceException("content:admin", "is not a ring's configuration record: " + e.getMessage());
     }
     String swa = Ring.serial(ring.swa().publicKey());
     if (!jws.algorithm().equals("RS256") || !jws.keyId().equals(swa)) {
@@ -63,22 +61,24 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
   }
 
   /**
-   * The ring as a document would leave it, in whichever version the document is written. A record
-   * that carries an unfinished part of a change leaves everything as it is.
-   *
+   * Returns the configuration that a document of any version would produce. A record that carries an incomplete change leaves the configuration as it is.
    * @throws EvidenceException if it is not a valid next record
    */
   public static RingRecord proposed(byte[] octets, Ring ring) {
     return ring.view().nextUnsigned(parse(octets)).record;
   }
 
-  /** Nothing verifies here: the signature is what is asked for. The parser wants one. */
+  /**
+   * Parses a signing input, adding the dummy signature that the parser requires.
+   */
   private static Jws parse(byte[] octets) {
     String text = new String(octets, StandardCharsets.ISO_8859_1) + ".AA";
     return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS);
   }
 
-  /** Serial of the key that a document is for; empty if it is no signing input of a record. */
+  /**
+   * Returns the serial of the key that is to sign a document, or empty if it is not a record's signing input.
+   */
   public static Optional<String> signer(byte[] octets) {
     try {
       return Optional.of(parse(octets).keyId());
@@ -87,12 +87,16 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     }
   }
 
-  /** Whether it comes after the record in force still. */
+  /**
+   * Returns true if this is still the successor of the current record.
+   */
   public boolean isNext(Ring ring) {
     return sequence == ring.sequence() + 1 && previous.equals(ring.hash());
   }
 
-  /** The document with its signature, for {@link Ring#next}, which verifies it. */
+  /**
+   * Joins a document and its signature into a compact JWS, for {@link Ring#next} to verify.
+   */
   public static String signed(byte[] octets, byte[] signature) {
     return new String(octets, StandardCharsets.ISO_8859_1)
         + "."

@@ -3,19 +3,16 @@ package io.countersign.protocol.evidence;
 import java.time.Instant;
 
 /**
- * One call of a person to a coordinator, signed by his card (M6): it names the coordinator, what is
- * asked and the challenge that the coordinator gave, so it is of use to nobody else, for nothing
- * else, and once.
- *
+ * An approver's API call, signed with their card. It names the coordinator, the HTTP request and the coordinator's challenge, so it cannot be replayed or used for anything else.
  * @param v version, 1
- * @param ring hash of the ring's record number 0, 64 hex digits
- * @param coordinator name of the coordinator that is called
+ * @param ring hash of the ring's configuration record 0, 64 hex digits
+ * @param coordinator name of the called coordinator
  * @param agent name of the caller
- * @param challenge what the coordinator gave last, 32 hex digits
- * @param nonce 16 octets in hex, drawn by the caller
+ * @param challenge the coordinator's latest challenge, 32 hex digits
+ * @param nonce 16 bytes in hex, chosen by the caller
  * @param method {@code GET} or {@code POST}
  * @param target path and query, such as {@code /v1/inbox}
- * @param evidence SHA-256 of the evidence that is sent along, 64 hex digits; empty if there is none
+ * @param evidence SHA-256 of the enclosed approval or dissent, 64 hex digits; empty if there is none
  */
 public record AgentCall(
     int v,
@@ -30,39 +27,39 @@ public record AgentCall(
   public static final String TYPE = "countersign-agent-call+jws";
   public static final int VERSION = 1;
 
-  /** Longest text of a signed call, in characters. */
+  /**
+   * Maximum length of a signed call, in characters.
+   */
   public static final int MAX_CHARS = 4 * 1024;
 
   private static final int MAX_TARGET = 512;
 
   public AgentCall {
     check(v == VERSION, "version " + v + ", this program knows " + VERSION);
-    check(Hex.spells(ring, 32), "ring must be 32 octets in lower-case hex");
+    check(Hex.spells(ring, 32), "ring must be 32 bytes in lower-case hex");
     Name.require("coordinator", coordinator);
     Name.require("agent", agent);
-    check(Hex.spells(challenge, 16), "challenge must be 16 octets in lower-case hex");
-    check(Hex.spells(nonce, 16), "nonce must be 16 octets in lower-case hex");
+    check(Hex.spells(challenge, 16), "challenge must be 16 bytes in lower-case hex");
+    check(Hex.spells(nonce, 16), "nonce must be 16 bytes in lower-case hex");
     check(method.equals("GET") || method.equals("POST"), "method must be GET or POST");
     check(
         target.startsWith("/") && target.length() <= MAX_TARGET,
         "target must be a path of at most " + MAX_TARGET + " characters");
     check(
         evidence.isEmpty() || Hex.spells(evidence, 32),
-        "evidence must be 32 octets in lower-case hex, or nothing");
+        "evidence must be 32 bytes in lower-case hex, or empty");
   }
 
-  /** The compact JWS that the caller sends. */
+  /**
+   * Signs the call and returns its compact JWS.
+   */
   public String sign(String agentSerial, Jws.Signer card) {
     return Jws.sign("RS256", TYPE, agentSerial, Json.write(this), card).text();
   }
 
   /**
-   * A call that a registered agent signed whose card counts now. That it is meant for the reader,
-   * and new, he checks himself.
-   *
-   * @throws EvidenceException {@code jws}, {@code call} if it cannot be read; {@code call:agent} if
-   *     the ring has no such agent; {@code call:signature}, {@code call:revoked}, {@code
-   *     call:expired}
+   * Parses a call and verifies that a registered agent signed it with a currently valid card. The receiver must still check the addressee and freshness.
+   * @throws EvidenceException {@code jws} or {@code call} if it is malformed; {@code call:agent} if the ring has no such agent; {@code call:signature}, {@code call:revoked}, {@code call:expired}
    */
   public static AgentCall verified(String text, Ring ring, Instant now) {
     AgentCall call = authentic(text, ring);

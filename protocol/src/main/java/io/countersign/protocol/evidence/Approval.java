@@ -1,19 +1,17 @@
 package io.countersign.protocol.evidence;
 
 /**
- * One agent's signed yes to one request at one device. It names the request and the device and
- * never an attempt, so that it stays good when a device is replaced (A6).
- *
+ * One agent's approval of one request for one device. It names no attempt, so it stays valid when a failed device is replaced in the signer set.
  * @param v version, 1
  * @param request id of the request, 64 hex digits
  * @param device name of the device
  * @param deviceSerial serial of the device's identity key, 32 hex digits
  * @param digest hash of the document, lower-case hex
- * @param key name of the key set
- * @param purpose purpose of the key
+ * @param key name of the key
+ * @param purpose the request's purpose
  * @param agent name of the agent
- * @param issued seconds since 1970
- * @param expires seconds since 1970
+ * @param issued epoch seconds
+ * @param expires epoch seconds
  */
 public record Approval(
     int v,
@@ -31,9 +29,9 @@ public record Approval(
 
   public Approval {
     check(v == VERSION, "version " + v + ", this program knows " + VERSION);
-    check(Hex.spells(request, 32), "request id must be 32 octets in lower-case hex");
+    check(Hex.spells(request, 32), "request id must be 32 bytes in lower-case hex");
     Name.require("device", device);
-    check(Hex.spells(deviceSerial, 16), "device serial must be 16 octets in lower-case hex");
+    check(Hex.spells(deviceSerial, 16), "device serial must be 16 bytes in lower-case hex");
     check(Hex.spells(digest, 1, 64), "digest must be lower-case hex");
     Name.require("key", key);
     Name.require("purpose", purpose);

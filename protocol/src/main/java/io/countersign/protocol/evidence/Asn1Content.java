@@ -22,7 +22,9 @@ import org.bouncycastle.asn1.x509.DigestInfo;
 import org.bouncycastle.asn1.x509.TBSCertList;
 import org.bouncycastle.asn1.x509.TBSCertificate;
 
-/** Recognition of the ASN.1 kinds of content: by {@link Asn1Outline}, then by Bouncy Castle. */
+/**
+ * Detects the ASN.1 content types, first by {@link Asn1Outline} and then by parsing with Bouncy Castle.
+ */
 final class Asn1Content {
   private static final String ANY = "S\\(\\w*\\)";
   private static final String ALGORITHM = "S\\(O\\w?\\)";
@@ -30,7 +32,9 @@ final class Asn1Content {
   private static final String PUBLIC_KEY = "S\\(SB\\)";
   private static final String REST = ".*";
 
-  /** The bytes that a signature of each kind covers. */
+  /**
+   * Types of signing input: the bytes that each kind of signature covers.
+   */
   private static final List<Type> SIGNING_INPUTS =
       List.of(
           new Type(
@@ -54,6 +58,7 @@ final class Asn1Content {
           new Type(ContentKind.CMS, sequence("O0"), Asn1Content::contentInfo));
 
   /**
+   * An ASN.1 type and how to recognize it.
    * @param parser throws if the value is not of this type
    */
   private record Type(ContentKind kind, Pattern outline, Consumer<ASN1Primitive> parser) {
@@ -98,7 +103,9 @@ final class Asn1Content {
     return Pattern.compile("S\\(" + String.join("", elements) + "\\)");
   }
 
-  /** The entries of a list are parsed only on request. */
+  /**
+   * Reads every CRL entry, because Bouncy Castle parses them lazily.
+   */
   private static void crl(ASN1Primitive value) {
     for (TBSCertList.CRLEntry entry : TBSCertList.getInstance(value).getRevokedCertificates()) {
       entry.getUserCertificate();
@@ -111,7 +118,9 @@ final class Asn1Content {
     ResponseData.getInstance(value).getResponses().forEach(SingleResponse::getInstance);
   }
 
-  /** Signed attributes always have the digest of the message (RFC 5652, section 5.3). */
+  /**
+   * Requires the message digest, which signed attributes always contain (RFC 5652, section 5.3).
+   */
   private static void cms(ASN1Primitive value) {
     boolean hasDigest = false;
     for (ASN1Encodable element : ASN1Set.getInstance(value)) {

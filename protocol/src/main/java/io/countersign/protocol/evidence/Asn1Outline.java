@@ -14,7 +14,9 @@ import java.util.Optional;
 final class Asn1Outline {
   private static final int LEVELS = 2;
 
-  /** Elements shown of one sequence or set; no type is told by a later one. */
+  /**
+   * Maximum elements described per sequence or set. No type depends on later ones.
+   */
   private static final int ELEMENTS = 16;
 
   private static final int INDEFINITE = -1;
@@ -33,7 +35,9 @@ final class Asn1Outline {
     this.bytes = bytes;
   }
 
-  /** The outline; empty unless the bytes are exactly one value. */
+  /**
+   * Returns the outline, or empty unless the bytes are exactly one value.
+   */
   static Optional<String> of(byte[] bytes) {
     Asn1Outline outline = new Asn1Outline(bytes);
     try {

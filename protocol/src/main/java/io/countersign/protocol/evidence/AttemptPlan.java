@@ -12,14 +12,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What somebody has to say of an attempt; everything else of its header follows from the request
- * and the key's record, and is taken from nobody (A1, A7). Devices, coordinators and whoever checks
- * a signature offline derive it here.
- *
- * @param attempt counts from 1 within the request
- * @param keyId of the public record that is signed with
- * @param epoch of that record
- * @param row of the perfect hash family, from 0; {@code Enc.NONE} where there are no rows
+ * The coordinator's choices for one attempt. Devices, coordinators and offline verifiers each derive the rest of the session header from the request and the key metadata, and never accept it from another party.
+ * @param attempt counts from 1 per request
+ * @param keyId id of the sharing's public record
+ * @param epoch of that public record
+ * @param row of the perfect hash family, from 0; {@code Enc.NONE} if the sharing has no rows
  * @param signers device indices in the key, strictly ascending
  */
 public record AttemptPlan(
@@ -29,10 +26,7 @@ public record AttemptPlan(
   }
 
   /**
-   * The order in which a serial chain visits signers. Requests, and the attempts of one, begin at
-   * different ones, since the first hop is the dearest. Devices use it to work ahead, and accept
-   * any other (CRYPTO.md 3.3).
-   *
+   * Returns the order in which serial signing visits the signers. It rotates by request and attempt, because the first hop is the most expensive. Devices use it to precompute, but accept any order.
    * @param signers ascending
    * @param requestId SHA-256 of the request's payload
    */
@@ -44,9 +38,8 @@ public record AttemptPlan(
   }
 
   /**
-   * The header that is voted for and signed under.
-   *
-   * @param key the key set; the signers are indices of 1 to n in it
+   * Derives the session header that devices vote for and sign under.
+   * @param key the key, in which the signers are indices from 1 to n
    * @param requestId SHA-256 of the request's payload
    */
   public SessionHeader header(Ring.KeySet key, SigningRequest request, Octets requestId) {
@@ -61,14 +54,14 @@ public record AttemptPlan(
             row,
             signers,
             signers.stream().map(i -> Octets.ofHex(key.device(i).identity()).sha256()).toList(),
-            attempt); // A1
+            attempt); 
     Octets salt =
         DerivedSalt.derive(
             key.modulus(),
             key.publicExponent().intValueExact(),
             requestId,
             request.dochash(),
-            algorithm); // A7
+            algorithm); 
     return new SessionHeader(
         keyId, epoch, sessionId, algorithm, request.dochash(), salt, mode, row, signers);
   }

@@ -33,12 +33,16 @@ public enum ContentKind {
     this.purpose = purpose;
   }
 
-  /** The purpose that allows this kind. */
+  /**
+   * Returns the purpose that allows this kind.
+   */
   public String purpose() {
     return purpose;
   }
 
-  /** The kind that the content parses as; {@link #DOCUMENT} if it is none of the others. */
+  /**
+   * Returns the kind that the content parses as, or {@link #DOCUMENT} if none matches.
+   */
   public static ContentKind of(byte[] content) {
     return Asn1Content.kind(content)
         .or(() -> JwsContent.of(content).map(JwsContent::kind))
@@ -46,8 +50,7 @@ public enum ContentKind {
   }
 
   /**
-   * The kind of object that a signature over the content would make, for a verifier that tolerates
-   * malformed fields. Empty for ordinary documents and for objects that are signed already.
+   * Returns the kind of object that signing the content would produce, for a verifier that tolerates malformed fields. Empty for ordinary documents and for objects that are already signed.
    */
   public static Optional<ContentKind> ofSigningInput(byte[] content) {
     return Asn1Content.signingInput(content)

@@ -1,17 +1,15 @@
 package io.countersign.protocol.evidence;
 
 /**
- * One agent's signed word against a request: that he refuses it, or takes back the approval that he
- * gave. It is kept as his approvals are.
- *
+ * An agent's refusal of a request, or withdrawal of their approval. It is signed and stored like an approval.
  * @param v version, 1
  * @param request id of the request, 64 hex digits
- * @param device name of the device he is registered at
+ * @param device name of the device at which the agent is registered
  * @param digest hash of the document, lower-case hex
  * @param agent name of the agent
  * @param act {@code refuse} or {@code withdraw}
- * @param reason why, in his words; may be empty when he withdraws
- * @param issued seconds since 1970
+ * @param reason free text; may be empty for a withdrawal
+ * @param issued epoch seconds
  */
 public record Dissent(
     int v,
@@ -28,12 +26,14 @@ public record Dissent(
   public static final String REFUSE = "refuse";
   public static final String WITHDRAW = "withdraw";
 
-  /** Longest reason, in characters. */
+  /**
+   * Maximum length of the reason, in characters.
+   */
   public static final int MAX_REASON = 256;
 
   public Dissent {
     check(v == VERSION, "version " + v + ", this program knows " + VERSION);
-    check(Hex.spells(request, 32), "request id must be 32 octets in lower-case hex");
+    check(Hex.spells(request, 32), "request id must be 32 bytes in lower-case hex");
     Name.require("device", device);
     check(Hex.spells(digest, 1, 64), "digest must be lower-case hex");
     Name.require("agent", agent);
@@ -43,7 +43,7 @@ public record Dissent(
         "a reason has at most " + MAX_REASON + " characters, none of them a control character");
     check(
         !reason.isBlank() || act.equals(WITHDRAW),
-        "who refuses says why, for those who wait to read");
+        "a refusal needs a reason, which the requester will see");
     check(issued > 0 && issued <= SigningRequest.LAST_SECOND, "issued must be a time");
   }
 

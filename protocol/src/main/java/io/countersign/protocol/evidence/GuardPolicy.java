@@ -5,21 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one device needs to hear in order to go on (M27, M28), as the ring's record says it: who can
- * write files of the device cannot take its guard away. A device that no policy names has no guard.
- *
- * @param device its name
- * @param sources names of its heartbeat sources, m of them
- * @param need k: sources that must have been heard within {@code disarmAfterMillis}
- * @param disarmAfterMillis silence after which the device signs nothing
- * @param eraseAfterMillis silence while it runs after which it destroys its shares, or {@link
- *     HeartbeatPolicy#NEVER}
- * @param satellites names of the satellites that it asks; empty if it asks none, and then what
- *     follows is 0 and false
- * @param needSatellites satellites that must say that it may go on
- * @param wordMillis how long their word lasts
- * @param askMillis between two questions to one satellite
- * @param eraseWhenOff whether it destroys its shares when as many satellites say {@code off}
+ * The heartbeat and satellite requirements for one device. They are part of the signed configuration record, so editing the device's files cannot remove them. A device without a policy is unguarded.
+ * @param device name of the device
+ * @param sources names of its heartbeat sources
+ * @param need number of sources that must have been heard within {@code disarmAfterMillis}
+ * @param disarmAfterMillis silence after which the device stops signing
+ * @param eraseAfterMillis silence while running after which it destroys its shares, or {@link HeartbeatPolicy#NEVER}
+ * @param satellites names of the satellites that it polls; if empty, the remaining fields are 0 and false
+ * @param needSatellites number of satellites that must answer {@code on}
+ * @param wordMillis how long an answer stays valid
+ * @param askMillis the polling interval per satellite
+ * @param eraseWhenOff true if it destroys its shares when {@code needSatellites} satellites answer {@code off}
  */
 public record GuardPolicy(
     String device,
@@ -51,14 +47,16 @@ public record GuardPolicy(
             Duration.ofMillis(askMillis),
             eraseWhenOff);
       } else if (needSatellites != 0 || wordMillis != 0 || askMillis != 0 || eraseWhenOff) {
-        throw new IllegalArgumentException("it says how satellites are asked, and names none");
+        throw new IllegalArgumentException("it has satellite settings but names no satellite");
       }
     } catch (IllegalArgumentException e) {
       throw new EvidenceException("ring-record", "guard of " + device + ": " + e.getMessage());
     }
   }
 
-  /** Without satellites. */
+  /**
+   * Creates a policy without satellites.
+   */
   public static GuardPolicy of(String device, HeartbeatPolicy heartbeat) {
     return new GuardPolicy(
         device,
@@ -73,7 +71,9 @@ public record GuardPolicy(
         false);
   }
 
-  /** The same heartbeat, and these satellites beside it. */
+  /**
+   * Returns a copy with the given satellite policy.
+   */
   public GuardPolicy asking(SatellitePolicy policy) {
     return new GuardPolicy(
         device,
@@ -88,13 +88,17 @@ public record GuardPolicy(
         policy.eraseWhenOff());
   }
 
-  /** Whom it must hear, and how long it does without. */
+  /**
+   * Returns the heartbeat part of the policy.
+   */
   public HeartbeatPolicy heartbeat() {
     return new HeartbeatPolicy(
         need, sources, Duration.ofMillis(disarmAfterMillis), Duration.ofMillis(eraseAfterMillis));
   }
 
-  /** Whom it asks besides, if anybody. */
+  /**
+   * Returns the satellite part of the policy, if there is one.
+   */
   public Optional<SatellitePolicy> asked() {
     return satellites.isEmpty()
         ? Optional.empty()

@@ -4,15 +4,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The guards of a ring's devices, held against its parties. */
+/**
+ * Validates the guard policies of a configuration record against its parties.
+ */
 final class Guards {
   private Guards() {}
 
   /**
-   * By device.
-   *
-   * @throws EvidenceException {@code ring-record} if one is of no device, or names a source or
-   *     satellite that is none
+   * Validates the policies and indexes them by device.
+   * @throws EvidenceException {@code ring-record} if one is a duplicate or names an unknown device, source or satellite
    */
   static Map<String, GuardPolicy> read(List<GuardPolicy> policies, Map<String, Ring.Party> all) {
     Map<String, GuardPolicy> guards = new LinkedHashMap<>();
@@ -21,7 +21,7 @@ final class Guards {
       policy.sources().forEach(name -> requireRole(policy, name, Role.HEARTBEAT, all));
       policy.satellites().forEach(name -> requireRole(policy, name, Role.SATELLITE, all));
       if (guards.put(policy.device(), policy) != null) {
-        throw new EvidenceException("ring-record", "the guard of " + policy.device() + " twice");
+        throw new EvidenceException("ring-record", "the guard of " + policy.device() + " is listed twice");
       }
     }
     return guards;
@@ -38,8 +38,7 @@ final class Guards {
   }
 
   /**
-   * Whether a record may follow that has these: a guard changes, and neither comes nor goes, for it
-   * is made with its device and nobody shall take it away.
+   * Returns true if both lists guard the same devices. A guard is created with its device; later records may change it but never add or remove one.
    */
   static boolean haveSameDevices(List<GuardPolicy> before, List<GuardPolicy> next) {
     return next.stream()
@@ -49,8 +48,8 @@ final class Guards {
   }
 
   /**
-   * @throws EvidenceException {@code ring-record:change} if a device that goes on could not hear
-   *     enough sources or satellites any more
+   * Requires that each unrevoked device keeps enough unrevoked sources and satellites.
+   * @throws EvidenceException {@code ring-record:change} otherwise
    */
   static void requireEnough(RingView ring) {
     for (GuardPolicy policy : ring.guards.values()) {
@@ -62,10 +61,8 @@ final class Guards {
   }
 
   /**
-   * Of a record that is to be signed: those that were are obeyed.
-   *
-   * @throws EvidenceException {@code ring-record:change} if a single satellite, or half of them
-   *     while the others say on, could have a device's shares destroyed
+   * Requires that erasing takes at least two satellites, and a majority. Applies only to proposed records; signed ones are accepted as they are.
+   * @throws EvidenceException {@code ring-record:change} otherwise
    */
   static void requireMany(List<GuardPolicy> policies) {
     for (GuardPolicy policy : policies) {

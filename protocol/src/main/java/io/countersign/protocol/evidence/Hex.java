@@ -1,15 +1,21 @@
 package io.countersign.protocol.evidence;
 
-/** Lower-case hexadecimal, the one spelling of octets in evidence. */
+/**
+ * Validates lower-case hex, the only hex encoding allowed in signed objects.
+ */
 public final class Hex {
   private Hex() {}
 
-  /** Whether a text spells exactly so many octets. */
+  /**
+   * Returns true if the text encodes exactly this many bytes.
+   */
   public static boolean spells(String text, int octets) {
     return spells(text, octets, octets);
   }
 
-  /** Whether a text spells between so many octets, both included. */
+  /**
+   * Returns true if the text encodes from {@code least} to {@code most} bytes, inclusive.
+   */
   static boolean spells(String text, int least, int most) {
     if (text.length() % 2 != 0 || text.length() < 2 * least || text.length() > 2 * most) {
       return false;

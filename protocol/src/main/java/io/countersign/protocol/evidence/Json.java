@@ -31,12 +31,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Strict JSON for evidence payloads: UTF-8, no unknown, doubled or null fields, no value of another
- * type, no trailing text, bounded depth and strings. The version of a format is checked before
- * anything else ({@link Versions}).
+ * A strict JSON codec for signed payloads: UTF-8 only; no unknown, duplicate or null fields; no type coercion or trailing text; bounded depth and string length. A format's version is checked first ({@link Versions}).
  */
 public final class Json {
-  /** From so many octets on, a value is read piece by piece. */
+  /**
+   * Input size in bytes from which decoding is streamed.
+   */
   private static final int LONG = 256 * 1024;
 
   private static final JsonMapper MAPPER =
@@ -69,7 +69,9 @@ public final class Json {
 
   private Json() {}
 
-  /** The value as UTF-8 JSON: the same octets for equal values in every process. */
+  /**
+   * Encodes a value as UTF-8 JSON. Equal values give the same bytes in every process.
+   */
   public static byte[] write(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -78,7 +80,9 @@ public final class Json {
     }
   }
 
-  /** The value as JSON in which everything but ASCII is escaped. */
+  /**
+   * Encodes a value as JSON with all non-ASCII characters escaped.
+   */
   static String writeAscii(Object value) {
     try {
       return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(value);
@@ -88,10 +92,8 @@ public final class Json {
   }
 
   /**
-   * Reads one value strictly.
-   *
-   * @throws EvidenceException with the given check name if the octets are not exactly one value of
-   *     that type, or are a later version of it
+   * Parses one value strictly.
+   * @throws EvidenceException with the given check name if the bytes are not exactly one value of that type, or are a later version of it
    */
   public static <T> T read(String check, byte[] octets, Class<T> type) {
     Versions.latest(type).ifPresent(latest -> version(check, octets, latest));
@@ -109,10 +111,9 @@ public final class Json {
   }
 
   /**
-   * The version that a JSON object states in its field {@code v}, whatever else it contains.
-   *
+   * Returns the version in a JSON object's field {@code v}, ignoring all other content.
    * @param latest the latest version that the caller reads
-   * @return 1 if it states none, so that the strict reader of version 1 names the defect
+   * @return 1 if there is none, so that the strict version 1 reader reports the defect
    * @throws EvidenceException with the given check name if the version is later than {@code latest}
    */
   public static int version(String check, byte[] octets, int latest) {
@@ -162,21 +163,24 @@ public final class Json {
     }
   }
 
-  /** UTF-8 and nothing else; left to itself the parser would guess UTF-16 and UTF-32. */
+  /**
+   * Decodes strict UTF-8. Given raw bytes, Jackson would also accept UTF-16 and UTF-32.
+   */
   private static String utf8(byte[] octets) throws CharacterCodingException {
     return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(octets)).toString();
   }
 
-  /** The same without three more copies of what may be an evidence file of 64 MiB. */
+  /**
+   * Decodes strict UTF-8 as a stream, avoiding three copies of an evidence file of up to 64 MiB.
+   */
   private static Reader utf8InPieces(byte[] octets) {
     return new InputStreamReader(
         new ByteArrayInputStream(octets), StandardCharsets.UTF_8.newDecoder());
   }
 
   /**
-   * Whether octets begin with exactly what {@link #write} makes of a value, without making it.
-   *
-   * @return how many octets that are; -1 if they are others
+   * Checks that the bytes start with the {@link #write} encoding of a value, without buffering it.
+   * @return the length of that encoding, or -1 if the bytes differ
    */
   public static int spelled(Object value, byte[] octets) {
     Comparison comparison = new Comparison(octets);
@@ -188,7 +192,9 @@ public final class Json {
     return comparison.same ? comparison.at : -1;
   }
 
-  /** Compares what is written with what should be. */
+  /**
+   * An output stream that compares what is written with expected bytes.
+   */
   private static final class Comparison extends OutputStream {
     private final byte[] wanted;
     private int at;
@@ -213,19 +219,25 @@ public final class Json {
     }
   }
 
-  /** A number or a truth value is no text; also for the wire's CBOR. */
+  /**
+   * Disables coercion of numbers and booleans to strings. The CBOR wire codec uses it too.
+   */
   public static void refuseNumbers(MutableCoercionConfig text) {
     text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
         .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
         .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail);
   }
 
-  /** For readers that print values to people. */
+  /**
+   * Returns a pretty-printing writer for display.
+   */
   public static ObjectWriter pretty() {
     return MAPPER.writerWithDefaultPrettyPrinter();
   }
 
-  /** A reader with the same strictness for other callers, such as the HTTP edge. */
+  /**
+   * Returns an equally strict reader for other callers, such as the HTTP API.
+   */
   public static ObjectReader reader(Class<?> type) {
     return MAPPER.readerFor(type);
   }

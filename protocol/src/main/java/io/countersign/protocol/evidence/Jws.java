@@ -9,43 +9,52 @@ import java.util.Base64;
 import java.util.Set;
 
 /**
- * One compact JWS (RFC 7515), parsed strictly: the header has exactly {@code alg}, {@code typ} and
- * {@code kid}. The text is kept as it came; {@link #payload()} are the octets that were signed.
- *
+ * A compact JWS (RFC 7515), parsed strictly: the header has exactly {@code alg}, {@code typ} and {@code kid}. The text and payload are kept byte for byte.
  * @param text the compact serialization
- * @param algorithm {@code ES256} (devices, coordinators, requesters) or {@code RS256} (cards, the
- *     swa key)
+ * @param algorithm {@code ES256} (devices, coordinators, requesters) or {@code RS256} (cards, the admin key)
  * @param type the {@code typ}, such as {@code countersign-request+jws}
- * @param keyId the signer's serial: 32 hexadecimal digits
- * @param payload the signed octets
+ * @param keyId the signer's serial: 32 hex digits
+ * @param payload the signed payload
  */
 public record Jws(String text, String algorithm, String type, String keyId, Octets payload) {
-  /** The longest compact JWS read from anywhere: a ring's record with several key records. */
+  /**
+   * Maximum length of any compact JWS, sized for a configuration record with several keys.
+   */
   public static final int MAX_CHARS = 8 * 1024 * 1024;
 
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
   private static final Set<String> ALGORITHMS = Set.of("ES256", "RS256");
 
-  /** A key signs the revision of its own record, and may be restricted to one of these. */
+  /**
+   * Extra algorithms for a {@link KeyRevision}, which is signed by a key that may allow only one of these.
+   */
   private static final Set<String> KEY_ALGORITHMS =
       Set.of("RS384", "RS512", "PS256", "PS384", "PS512");
 
-  /** One signer has one header for each type; none that we write has more characters. */
+  /**
+   * Headers up to this length are cached. That covers all of ours, one per signer and type.
+   */
   private static final int USUAL_HEADER = 256;
 
   private static final Memo<String, Header> HEADERS = new Memo<>(509, Jws::header);
 
-  /** Exactly these header parameters: no {@code crit}, no key that came along. */
+  /**
+   * The only permitted header parameters, which excludes {@code crit} and embedded keys.
+   */
   private record Header(String alg, String kid, String typ) {}
 
-  /** Signs octets: 64 octets r || s for ES256, k octets for RS256. */
+  /**
+   * A signing function. It returns 64 bytes, r || s, for ES256, and a modulus-sized value for RS256.
+   */
   @FunctionalInterface
   public interface Signer {
     byte[] sign(byte[] octets);
   }
 
-  /** Checks a signature over octets. */
+  /**
+   * A signature verification function.
+   */
   @FunctionalInterface
   public interface Verifier {
     boolean verify(byte[] octets, byte[] signature);
@@ -58,19 +67,25 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
    */
   public record Unsigned(
       String input, String algorithm, String type, String keyId, Octets payload) {
-    /** The octets that are to be signed. */
+    /**
+     * Returns the bytes to sign.
+     */
     public byte[] octets() {
       return input.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** With its signature, which is not verified here. */
+    /**
+     * Attaches a signature without verifying it.
+     */
     public Jws with(byte[] signature) {
       return new Jws(
           input + "." + BASE64.encodeToString(signature), algorithm, type, keyId, payload);
     }
   }
 
-  /** A JWS over exactly these payload octets, to be signed. */
+  /**
+   * Creates an unsigned JWS over exactly this payload.
+   */
   public static Unsigned unsigned(String algorithm, String type, String keyId, byte[] payload) {
     String input =
         BASE64.encodeToString(Json.write(new Header(algorithm, keyId, type)))
@@ -79,7 +94,9 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     return new Unsigned(input, algorithm, type, keyId, Octets.of(payload));
   }
 
-  /** Makes a JWS over exactly these payload octets. */
+  /**
+   * Creates and signs a JWS over exactly this payload.
+   */
   public static Jws sign(
       String algorithm, String type, String keyId, byte[] payload, Signer signer) {
     Unsigned unsigned = unsigned(algorithm, type, keyId, payload);
@@ -96,7 +113,9 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     return parse(text, Set.of(expectedType), maxChars);
   }
 
-  /** As {@link #parse(String, String, int)}, of one of several types. */
+  /**
+   * Like {@link #parse(String, String, int)}, accepting any of several types.
+   */
   public static Jws parse(String text, Set<String> expectedTypes, int maxChars) {
     if (text.length() > maxChars) {
       throw new EvidenceException("jws", text.length() + " characters, at most " + maxChars);
@@ -129,13 +148,12 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
   }
 
   /**
-   * Refuses a second text for the same octets, which would be a second name for one piece of
-   * evidence.
+   * Decodes canonical base64url only, so that one signed object cannot have two texts and thus two ids.
    */
   private static byte[] decode(String part) {
     try {
       byte[] octets = Base64.getUrlDecoder().decode(part);
-      // Only the last group can be written in several ways.
+      // Only the last group can have several encodings.
       int whole = octets.length / 3;
       byte[] last = Arrays.copyOfRange(octets, 3 * whole, octets.length);
       if (BASE64.encodeToString(last).equals(part.substring(4 * whole))) {
@@ -149,10 +167,9 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
 
   /**
    * Verifies the signature.
-   *
-   * @param expectedAlgorithm the one algorithm that the signer's registered key has
-   * @param check the name of the check to raise
-   * @throws EvidenceException with that name if algorithm, key id or signature is not as expected
+   * @param expectedAlgorithm the algorithm of the signer's registered key
+   * @param check the check name to report on failure
+   * @throws EvidenceException if the algorithm, key id or signature is wrong
    */
   public void verify(String expectedAlgorithm, String expectedKeyId, Verifier key, String check) {
     if (!algorithm.equals(expectedAlgorithm)) {
@@ -171,12 +188,16 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     }
   }
 
-  /** SHA-256 of the payload octets: the id of a request (A1) or of a record. */
+  /**
+   * Returns the SHA-256 of the payload, which is the id of a request or record.
+   */
   public Octets payloadSha256() {
     return payload.sha256();
   }
 
-  /** SHA-256 of the whole text: names this piece of evidence, signature included. */
+  /**
+   * Returns the SHA-256 of the whole text, including the signature.
+   */
   public Octets textSha256() {
     return Octets.of(text.getBytes(StandardCharsets.US_ASCII)).sha256();
   }

@@ -9,10 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Content that begins with a JWS header: a JSON object with {@code alg}, in base64, and a dot.
- *
- * <p>The header is found as a tolerant verifier would find it: in either alphabet, with or without
- * padding, skipping other characters. Only {@link #kind} asks for the form of RFC 7515.
+ * Detects content that starts with a JWS header: a base64 JSON object with {@code alg}, then a dot.
+ * <p>Detection is as tolerant as a lax verifier: either alphabet, optional padding, and other characters skipped. Only {@link #kind} requires the syntax of RFC 7515.
  */
 final class JwsContent {
   private static final Pattern NOT_BASE64 = Pattern.compile("[^A-Za-z0-9+/_-]+");
@@ -97,7 +95,9 @@ final class JwsContent {
     return Base64.getDecoder().decode(digits.substring(0, end));
   }
 
-  /** The ASCII skeleton of JSON text in UTF-8, UTF-16 or UTF-32, with or without a mark. */
+  /**
+   * Extracts the ASCII structure of JSON in UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
+   */
   private static String asJson(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     return NOT_TEXT.matcher(text).replaceAll("").stripLeading();

@@ -13,26 +13,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The administrative record of one key set (A1): its payload octets' SHA-256 is the recordId that
- * every session id binds, and with it every vote, proof and partial signature binds purpose, policy
- * and people. Signed by the {@code swa} key, the {@code swa} key's own record by itself.
- *
- * @param v format version: 1, or 2 where {@link Purposes#recordVersion} needs it; the fields are
- *     the same
- * @param name name of the key set
- * @param version counts changes of this record from 1
+ * The signed metadata of one key: its purposes, threshold, devices and quorums. Every session id includes the SHA-256 of this payload (the recordId), which binds each vote, proof and partial signature to this policy. See {@link RingRecord.KeyEntry} for who signs it.
+ * @param v format version: 1, or 2 if {@link Purposes#recordVersion} requires it; the fields are the same
+ * @param name name of the key
+ * @param version revision number of this metadata, from 1
  * @param purpose the key's purposes, as {@link Purposes#field}
- * @param threshold t
- * @param families {@code add}, {@code plain} or {@code poly}, and/or {@code mult}, to the hex keyId
- *     of their public record, all over one N
- * @param algorithms mode ({@code parallel}, {@code serial}) to the allowed algorithm labels (A8); a
- *     mode that is missing is not allowed
+ * @param threshold t, the number of devices needed to sign
+ * @param families maps each sharing family (one of {@code add}, {@code plain} and {@code poly}, and/or {@code mult}) to the hex keyId of its public record; all have the same modulus
+ * @param algorithms maps each allowed mode ({@code parallel}, {@code serial}) to its allowed algorithm labels
  * @param devices ascending by index, from 1, without gaps
- * @param quorums device name to the number of agents needed there, at least 2 (M24)
- * @param digestOnly whether a key of purpose {@code document} signs any bytes, also by their digest
- *     alone; otherwise it signs only content that its devices inspect
- * @param imported whether the key existed whole before it was dealt: whoever kept a copy of it
- *     signs without the ring, and no record shows that (issue 4, "Existing keys")
+ * @param quorums maps each device name to the number of approvals it needs, at least 2
+ * @param digestOnly true if a key of purpose {@code document} signs any bytes, even by digest alone; otherwise it signs only content that its devices inspect
+ * @param imported true if the key existed before it was split, so that anyone with a copy can sign without the ring and without a trace
  */
 @ReadsUpTo(KeyRecord.LATEST_VERSION)
 public record KeyRecord(
@@ -52,18 +44,21 @@ public record KeyRecord(
   static final int LATEST_VERSION = 2;
   public static final int MAX_CHARS = 256 * 1024;
 
-  /** Fewest agents that any device asks (M24): no single person's card is enough. */
+  /**
+   * Minimum quorum at any device, so that one person's card is never enough.
+   */
   public static final int MIN_QUORUM = 2;
 
-  /** Most agents that a device can ask: so many approvals are read with one request. */
+  /**
+   * Maximum quorum at a device, which is the number of approvals read per request.
+   */
   public static final int MAX_QUORUM = 32;
 
   /** The names of all purposes. */
   public static final Set<String> PURPOSES = Set.copyOf(Purposes.KNOWN);
 
   /**
-   * A device of this key. The index belongs to the key, not to the ring.
-   *
+   * A device that holds a share of this key. Its index is specific to the key.
    * @param index 1 to n
    * @param serial serial of the identity key, 32 hex digits
    * @param identity SubjectPublicKeyInfo of the identity key, DER in hex
@@ -90,8 +85,8 @@ public record KeyRecord(
       Device device = devices.get(i);
       Name.require("device", device.name());
       check(device.index() == i + 1, "device indices must be 1.." + n + " in order");
-      check(names.add(device.name()), "device " + device.name() + " twice");
-      check(serials.add(device.serial()), "device serial " + device.serial() + " twice");
+      check(names.add(device.name()), "device " + device.name() + " is listed twice");
+      check(serials.add(device.serial()), "device serial " + device.serial() + " is listed twice");
       Integer need = quorums.get(device.name());
       check(
           need != null && need >= MIN_QUORUM,
@@ -108,7 +103,9 @@ public record KeyRecord(
     return Purposes.ofField(purpose);
   }
 
-  /** Tells whether the key signs any bytes of any size, whatever other purposes it has. */
+  /**
+   * Returns true if the key signs any bytes of any size, whatever other purposes it has.
+   */
   public boolean signsAnything() {
     return digestOnly && purposes().contains(Purposes.DOCUMENT);
   }
@@ -123,10 +120,7 @@ public record KeyRecord(
   }
 
   /**
-   * What a device's identity key signs when it has checked its shares of a further key and has them
-   * at rest (M26). Without that of each of its devices the key does not come into the ring's
-   * record, or whoever asks for a record could pass off a key that he made himself.
-   *
+   * Returns the bytes that a device signs once it has verified and stored its shares of an added key. The key enters the configuration only with a receipt from each of its devices; otherwise a requester could pass off a key that they generated themselves.
    * @param ring name of the ring that gets the key
    */
   public Octets receipt(String ring, String device) {
@@ -138,7 +132,9 @@ public record KeyRecord(
         .toOctets();
   }
 
-  /** One family for a mode at the most, and one for each mode that is allowed. */
+  /**
+   * Requires at most one sharing family per mode, and one for each allowed mode.
+   */
   private static void checkModes(Set<String> families, Map<String, List<String>> algorithms) {
     try {
       Map<SigningMode, Family> sharings = new EnumMap<>(SigningMode.class);

@@ -10,11 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The next version of a key's record, with other purposes and everything else unchanged.
- *
- * <p>The key itself signs it, in a request of purpose {@code admin} that the key's own agents
- * approve. It takes effect with the ring record that contains it ({@link RingChange#reviseKey}). So
- * neither the admin key's owner nor the key's owner can change the purposes alone.
+ * The next version of a key's metadata, with different purposes and everything else unchanged.
+ * <p>The key itself signs it, in a request of purpose {@code admin} that the key's own agents approve. It takes effect with the configuration record that contains it ({@link RingChange#reviseKey}). So neither the admin key's owner nor the key's owner can change the purposes alone.
  */
 public final class KeyRevision {
   private final Ring.KeySet key;
@@ -59,7 +56,7 @@ public final class KeyRevision {
    *     ring-record:change}
    */
   public static void requireRequest(Ring.KeySet key, SigningRequest request, byte[] content) {
-    // The parser wants a signature, which is what the request asks for.
+    // Add the dummy signature that the parser requires.
     KeyRevision revision = read(key, parse(new String(content, StandardCharsets.US_ASCII) + ".AA"));
     require(
         Arrays.equals(content, revision.unsigned().octets())
@@ -71,8 +68,7 @@ public final class KeyRevision {
   }
 
   /**
-   * The key with its next record.
-   *
+   * Verifies a revision and returns the key with its new metadata.
    * @param text compact JWS, signed by the key
    * @throws EvidenceException as {@link #requireRequest}, and {@code key-record:signature}
    */
@@ -108,7 +104,9 @@ public final class KeyRevision {
     return revision;
   }
 
-  /** Tells whether the key would sign anything else than it does now. */
+  /**
+   * Returns true if the revision changes what the key may sign.
+   */
   public boolean changesKey() {
     return !record.purpose().equals(key.record().purpose())
         || record.signsAnything() != key.record().signsAnything();
@@ -118,14 +116,18 @@ public final class KeyRevision {
     return record;
   }
 
-  /** The document name of the request, which approvers see. */
+  /**
+   * Returns the document name of the request, which approvers see.
+   */
   public String title() {
     return "set the purposes of key %s to %s%s"
         .formatted(
             key.name(), record.purposes(), record.signsAnything() ? " (signs any bytes)" : "");
   }
 
-  /** The first algorithm that the key allows in any mode. */
+  /**
+   * Returns the first algorithm that the key allows in any mode.
+   */
   public SignatureAlgorithm algorithm() {
     return record.algorithms().values().stream()
         .flatMap(List::stream)
@@ -136,7 +138,9 @@ public final class KeyRevision {
             () -> new EvidenceException("header:alg", "key " + key.name() + " has no algorithm"));
   }
 
-  /** The signing input. */
+  /**
+   * Returns the JWS for the key to sign.
+   */
   public Jws.Unsigned unsigned() {
     return Jws.unsigned(
         joseName(algorithm()), KeyRecord.TYPE, Ring.serial(key.publicKey()), Json.write(record));
@@ -150,7 +154,9 @@ public final class KeyRevision {
     }
   }
 
-  /** RFC 7518, section 3.1. */
+  /**
+   * Returns the JWS algorithm name (RFC 7518, section 3.1).
+   */
   private static String joseName(SignatureAlgorithm algorithm) {
     return (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
   }

@@ -18,11 +18,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads and checks the key sets of a ring's record: each administrative record against the public
- * records of its families (A1, A9), the parties and the agents it names, and its signature.
+ * Parses and validates the keys of a configuration record. It checks each key's metadata against its signature, the public records of its sharings, and the parties and agents that it names.
  */
 final class KeySets {
-  /** Keys that sign, of which one device may hold shares (M26): so long it opens them all. */
+  /**
+   * Maximum number of active keys per device. It bounds the time that a device needs to open its shares.
+   */
   static final int MOST = 64;
 
   private final Map<String, Party> parties;
@@ -35,10 +36,9 @@ final class KeySets {
   }
 
   /**
-   * Those of record number 0, each signed by the swa key, also its own.
-   *
+   * Validates the keys of record 0. The admin key signs all their metadata, including its own.
    * @throws EvidenceException {@code ring-record}, {@code key-record}, {@code key-record:signature}
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is wrong
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
   static Map<String, KeySet> first(
       List<RingRecord.KeyEntry> entries, Map<String, Party> parties, Collection<Agent> agents) {
@@ -46,7 +46,7 @@ final class KeySets {
     List<Jws> records = new ArrayList<>();
     for (RingRecord.KeyEntry entry : entries) {
       check(!entry.deleted(), "a new ring has no deleted key");
-      check(entry.holders().isEmpty(), "a new ring's keys need no word of single devices");
+      check(entry.holders().isEmpty(), "the keys of a new ring must have no device receipts");
       records.add(sets.add(entry));
     }
     RSAPublicKey swaKey = sets.swa().publicKey();
@@ -61,11 +61,8 @@ final class KeySets {
   }
 
   /**
-   * Those of a later record (M26): what has stayed is not checked again, what is new has the
-   * signature of the party that asked for it, and those of the devices that hold its shares. A
-   * {@link KeyRevision} has the signature of the key itself.
-   *
-   * @param before the record before, of which {@link RingSuccession} says what may change
+   * Validates the keys of a later record, skipping unchanged ones. An added key needs the signature of the party that requested it and a receipt from each of its devices. A {@link KeyRevision} needs the key's own signature.
+   * @param before the preceding record; {@link RingSuccession} defines what may change
    * @throws EvidenceException as {@link #first}, and {@code key-record:held}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed as {@link #first}
    */
@@ -86,7 +83,7 @@ final class KeySets {
       } else {
         Jws jws = parse(entry);
         sets.requireSignedByParty(jws);
-        // First, for to check what nobody holds takes long.
+        // Check the receipts first, because validating the public records is slow.
         sets.requireHeld(before.record.ring(), read(jws), entry);
         sets.add(entry);
         sets.requireNew(before);
@@ -126,11 +123,13 @@ final class KeySets {
             .orElseThrow(
                 () ->
                     new EvidenceException(
-                        "key-record:signature", "no party of the ring signed a further key"));
+                        "key-record:signature", "the added key's metadata is not signed by a party of the ring"));
     jws.verify("ES256", party.serial(), party::verify, "key-record:signature");
   }
 
-  /** A key that was replaced has no shares any more, whatever its devices said once. */
+  /**
+   * Rejects a modulus that the ring had before. A replaced key's shares are gone, despite its old receipts.
+   */
   private void requireNew(RingView before) {
     KeySet key = keys.values().stream().reduce((first, last) -> last).orElseThrow();
     check(
@@ -139,12 +138,14 @@ final class KeySets {
         "the ring had a key with the modulus of " + key.name() + " before");
   }
 
-  /** Every device of a further key says that it has its shares. */
+  /**
+   * Requires a valid share receipt from every device of an added key.
+   */
   private void requireHeld(String ring, KeyRecord key, RingRecord.KeyEntry entry) {
     List<KeyRecord.Device> devices = key.devices();
     check(
         entry.holders().size() == devices.size(),
-        "key %s has the word of %d devices that they hold shares, it names %d"
+        "key %s has share receipts from %d devices, but names %d"
             .formatted(key.name(), entry.holders().size(), devices.size()));
     for (int i = 0; i < devices.size(); i++) {
       String name = devices.get(i).name();
@@ -160,7 +161,7 @@ final class KeySets {
     try {
       return Octets.ofHex(entry.holders().get(holder)).toByteArray();
     } catch (IllegalArgumentException e) {
-      throw new EvidenceException("ring-record", "a device's word is not hexadecimal");
+      throw new EvidenceException("ring-record", "a device's share receipt is not hexadecimal");
     }
   }
 
@@ -183,12 +184,12 @@ final class KeySets {
 
   private void put(KeySet set) {
     for (KeySet other : keys.values()) {
-      // CRYPTO.md 1.1: of two thresholds for one key the lower one rules.
+      // With two sharings of one RSA key, the lower threshold would govern both.
       check(
           !other.modulus().equals(set.modulus()),
-          "keys " + other.name() + " and " + set.name() + " have one modulus");
+          "keys " + other.name() + " and " + set.name() + " have the same modulus");
     }
-    check(keys.put(set.name(), set) == null, "key " + set.name() + " twice");
+    check(keys.put(set.name(), set) == null, "key " + set.name() + " is listed twice");
   }
 
   private static Map<Family, PublicRecord> families(
@@ -208,7 +209,7 @@ final class KeySets {
       check(
           made.threshold().t() == key.threshold() && made.threshold().n() == key.devices().size(),
           "key " + key.name() + ": t or n of family " + label + " differ from its record");
-      check(families.put(made.family(), made) == null, "family " + label + " twice");
+      check(families.put(made.family(), made) == null, "family " + label + " is listed twice");
     }
     check(
         families.size() == key.families().size(),
@@ -241,7 +242,9 @@ final class KeySets {
             .formatted(key.name(), device.name(), need, entitled));
   }
 
-  /** M19: a right names a key of which his device has a share; anything else is a mistake. */
+  /**
+   * Requires that an agent may approve only for keys of which their device has a share.
+   */
   private void checkRights(Agent agent) {
     for (String name : agent.keys()) {
       KeySet key = keys.get(name);

@@ -6,12 +6,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Remembers the latest results of a pure function of public values, so that what passes through
- * several hands in one process is worked out once. What came first is forgotten first: its size is
- * fixed, and chosen arguments can only make it forget. What is thrown is not remembered. Thread:
- * safe for concurrent use.
- *
- * @param <A> the argument; immutable, and equal only where the results are
+ * A fixed-size FIFO cache for a pure function of public values, so that input handled by several components of a process is parsed once. Hostile arguments can only cause evictions. Exceptions are not cached. Thread-safe.
+ * @param <A> the argument; immutable, and equal only if the results are equal
  * @param <R> the result; immutable
  */
 final class Memo<A, R> {
@@ -20,7 +16,7 @@ final class Memo<A, R> {
   private final Map<A, R> known = new LinkedHashMap<>();
 
   /**
-   * @param places results that are kept at most, at least 1
+   * @param places maximum number of cached results, at least 1
    */
   Memo(int places, Function<A, R> function) {
     this.function = function;

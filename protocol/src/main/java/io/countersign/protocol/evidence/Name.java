@@ -2,7 +2,9 @@ package io.countersign.protocol.evidence;
 
 import java.util.regex.Pattern;
 
-/** Names of rings, nodes, agents and keys: {@code [a-z0-9-]{1,32}} (DESIGN.md "Decided now" 3). */
+/**
+ * Validates the names of rings, nodes, agents and keys, {@code [a-z0-9-]{1,32}}, and sanitizes text.
+ */
 public final class Name {
   private static final int LONGEST = 32;
   private static final Pattern UNPRINTABLE = Pattern.compile("[^\\p{Print}]");
@@ -26,9 +28,8 @@ public final class Name {
   }
 
   /**
-   * Returns the name itself.
-   *
-   * @throws EvidenceException check {@code name} if it has another form
+   * Returns the name if it is valid.
+   * @throws EvidenceException check {@code name} otherwise
    */
   public static String require(String what, String name) {
     if (!isValid(name)) {
@@ -39,9 +40,7 @@ public final class Name {
   }
 
   /**
-   * Whether a character could forge a line, a terminal's state or the direction of text: controls,
-   * line and paragraph separators, marks of direction and other invisible marks, lone surrogates.
-   * The two joiners are none of these: whole scripts, and many pictures, are written with them.
+   * Returns true if a character could forge a line, control a terminal or change text direction: controls, line and paragraph separators, invisible format characters and lone surrogates. The two zero-width joiners are allowed, because many scripts and emoji need them.
    */
   public static boolean isControl(int codePoint) {
     int type = Character.getType(codePoint);
@@ -54,7 +53,9 @@ public final class Name {
             && codePoint != ZERO_WIDTH_NON_JOINER);
   }
 
-  /** The text without anything that could forge a log line or a terminal, cut at 64 characters. */
+  /**
+   * Returns the text cut to 64 characters, with '?' for everything but printable ASCII.
+   */
   public static String printable(String text) {
     String cut = text.length() > 64 ? text.substring(0, 64) + "..." : text;
     return UNPRINTABLE.matcher(cut).replaceAll("?");

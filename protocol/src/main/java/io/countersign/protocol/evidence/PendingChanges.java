@@ -1,20 +1,16 @@
 package io.countersign.protocol.evidence;
 
 /**
- * The parts of a change that consecutive {@link RingRecordV2 version 2 records} have carried so
- * far. Any other record abandons them.
- *
- * @param length of the whole text
- * @param text its beginning
+ * The part of a multi-record change that consecutive {@link RingRecordV2 version 2 records} have carried so far. Any other record abandons it.
+ * @param length of the complete change text
+ * @param text the prefix received so far
  */
 record PendingChanges(int length, String text) {
   static final PendingChanges NONE = new PendingChanges(0, "");
 
   /**
-   * The same with the next record's part.
-   *
-   * @throws EvidenceException {@code ring-record} if the part neither starts a text nor continues
-   *     this one
+   * Returns these changes extended by the next record's part.
+   * @throws EvidenceException {@code ring-record} if the part neither starts a text nor continues this one
    */
   PendingChanges plus(RingRecordV2 next) {
     if (next.offset() == 0) {
@@ -29,7 +25,9 @@ record PendingChanges(int length, String text) {
     return new PendingChanges(length, text + next.changes());
   }
 
-  /** How much of a text has been carried already; 0 if these are parts of another one. */
+  /**
+   * Returns how much of the given text was carried already, or 0 if this is part of another text.
+   */
   int carriedOf(String whole) {
     return whole.length() == length && whole.startsWith(text) ? text.length() : 0;
   }

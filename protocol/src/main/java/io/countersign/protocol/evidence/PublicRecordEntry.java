@@ -14,15 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@link PublicRecord} as JSON: numbers in hex, group elements as k octets. Carries no id; the
- * reader computes it.
- *
+ * The JSON form of a {@link PublicRecord}: numbers in hex, with group elements padded to the modulus length. It has no id; the reader computes that.
  * @param family {@code add}, {@code mult}, {@code plain} or {@code poly}
  * @param modulus N, big-endian hex
- * @param values verification values, one list of t per row; for {@code poly} one of n
+ * @param values verification values: a list of t per row, or one list of n for {@code poly}
  * @param rows of the perfect hash family, one hex digit per device; none for {@code poly}
  * @param pub public remainders, signed hex
- * @param chain for mult: per row t steps {@code [V, c || z]}; else empty
+ * @param chain for {@code mult}, t steps {@code [V, c || z]} per row; otherwise empty
  */
 public record PublicRecordEntry(
     String family,
@@ -79,11 +77,9 @@ public record PublicRecordEntry(
   }
 
   /**
-   * The record, with consistent sizes but not yet checked.
-   *
-   * @throws EvidenceException {@code ring-record} if a number cannot be read
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code record}, {@code phf} if sizes
-   *     do not fit
+   * Converts to a public record whose sizes are consistent but whose values are not yet verified.
+   * @throws EvidenceException {@code ring-record} if a number is malformed
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code record} or {@code phf} if sizes are inconsistent
    */
   public PublicRecord toRecord() {
     try {
@@ -132,7 +128,7 @@ public record PublicRecordEntry(
     if (octets.length != wanted) {
       throw new EvidenceException(
           "ring-record",
-          "a proof of the deal chain has " + octets.length + " octets, want " + wanted);
+          "a proof of the deal chain has " + octets.length + " bytes, want " + wanted);
     }
     return new ProofOfCorrectness(
         BigEndian.decode(Arrays.copyOf(octets, ProofOfCorrectness.CHALLENGE_OCTETS)),
@@ -148,7 +144,9 @@ public record PublicRecordEntry(
     return step.get(index);
   }
 
-  /** Of at most as many digits as 255! has, nearly: Java takes seconds to read very long ones. */
+  /**
+   * Parses a number of bounded length, enough for 255 factorial. Java needs seconds for very long ones.
+   */
   private static BigInteger small(String hex) {
     if (hex.length() > SMALL_DIGITS) {
       throw new EvidenceException(

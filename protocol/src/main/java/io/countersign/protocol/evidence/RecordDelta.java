@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The difference between a ring's record and the one before it: the content of a {@link
- * RingRecordV2}. A key entry without families keeps those of the entry that it replaces, so a key's
- * public data is written only once. Applying a delta checks no rule of succession; {@link
- * RingSuccession} checks the result.
+ * The difference between a configuration record and its predecessor: the content of a {@link RingRecordV2}. A key entry without families keeps those of the entry that it replaces, so a key's public data is written only once. Applying a delta checks no rules; {@link RingSuccession} checks the result.
  */
 record RecordDelta(
     Edits<PartyEntry> parties,
@@ -76,8 +73,7 @@ record RecordDelta(
   }
 
   /**
-   * The record that results.
-   *
+   * Applies the delta and returns the full record.
    * @param last the version 2 record that completes this delta
    * @throws EvidenceException {@code ring-record} if a position does not exist
    */

@@ -1,27 +1,19 @@
 package io.countersign.protocol.evidence;
 
 /**
- * The next document that the admin key has to sign for a change of the ring, in the earliest format
- * that can hold it. Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes,
- * and is used if the whole record is too long, contains something of version 2, or follows a record
- * of version 2.
- *
- * @param unsigned the record without its signature
- * @param version the format version that every node must read
- * @param remaining how many more records the change needs after this one; usually 0. Once this one
- *     is in force, ask for the next draft of the same change
+ * The next unsigned configuration record for a change, in the earliest format that can hold it. Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes, and is used if the whole record is too long, has version 2 content, or follows a version 2 record.
+ * @param unsigned the document for the admin key to sign
+ * @param version the format version that every node must be able to read
+ * @param remaining how many more records the change needs, usually 0. Once this one is applied, create the next draft of the same change
  */
 public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
 
   /**
-   * Writes the next record.
-   *
-   * @param wanted the ring as it shall be, from {@link RingChange#record}; its place in the chain
-   *     is taken from {@code ring}
+   * Drafts the next record.
+   * @param wanted the target configuration, from {@link RingChange#record}; its sequence number and previous hash are taken from {@code ring}
    * @param earliest the earliest version to use; 1 unless the change needs rules of a later one
-   * @param maxBytes the longest document that can be signed
-   * @throws EvidenceException {@code ring-record} if the changes are too long for any number of
-   *     records
+   * @param maxBytes the maximum size of a document that can be signed
+   * @throws EvidenceException {@code ring-record} if the changes are too long for any number of records
    */
   public static RecordDraft of(Ring ring, RingRecord wanted, int earliest, int maxBytes) {
     RingView view = ring.view();
@@ -53,7 +45,9 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
     return new RecordDraft(unsigned(view, part), RingRecordV2.VERSION, remaining);
   }
 
-  /** The same content as the successor of the record in force. */
+  /**
+   * Returns the same content, renumbered to follow the current record.
+   */
   public static RingRecord following(Ring ring, RingRecord wanted) {
     RingView view = ring.view();
     return new RingRecord(
@@ -73,7 +67,9 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
         "RS256", RingRecord.TYPE, Ring.serial(view.swa().publicKey()), Json.write(record));
   }
 
-  /** Bytes of payload that are left for the changes, with the longest numbers around them. */
+  /**
+   * Returns the payload bytes available for changes, assuming the longest values in all other fields.
+   */
   private static int room(RingView view, int maxBytes) {
     RingRecordV2 frame =
         new RingRecordV2(
@@ -92,7 +88,9 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
     return room;
   }
 
-  /** Quotes and backslashes take two bytes inside a JSON string. */
+  /**
+   * Returns the end index of the part that fits. Quotes and backslashes take two bytes in a JSON string.
+   */
   private static int endOfPart(String changes, int from, int room) {
     int left = room;
     for (int at = from; at < changes.length(); at++) {

@@ -20,20 +20,23 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Reads the public keys and certificates of a ring's record, and of who will be in one; each
- * failure names whose it is, check {@code ring-record}.
+ * Parses the hex-encoded public keys and certificates of current or prospective ring members. Failures use the check code {@code ring-record}.
  */
 public final class RecordKeys {
   private static final int MIN_CARD_BITS = 2048;
   private static final int MIN_EXPONENT_BITS = 16;
 
-  /** To hand a key to the provider costs more than to verify with it. */
+  /**
+   * A cache, because converting a key for the provider costs more than verifying with it.
+   */
   private static final Memo<RSAPublicKey, PublicKey> TRANSLATED =
       new Memo<>(1021, RecordKeys::translated);
 
   private RecordKeys() {}
 
-  /** A P-256 signature key. */
+  /**
+   * Parses a P-256 identity key.
+   */
   public static IdentityPublicKey identity(String hex) {
     try {
       return IdentityPublicKey.fromSpki(Octets.ofHex(hex).toByteArray());
@@ -42,7 +45,9 @@ public final class RecordKeys {
     }
   }
 
-  /** A P-256 agreement key as SubjectPublicKeyInfo. */
+  /**
+   * Parses a P-256 agreement key and returns its SubjectPublicKeyInfo.
+   */
   public static Octets agreement(String name, String hex) {
     try {
       return Octets.of(IdentityPublicKey.fromSpki(Octets.ofHex(hex).toByteArray()).spki());
@@ -52,7 +57,9 @@ public final class RecordKeys {
     }
   }
 
-  /** A TLS certificate that is its DER alone. */
+  /**
+   * Parses a TLS certificate, which must be exactly its DER encoding.
+   */
   public static X509Certificate certificate(String name, String hex) {
     try {
       byte[] der = Octets.ofHex(hex).toByteArray();
@@ -60,19 +67,21 @@ public final class RecordKeys {
           (X509Certificate)
               CertificateFactory.getInstance("X.509")
                   .generateCertificate(new ByteArrayInputStream(der));
-      // What else can be read as one would be pinned and never shown.
+      // Any other encoding would be pinned but never match what a peer presents.
       if (Arrays.equals(certificate.getEncoded(), der)) {
         return certificate;
       }
       throw new EvidenceException(
-          "ring-record", "the TLS certificate of " + name + " is not its DER alone");
+          "ring-record", "the TLS certificate of " + name + " is not in plain DER encoding");
     } catch (CertificateException | IllegalArgumentException e) {
       throw new EvidenceException(
           "ring-record", "the TLS certificate of " + name + " cannot be read");
     }
   }
 
-  /** A card's user key: at least 2048 bits, e odd and over 2^16 (FIPS 186-5 5.4, A9). */
+  /**
+   * Parses a card's RSA user key: at least 2048 bits, with e odd and above 2^16 (FIPS 186-5, 5.4).
+   */
   public static RSAPublicKey card(String name, String hex) {
     try {
       RSAPublicKey key =
@@ -94,7 +103,9 @@ public final class RecordKeys {
     }
   }
 
-  /** The public key of these numbers. */
+  /**
+   * Creates an RSA public key.
+   */
   public static RSAPublicKey rsa(BigInteger modulus, BigInteger exponent) {
     try {
       return (RSAPublicKey)
@@ -111,11 +122,13 @@ public final class RecordKeys {
           ? key
           : (PublicKey) KeyFactory.getInstance("RSA", fast.get()).translateKey(key);
     } catch (GeneralSecurityException e) {
-      return key; // Whoever verifies with it meets the same.
+      return key; // Verifying with this key fails in the same way.
     }
   }
 
-  /** RSASSA-PKCS1-v1_5 with SHA-256. */
+  /**
+   * Verifies an RSASSA-PKCS1-v1_5 signature with SHA-256.
+   */
   public static boolean verifyRs256(RSAPublicKey key, byte[] octets, byte[] signature) {
     Optional<Provider> fast = FastProvider.forVerification();
     try {

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ring's next record, being written (I3): the one in force with changes. It is a document for
- * the swa key like any other; signed, it is for {@link Ring#next}. Thread: one.
+ * A builder for the ring's next configuration record (I3), starting from the current one. The admin key signs the result like any other document, and {@link Ring#next} then accepts it. Not thread-safe.
  */
 public final class RingChange {
   private final Ring ring;
@@ -21,7 +20,9 @@ public final class RingChange {
   private final List<RingRecord.AgentEntry> agents;
   private final List<RingRecord.KeyEntry> keys;
 
-  /** Of the keys, in the same order. */
+  /**
+   * The names of {@link #keys}, in the same order.
+   */
   private final List<String> names;
 
   private final List<GuardPolicy> guards;
@@ -35,16 +36,16 @@ public final class RingChange {
     this.guards = new ArrayList<>(ring.record().guards());
   }
 
-  /** No change yet of the record in force. */
+  /**
+   * Starts a change from the current record.
+   */
   public static RingChange of(Ring ring) {
     return new RingChange(ring);
   }
 
   /**
-   * Nothing counts any more that this party or agent says from now on; for good.
-   *
-   * @throws EvidenceException {@code ring-record:change} if there is none of that name, or it is
-   *     revoked
+   * Permanently revokes a party or agent.
+   * @throws EvidenceException {@code ring-record:change} if the name is unknown or already revoked
    */
   public RingChange revoke(String name) {
     if (ring.party(name).isPresent()) {
@@ -63,12 +64,9 @@ public final class RingChange {
   }
 
   /**
-   * A party has another TLS certificate from now on.
-   *
-   * @param keepFormer whether the one before is believed too, until the next renewal: so that the
-   *     party hears of it; not where its key was stolen
-   * @throws EvidenceException {@code ring-record:change} if there is no such party, or it is
-   *     revoked, or it has that certificate
+   * Replaces a party's TLS certificate.
+   * @param keepFormer true to trust the old certificate too until the next renewal, so that the party can still receive this record; false if its key was stolen
+   * @throws EvidenceException {@code ring-record:change} if the party is unknown or revoked, or already has that certificate
    */
   public RingChange renew(String name, X509Certificate certificate, boolean keepFormer) {
     RingRecord.PartyEntry old = party(name);
@@ -80,14 +78,12 @@ public final class RingChange {
   }
 
   /**
-   * An agent's card counts for longer from now on.
-   *
-   * @throws EvidenceException {@code ring-record:change} if there is no such agent, he is revoked,
-   *     or it counts as long already
+   * Extends the validity of an agent's card.
+   * @throws EvidenceException {@code ring-record:change} if the agent is unknown or revoked, or the card is already valid that long
    */
   public RingChange extend(String name, Instant until) {
     RingRecord.AgentEntry old = agent(name);
-    require(!old.revoked(), name + " is revoked, and his card counts no more");
+    require(!old.revoked(), name + " is revoked, so their card cannot be extended");
     require(
         until.getEpochSecond() > old.notAfter(),
         "the card of " + name + " counts until " + Instant.ofEpochSecond(old.notAfter()));
@@ -105,28 +101,24 @@ public final class RingChange {
   }
 
   /**
-   * A guarded device needs to hear something else from now on.
-   *
-   * @throws EvidenceException {@code ring-record:change} if it has no guard
+   * Replaces a device's guard policy.
+   * @throws EvidenceException {@code ring-record:change} if the device has no guard
    */
   public RingChange guard(GuardPolicy policy) {
     require(
-        ring.guard(policy.device()).isPresent(), policy.device() + " is no device with a guard");
+        ring.guard(policy.device()).isPresent(), policy.device() + " is not a device with a guard");
     guards.replaceAll(old -> old.device().equals(policy.device()) ? policy : old);
     return this;
   }
 
   /**
-   * The ring has one key more from now on (M26), or another swa key in the place of the one before.
-   * Its devices hold their shares already.
-   *
-   * @param record what is agreed of it
-   * @param families its public records
-   * @param holders its devices' signatures of {@link KeyRecord#receipt}, as in {@link
-   *     RingRecord.KeyEntry}
+   * Adds a key, or replaces the admin key. The key's devices must already hold their shares.
+   * @param record the key's metadata
+   * @param families the public records of its sharings
+   * @param holders its devices' signatures of {@link KeyRecord#receipt}, as in {@link RingRecord.KeyEntry}
    * @param entitled names of the agents who may approve for it
-   * @param asking identity key of the party that asks for it
-   * @throws EvidenceException {@code ring-record:change} if there is a key of that name
+   * @param asking identity key of the requesting party
+   * @throws EvidenceException {@code ring-record:change} if a key of that name exists
    */
   public RingChange addKey(
       KeyRecord record,
@@ -166,11 +158,8 @@ public final class RingChange {
   }
 
   /**
-   * A key signs nothing from now on, for good, and its devices destroy their shares (M26). What it
-   * signed can still be verified.
-   *
-   * @throws EvidenceException {@code ring-record:change} if there is no such key, it is deleted, or
-   *     it is the swa key
+   * Permanently deletes a key, so that its devices destroy their shares. Its past signatures stay verifiable.
+   * @throws EvidenceException {@code ring-record:change} if the key is unknown, already deleted, or the admin key
    */
   public RingChange deleteKey(String name) {
     int at = names.indexOf(name);
@@ -180,7 +169,9 @@ public final class RingChange {
     return this;
   }
 
-  /** Tells whether the next record would be the same as the current one. */
+  /**
+   * Returns true if the next record would equal the current one.
+   */
   public boolean changesNothing() {
     RingRecord last = ring.record();
     return parties.equals(last.parties())
@@ -190,8 +181,7 @@ public final class RingChange {
   }
 
   /**
-   * The record, checked but for its signature.
-   *
+   * Builds and validates the unsigned record.
    * @throws EvidenceException as {@link Ring#requireNext}
    */
   public RingRecord record(Instant now) {
@@ -211,7 +201,9 @@ public final class RingChange {
     return next;
   }
 
-  /** What the swa key is to sign of a record: a document of purpose admin. */
+  /**
+   * Returns the document, of purpose admin, that the admin key signs for a record.
+   */
   public static Jws.Unsigned unsigned(Ring ring, RingRecord record) {
     return Jws.unsigned(
         "RS256", RingRecord.TYPE, Ring.serial(ring.swa().publicKey()), Json.write(record));

@@ -6,21 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The record of a ring: who its parties are, and its keys. Number 0 is pinned by the SHA-256 of its
- * payload in every node.conf; each later one is valid only when signed by the {@code swa} key
- * (DESIGN.md "Decided now" 3). This is the payload; {@link Ring} is the checked view that programs
- * use. A record that was written in version 2, as a list of changes, is resolved to this form when
- * it is read; {@link RecordDraft} chooses the version to write.
- *
+ * The payload of a ring's configuration record: its parties, agents, keys and guards. Record 0 is pinned by its SHA-256 in every node.conf, and each later one must be signed by the admin key, {@code swa}. Programs use the validated view, {@link Ring}. A version 2 record, which lists only changes, is expanded to this form when read; {@link RecordDraft} chooses the version to write.
  * @param v version of this form, 1
  * @param ring name of the ring
  * @param sequence 0 for the first record
- * @param previous SHA-256 of the payload before it in hex; 64 zeros for number 0
- * @param issued seconds since 1970
- * @param parties devices, agents' nodes, coordinators and requesters
- * @param agents people with cards
- * @param keys key sets; one is named {@code swa}
- * @param guards what its guarded devices need to hear; a device that none names has no guard
+ * @param previous SHA-256 of the preceding payload in hex; 64 zeros for record 0
+ * @param issued epoch seconds
+ * @param parties nodes and requesters
+ * @param agents approvers and their cards
+ * @param keys the ring's keys, including {@code swa}
+ * @param guards the guard policies; a device without one is unguarded
  */
 public record RingRecord(
     int v,
@@ -36,21 +31,20 @@ public record RingRecord(
   public static final int VERSION = 1;
   public static final String SWA = "swa";
 
-  /** What record number 0 has in the place of a hash. */
+  /**
+   * The value of {@code previous} in record 0.
+   */
   public static final String NO_PREVIOUS = "0".repeat(64);
 
   /**
-   * @param role {@code device}, {@code agents}, {@code coordinator}, {@code requester}, {@code
-   *     heartbeat}, {@code satellite} or {@code message-server} (named {@code DEVICE-server})
-   * @param address {@code host:port} of the node's cluster transport; empty for a requester, UDP
-   *     for a heartbeat source and a satellite; of a device with a message server that of the link
-   *     between them
+   * A node or requester.
+   * @param role {@code device}, {@code agents}, {@code coordinator}, {@code requester}, {@code heartbeat}, {@code satellite} or {@code message-server} (named {@code DEVICE-server})
+   * @param address {@code host:port} of the cluster transport; UDP for a heartbeat source or satellite; the link to its message server for a device that has one; empty for a requester
    * @param identity SubjectPublicKeyInfo of the P-256 signature key, DER in hex
    * @param agreement SubjectPublicKeyInfo of the P-256 agreement key, DER in hex
    * @param tls the pinned TLS certificate, DER in hex
-   * @param formerTls the TLS certificate before that one, DER in hex, as long as it is believed
-   *     too: until all nodes and the party itself have this record; empty where it is not
-   * @param revoked whether nothing counts any more that he says; for good
+   * @param formerTls the previous TLS certificate, DER in hex, if it is still trusted while this record spreads; otherwise empty
+   * @param revoked true if the party is permanently revoked
    */
   public record PartyEntry(
       String name,
@@ -62,18 +56,24 @@ public record RingRecord(
       String formerTls,
       boolean revoked) {
 
-    /** The same party, revoked. */
+    /**
+     * Returns a revoked copy.
+     */
     PartyEntry revokedNow() {
       return new PartyEntry(name, role, address, identity, agreement, tls, "", true);
     }
 
-    /** The same party with other certificates. */
+    /**
+     * Returns a copy with other certificates.
+     */
     PartyEntry renewed(String newTls, String newFormer) {
       return new PartyEntry(name, role, address, identity, agreement, newTls, newFormer, revoked);
     }
   }
 
-  /** Agents who are not revoked, and until when their cards count, in seconds since 1970. */
+  /**
+   * Returns the card expiry of each unrevoked agent, in epoch seconds.
+   */
   public Map<String, Long> cards() {
     Map<String, Long> ends = new LinkedHashMap<>();
     agents.stream().filter(a -> !a.revoked()).forEach(a -> ends.put(a.name(), a.notAfter()));
@@ -81,11 +81,12 @@ public record RingRecord(
   }
 
   /**
+   * An authorizing agent (approver).
    * @param device the device at which the agent is registered
-   * @param node the agents' node that hosts his card
+   * @param node the agents' node that hosts their card
    * @param userKey SubjectPublicKeyInfo of the card's RSA user key, DER in hex
-   * @param notAfter seconds since 1970: expiry of the card's certificate
-   * @param keys names of the key sets for which he may approve (M19), and of no other
+   * @param notAfter expiry of the card's certificate, in epoch seconds
+   * @param keys names of the only keys for which they may approve
    */
   public record AgentEntry(
       String name,
@@ -99,12 +100,16 @@ public record RingRecord(
       keys = List.copyOf(keys);
     }
 
-    /** The same agent, whose card counts until another time, in seconds since 1970. */
+    /**
+     * Returns a copy with another card expiry, in epoch seconds.
+     */
     public AgentEntry until(long time) {
       return new AgentEntry(name, device, node, userKey, time, revoked, keys);
     }
 
-    /** The same agent, who may approve for a key or may not. */
+    /**
+     * Returns a copy with the right to approve for a key granted or removed.
+     */
     AgentEntry entitled(String key, boolean may) {
       if (keys.contains(key) == may) {
         return this;
@@ -116,12 +121,11 @@ public record RingRecord(
   }
 
   /**
-   * @param record compact JWS of the {@link KeyRecord}: of record number 0 signed by the swa key,
-   *     of a later one by the party that asked for it (M26), for the swa key signs all of this
-   * @param families the public records of its families
-   * @param holders of a later record: for each device of the key, in order, its signature of {@link
-   *     KeyRecord#receipt}, 64 octets in hex; of record number 0 none, for all devices made that
-   * @param deleted whether it signs nothing any more, for good; what it signed can be verified
+   * A key with its metadata and public data.
+   * @param record compact JWS of the {@link KeyRecord}. It is signed by the admin key in record 0, by the requesting party for a key added later (the admin key signs the enclosing record), and by the key itself after a {@link KeyRevision}
+   * @param families the public records of its sharings
+   * @param holders for a key added later, each device's signature of {@link KeyRecord#receipt}, in device order, 64 bytes in hex; empty in record 0, which all devices created together
+   * @param deleted true if the key is permanently deleted; its past signatures stay verifiable
    */
   public record KeyEntry(
       String record, List<PublicRecordEntry> families, List<String> holders, boolean deleted) {
@@ -130,17 +134,23 @@ public record RingRecord(
       holders = List.copyOf(holders);
     }
 
-    /** A key that signs, of record number 0. */
+    /**
+     * Creates an active key for record 0.
+     */
     public KeyEntry(String record, List<PublicRecordEntry> families) {
       this(record, families, List.of(), false);
     }
 
-    /** The same key, deleted. */
+    /**
+     * Returns a deleted copy.
+     */
     KeyEntry deletedNow() {
       return new KeyEntry(record, families, holders, true);
     }
 
-    /** Whether it is the same key, deleted or not. */
+    /**
+     * Returns true if the entries are equal apart from {@code deleted}.
+     */
     boolean isSame(KeyEntry other) {
       return record.equals(other.record)
           && families.equals(other.families)

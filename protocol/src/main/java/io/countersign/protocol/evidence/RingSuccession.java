@@ -3,12 +3,8 @@ package io.countersign.protocol.evidence;
 import java.util.List;
 
 /**
- * What a record may change of the one before it (I3): it revokes parties and agents, for good, it
- * renews TLS certificates, it says anew how long cards last and what guards need to hear. It adds
- * keys and says who may approve for them, revises their purposes, deletes keys, for good, and gives
- * the swa key a successor (M26). Names, roles, addresses, identity and agreement keys, cards and
- * all else of a key stay. What would leave too little to make another record is no next record
- * either: nobody could mend it.
+ * The rules for what a configuration record may change (I3).
+ * <p>It may permanently revoke parties and agents, renew TLS certificates, and change card expiries and guard policies. It may add keys with their approvers, revise their purposes, permanently delete them, and replace the admin key. Names, roles, addresses, identity and agreement keys, cards and all other key data are fixed. A record that would leave the ring unable to sign another is rejected, because that could never be repaired.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -19,13 +15,13 @@ final class RingSuccession {
   static void check(RingView before, RingRecord next) {
     checkFollows(before, next);
     RingRecord last = before.record;
-    require(next.issued() >= last.issued(), "it was issued before the record in force");
+    require(next.issued() >= last.issued(), "it is dated before the current record");
     checkKeys(before, next.keys());
     boolean successor = !hasSameSwa(before, next.keys());
     require(
         next.parties().size() == last.parties().size()
             && next.agents().size() == last.agents().size(),
-        "it has other parties or agents");
+        "it adds or removes parties or agents");
     require(
         Guards.haveSameDevices(last.guards(), next.guards()),
         "it gives a device a guard, or takes one away");
@@ -45,7 +41,7 @@ final class RingSuccession {
 
   private static void checkKeys(RingView before, List<RingRecord.KeyEntry> next) {
     List<RingRecord.KeyEntry> last = before.record.keys();
-    require(next.size() >= last.size(), "it has other key sets");
+    require(next.size() >= last.size(), "it removes keys");
     List<String> names = List.copyOf(before.keys.keySet());
     for (int i = 0; i < last.size(); i++) {
       String name = names.get(i);
@@ -60,7 +56,9 @@ final class RingSuccession {
     }
   }
 
-  /** Tells whether only the key's record differs; {@link KeySets} checks that as a revision. */
+  /**
+   * Returns true if only the key's metadata differs. {@link KeySets} validates that as a revision.
+   */
   private static boolean isRevised(RingRecord.KeyEntry was, RingRecord.KeyEntry is) {
     return !is.deleted()
         && is.families().equals(was.families())
@@ -68,9 +66,7 @@ final class RingSuccession {
   }
 
   /**
-   * Checks for a record that is not signed yet. Stored records are not held to them, so a ring
-   * whose history breaks one still opens.
-   *
+   * Runs the checks that apply only before a record is signed. Stored records are exempt, so a ring whose history breaks one still opens.
    * @throws EvidenceException {@code ring-record:change}
    */
   static void checkProposed(RingView before, RingView next) {
@@ -87,9 +83,7 @@ final class RingSuccession {
   }
 
   /**
-   * Nobody gets a right to a key that was there: who may approve for it was agreed when it was
-   * made.
-   *
+   * Requires that no agent gains rights to an existing key. Its approvers were fixed when it was created.
    * @throws EvidenceException {@code ring-record:change}
    */
   static void checkRights(RingView before, RingView next) {
@@ -98,7 +92,7 @@ final class RingSuccession {
         List.copyOf(next.keys.keySet())
             .subList(0, before.keys.size())
             .equals(List.copyOf(before.keys.keySet())),
-        "it has another name for a key set");
+        "it renames a key");
     for (Ring.Agent agent : next.agents.values()) {
       Ring.Agent was = before.agents.get(agent.name());
       for (String key : agent.keys()) {
@@ -106,13 +100,13 @@ final class RingSuccession {
             !before.keys.containsKey(key)
                 || successor && key.equals(RingRecord.SWA)
                 || was != null && was.keys().contains(key),
-            agent.name() + " may approve for " + key + ", and might not before");
+            agent.name() + " would gain the right to approve for the existing key " + key);
       }
     }
   }
 
   /**
-   * @throws EvidenceException {@code ring-record:sequence} if the record is not the one after
+   * @throws EvidenceException {@code ring-record:sequence} if the record is not the direct successor
    */
   static void checkFollows(RingView before, RingRecord next) {
     RingRecord last = before.record;
@@ -121,7 +115,7 @@ final class RingSuccession {
         || !next.previous().equals(before.hash.hex())) {
       throw new EvidenceException(
           "ring-record:sequence",
-          "record %d of ring %s after %s, in force is record %d of ring %s with hash %s"
+          "record %d of ring %s follows %s, but the current one is record %d of ring %s with hash %s"
               .formatted(
                   next.sequence(),
                   next.ring(),
@@ -133,8 +127,7 @@ final class RingSuccession {
   }
 
   /**
-   * @throws EvidenceException {@code ring-record:change} if the ring could not sign another record,
-   *     or a device would not hear enough of those who guard it
+   * @throws EvidenceException {@code ring-record:change} if the ring could not sign another record, or a device would have too few heartbeat sources or satellites
    */
   static void checkUsable(RingView next) {
     require(has(next, Role.COORDINATOR), "it leaves no coordinator");
@@ -195,7 +188,7 @@ final class RingSuccession {
   }
 
   /**
-   * @param successor whether there is another swa key, for which others may be entitled
+   * @param successor true if the admin key is replaced, in which case its approvers may change
    */
   private static void checkAgent(
       RingRecord.AgentEntry last, RingRecord.AgentEntry next, boolean successor) {

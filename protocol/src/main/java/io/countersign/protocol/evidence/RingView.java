@@ -13,14 +13,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One {@link RingRecord}, read and checked: what {@link Ring} shows. Thread: immutable. */
+/**
+ * An immutable, validated and indexed {@link RingRecord}: the state behind a {@link Ring}.
+ */
 final class RingView {
   final RingRecord record;
 
   /** SHA-256 of the record's payload. */
   final Octets hash;
 
-  /** Hashes of all records up to this one, by number. */
+  /**
+   * Hashes of all records up to this one, indexed by sequence number.
+   */
   final List<Octets> hashes;
 
   final Map<String, Ring.Party> parties = new LinkedHashMap<>();
@@ -28,10 +32,14 @@ final class RingView {
   final Map<String, Ring.Agent> agents = new LinkedHashMap<>();
   final Map<String, List<Ring.Agent>> agentsByDevice;
 
-  /** By name, in the order of the record. */
+  /**
+   * The keys by name, in record order.
+   */
   final Map<String, Ring.KeySet> keys;
 
-  /** Swa keys that another has replaced. */
+  /**
+   * Former admin keys.
+   */
   final List<Ring.KeySet> replaced;
 
   final Map<String, GuardPolicy> guards;
@@ -42,8 +50,7 @@ final class RingView {
   final PendingChanges pending;
 
   /**
-   * Checking a large new key takes longer than a coordinator waits for a vote, so a further attempt
-   * at the same record must not start that check again.
+   * Recently validated successors. Checking a large new key takes longer than a coordinator waits for a vote, so a retry must not start that check again.
    */
   private final Memo<Octets, RingView> successors = new Memo<>(2, this::resolve);
 
@@ -59,7 +66,7 @@ final class RingView {
     this.hashes =
         Stream.concat(before.stream().flatMap(last -> last.hashes.stream()), Stream.of(hash))
             .toList();
-    // Most have stayed the same, and to read certificates and keys takes long.
+    // Reuse unchanged entries, because parsing certificates and keys is slow.
     record.parties().forEach(entry -> addParty(entry, before.flatMap(last -> last.same(entry))));
     parties.values().stream()
         .filter(p -> p.role() == Role.MESSAGE_SERVER)
@@ -79,7 +86,9 @@ final class RingView {
             before.map(last -> last.formatVersion).orElse(version));
   }
 
-  /** The latest format version among the key records in a record. */
+  /**
+   * Returns the highest format version among the key metadata in a record.
+   */
   static int keyFormatVersion(RingRecord record) {
     return record.keys().stream()
         .map(key -> Jws.parse(key.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS))
@@ -95,8 +104,7 @@ final class RingView {
   }
 
   /**
-   * Reads record number 0, as {@link Ring#pinned} says.
-   *
+   * Parses and validates record 0; see {@link Ring#pinned}.
    * @param text compact JWS
    * @param pin SHA-256 of the payload
    */
@@ -119,16 +127,16 @@ final class RingView {
   }
 
   /**
+   * Validates the content of record 0, without its pin or signature.
    * @throws EvidenceException {@code ring-record}, {@code key-record}, {@code key-record:signature}
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is wrong (A9)
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
   static RingView first(RingRecord record, Octets hash) {
     return new RingView(record, hash, Optional.empty(), RingRecord.VERSION, PendingChanges.NONE);
   }
 
   /**
-   * Reads the record after this one, whose swa key must have signed it, as {@link Ring#next} says.
-   *
+   * Parses and validates the next record, which this record's admin key must have signed.
    * @param text compact JWS
    */
   RingView next(String text) {
@@ -137,7 +145,9 @@ final class RingView {
     return nextUnsigned(jws);
   }
 
-  /** As {@link #next(String)}, without looking at the signature. */
+  /**
+   * Like {@link #next(String)}, without checking the signature.
+   */
   RingView nextUnsigned(Jws jws) {
     return successors.of(jws.payload());
   }
@@ -163,10 +173,8 @@ final class RingView {
   }
 
   /**
-   * The record after this one, if {@link RingSuccession} has nothing against it.
-   *
-   * @throws EvidenceException {@code ring-record}, {@code ring-record:sequence}, {@code
-   *     ring-record:change}
+   * Validates the next record against {@link RingSuccession} and returns its view.
+   * @throws EvidenceException {@code ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
    */
   RingView next(RingRecord record, Octets hash) {
     return next(record, hash, RingRecord.VERSION);
@@ -180,7 +188,9 @@ final class RingView {
     return next;
   }
 
-  /** Whether this is its text, whatever the signature. */
+  /**
+   * Returns true if the text is a JWS of this record, ignoring the signature.
+   */
   boolean isOf(String text) {
     try {
       return parse(text).payloadSha256().equals(hash);
@@ -228,13 +238,13 @@ final class RingView {
   }
 
   /**
-   * @throws IllegalArgumentException if the party is no message server
+   * @throws IllegalArgumentException if the party is not a message server
    */
   Ring.Party servedBy(Ring.Party messageServer) {
     String suffix = Ring.MESSAGE_SERVER_SUFFIX;
     String name = messageServer.name();
     if (messageServer.role() != Role.MESSAGE_SERVER || !name.endsWith(suffix)) {
-      throw new IllegalArgumentException(name + " is no message server");
+      throw new IllegalArgumentException(name + " is not a message server");
     }
     String device = name.substring(0, name.length() - suffix.length());
     Ring.Party served = parties.get(device);
@@ -249,7 +259,9 @@ final class RingView {
     return party != null && party.role() == role;
   }
 
-  /** The party that such an entry was read as. */
+  /**
+   * Returns the already parsed party, if this record has an identical entry.
+   */
   private Optional<Ring.Party> same(RingRecord.PartyEntry entry) {
     return record.parties().contains(entry)
         ? Optional.ofNullable(parties.get(entry.name()))
@@ -296,16 +308,16 @@ final class RingView {
     for (Ring.Party other : parties.values()) {
       check(
           !other.serial().equals(party.serial()),
-          other.name() + " and " + party.name() + " have one identity key");
+          other.name() + " and " + party.name() + " have the same identity key");
     }
-    check(parties.put(party.name(), party) == null, "party " + party.name() + " twice");
+    check(parties.put(party.name(), party) == null, "party " + party.name() + " is listed twice");
     check(
         byTls.put(Octets.ofHex(entry.tls()), party) == null,
-        "the TLS certificate of " + party.name() + " twice");
+        "the TLS certificate of " + party.name() + " is listed twice");
     if (!entry.formerTls().isEmpty()) {
       check(
           byTls.put(Octets.ofHex(entry.formerTls()), party) == null,
-          "the former TLS certificate of " + party.name() + " twice");
+          "the former TLS certificate of " + party.name() + " is listed twice");
     }
   }
 
@@ -326,24 +338,16 @@ final class RingView {
     Ring.Agent agent = known.orElseGet(() -> read(entry));
     check(
         hasRole(entry.device(), Role.DEVICE),
-        "agent "
-            + entry.name()
-            + " is registered at '"
-            + Name.printable(entry.device())
-            + "', which is no device");
+        "agent " + entry.name() + " is registered at '" + Name.printable(entry.device()) + "', which is not a device");
     check(
         hasRole(entry.node(), Role.AGENTS),
-        "agent "
-            + entry.name()
-            + " has his card at '"
-            + Name.printable(entry.node())
-            + "', which is no agents' node");
+        "agent " + entry.name() + " has their card at '" + Name.printable(entry.node()) + "', which is not an agents' node");
     for (Ring.Agent other : agents.values()) {
       check(
           !other.serial().equals(agent.serial()),
-          other.name() + " and " + entry.name() + " have one card");
+          other.name() + " and " + entry.name() + " have the same card");
     }
-    check(agents.put(agent.name(), agent) == null, "agent " + agent.name() + " twice");
+    check(agents.put(agent.name(), agent) == null, "agent " + agent.name() + " is listed twice");
   }
 
   private static void check(boolean holds, String detail) {

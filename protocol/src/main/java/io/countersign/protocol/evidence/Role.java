@@ -2,29 +2,37 @@ package io.countersign.protocol.evidence;
 
 import java.util.Locale;
 
-/** What a party of the ring is. */
+/**
+ * The role of a party in the ring.
+ */
 public enum Role {
   DEVICE,
   AGENTS,
   COORDINATOR,
   REQUESTER,
-  /** A heartbeat source (M27): no node of the cluster. */
+  /**
+   * A heartbeat source. Not a cluster member.
+   */
   HEARTBEAT,
-  /** A device's message server, where that is a node of its own (M8). */
+  /**
+   * A device's message server, when it runs as a separate node.
+   */
   MESSAGE_SERVER,
-  /** A satellite (M28): no node of the cluster. */
+  /**
+   * A satellite, which is a remote off switch for devices. Not a cluster member.
+   */
   SATELLITE;
 
   /**
-   * The word in {@code node.conf} and in the ring's record: {@code device}, {@code agents}, {@code
-   * coordinator}, {@code requester}, {@code heartbeat}, {@code message-server}, {@code satellite}.
+   * Returns the name used in {@code node.conf} and the configuration record, such as {@code message-server}.
    */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**
-   * @throws EvidenceException check {@code role} for any other word
+   * Parses a {@link #label}.
+   * @throws EvidenceException check {@code role} for an unknown label
    */
   public static Role ofLabel(String label) {
     for (Role role : values()) {

@@ -5,15 +5,12 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Whose word a device needs in order to go on (M28).
- *
+ * The satellite answers that a device needs in order to stay armed: k of m satellites.
  * @param need k: satellites that must have answered {@code on}, 1 to m
- * @param satellites names of the m satellites, parties of the ring of that role
- * @param within how long the word of a satellite counts, from when the question was sent, 1 s to 1
- *     day
- * @param period between two questions to one satellite, 100 ms and a hundredth of {@code within} at
- *     least, half of it at most
- * @param eraseWhenOff whether the device destroys its shares when k satellites say {@code off}
+ * @param satellites names of the m satellites, parties of the ring with that role
+ * @param within how long an answer stays valid, measured from sending the question, 1 s to 1 day
+ * @param period the polling interval per satellite: at least 100 ms, and from a hundredth to half of {@code within}
+ * @param eraseWhenOff true if the device destroys its shares when k satellites answer {@code off}
  */
 public record SatellitePolicy(
     int need, List<String> satellites, Duration within, Duration period, boolean eraseWhenOff) {

@@ -4,15 +4,14 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 
 /**
- * An approval together with the octets that the agent's card signed. An instance made by {@link
- * #verified} was signed by a registered, unexpired, unrevoked agent of exactly that device who may
- * approve for that key, for exactly that request (I2). An expired card counts for a {@link Renewal}
- * only.
+ * An approval with its JWS. An instance from {@link #verified} was signed for exactly that request by a registered, unexpired, unrevoked agent of that device who may approve for that key (I2). An expired card is accepted only for a {@link Renewal}.
  */
 public record SignedApproval(Jws jws, Approval approval) {
   public static final int MAX_CHARS = 4 * 1024;
 
-  /** Of the approvals at work; nothing in it is verified. */
+  /**
+   * A cache of recently parsed approvals, not verified.
+   */
   private static final Memo<String, SignedApproval> READ = new Memo<>(509, SignedApproval::read);
 
   /** Signs with a card's RSA user key. */
@@ -22,23 +21,23 @@ public record SignedApproval(Jws jws, Approval approval) {
   }
 
   /**
-   * Whose an approval is that was verified before.
-   *
-   * @throws EvidenceException {@code jws}, {@code approval} if it cannot be read
+   * Returns the agent of a previously verified approval.
+   * @throws EvidenceException {@code jws} or {@code approval} if it is malformed
    */
   public static String agentOf(String text) {
     return again(text).approval().agent();
   }
 
-  /** When an approval that was verified before expires, in seconds since 1970. */
+  /**
+   * Returns the expiry of a previously verified approval, in epoch seconds.
+   */
   public static long expiryOf(String text) {
     return again(text).approval().expires();
   }
 
   /**
-   * An approval that was verified before; this only reads it.
-   *
-   * @throws EvidenceException {@code jws}, {@code approval} if it cannot be read
+   * Parses a previously verified approval without verifying it again.
+   * @throws EvidenceException {@code jws} or {@code approval} if it is malformed
    */
   public static SignedApproval again(String text) {
     return READ.of(text);
@@ -51,13 +50,8 @@ public record SignedApproval(Jws jws, Approval approval) {
   }
 
   /**
-   * Parses and verifies for one request at one device.
-   *
-   * @throws EvidenceException {@code jws}, {@code approval} if it cannot be read; {@code
-   *     approval:device}, {@code approval:request} if it is for another; {@code approval:agent} if
-   *     the signer is not a registered agent of the device; {@code approval:signature}; {@code
-   *     approval:key} if he may not approve for that key; {@code approval:revoked}, {@code
-   *     approval:expired}
+   * Parses an approval and verifies it for one request and device.
+   * @throws EvidenceException {@code jws} or {@code approval} if it is malformed; {@code approval:device} or {@code approval:request} if it is for another; {@code approval:agent} if the signer is not registered at the device; {@code approval:signature}; {@code approval:key} if they may not approve for that key; {@code approval:revoked}, {@code approval:expired}
    */
   public static SignedApproval verified(
       String text, SignedRequest request, Ring ring, Ring.Party device, Instant now) {
@@ -95,16 +89,16 @@ public record SignedApproval(Jws jws, Approval approval) {
                             + approval.agent()
                             + "' is not a registered agent of "
                             + device.name()));
-    // Before anything is made of what else it says: until here it may be anybody's.
+    // Verify before the remaining checks: until here, anyone could have written it.
     jws.verify("RS256", agent.serial(), agent::verify, "approval:signature");
     if (!agent.keys().contains(approval.key())) {
       throw new EvidenceException(
-          "approval:key", agent.name() + " may not approve for key " + approval.key()); // M19
+          "approval:key", agent.name() + " may not approve for key " + approval.key()); 
     }
     long seconds = now.getEpochSecond();
     if (ring.revokes(agent)) {
       throw new EvidenceException(
-          "approval:revoked", agent.name() + " or the node of his card is revoked");
+          "approval:revoked", agent.name() + " or the node of their card is revoked");
     }
     if (seconds > Renewal.cardEnd(agent, asked)) {
       throw new EvidenceException(

@@ -4,9 +4,7 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 
 /**
- * A dissent together with the octets that the agent's card signed. An instance made by {@link
- * #verified} was signed by a registered, unexpired, unrevoked agent of exactly that device, of
- * exactly that request. An expired card counts for a {@link Renewal} only.
+ * A refusal or withdrawal with its JWS. An instance from {@link #verified} was signed for exactly that request by a registered, unexpired, unrevoked agent of that device. An expired card is accepted only for a {@link Renewal}.
  */
 public record SignedDissent(Jws jws, Dissent dissent) {
   public static final int MAX_CHARS = 4 * 1024;
@@ -18,12 +16,8 @@ public record SignedDissent(Jws jws, Dissent dissent) {
   }
 
   /**
-   * Parses and verifies for one request.
-   *
-   * @throws EvidenceException {@code jws}, {@code dissent} if it cannot be read; {@code
-   *     dissent:request} if it is of another request; {@code dissent:agent} if the signer is not a
-   *     registered agent of that device; {@code dissent:signature}; {@code dissent:revoked}; {@code
-   *     dissent:expired} if his card has expired, {@code dissent:clock} if it is of the future
+   * Parses a dissent and verifies it for one request.
+   * @throws EvidenceException {@code jws} or {@code dissent} if it is malformed; {@code dissent:request} if it is for another request; {@code dissent:agent} if the signer is not registered at that device; {@code dissent:signature}; {@code dissent:revoked}; {@code dissent:expired} if the card has expired; {@code dissent:clock} if it is dated in the future
    */
   public static SignedDissent verified(String text, SignedRequest request, Ring ring, Instant now) {
     Jws jws = Jws.parse(text, Dissent.TYPE, MAX_CHARS);
@@ -32,7 +26,7 @@ public record SignedDissent(Jws jws, Dissent dissent) {
         dissent.request().equals(request.id().hex())
             && dissent.digest().equals(request.request().digest()),
         "dissent:request",
-        "is of request " + dissent.request() + ", not of " + request.id().hex());
+        "is for request " + dissent.request() + ", not for " + request.id().hex());
     Ring.Agent agent =
         ring.agent(dissent.agent())
             .filter(a -> a.device().equals(dissent.device()))

@@ -7,26 +7,32 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 
 /**
- * A request together with the octets that its requester signed. An instance made by {@link
- * #verified} has a good signature of a registered requester.
- *
- * @param jws the requester's signature, kept octet for octet
- * @param request what it says
- * @param id SHA-256 of the payload octets (A1), 32 octets
+ * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a registered requester.
+ * @param jws the signed text, kept byte for byte
+ * @param request the parsed payload
+ * @param id SHA-256 of the payload, 32 bytes
  */
 public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   public static final int MAX_CHARS = 8 * 1024;
 
-  /** Clocks of parties may differ by this much. */
+  /**
+   * The tolerated clock skew between parties.
+   */
   public static final long CLOCK_SKEW_SECONDS = 120;
 
-  /** Of the requests at work; nothing in it is verified. */
+  /**
+   * A cache of recently parsed requests, not verified.
+   */
   private static final Memo<String, SignedRequest> READ = new Memo<>(127, SignedRequest::read);
 
-  /** Whether a key signed a request never changes; whether that key counts is asked each time. */
+  /**
+   * A cache of signature checks. The requester's registration is still checked on every call.
+   */
   private static final Memo<Claim, SignedRequest> VERIFIED = new Memo<>(127, Claim::verify);
 
-  /** That a requester signed this text. */
+  /**
+   * A request and the requester who supposedly signed it: the cache key.
+   */
   private record Claim(SignedRequest read, Ring.Party requester) {
     SignedRequest verify() {
       read.jws().verify("ES256", requester.serial(), requester::verify, "request:signature");
@@ -41,11 +47,8 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   }
 
   /**
-   * Parses and verifies.
-   *
-   * @throws EvidenceException {@code jws}, {@code request} if it cannot be read; {@code
-   *     request:requester} if the requester is not registered in the ring's record; {@code
-   *     request:signature} if the signature is not his
+   * Parses a request and verifies its signature.
+   * @throws EvidenceException {@code jws} or {@code request} if it is malformed; {@code request:requester} if the requester is not registered; {@code request:signature} if the signature is invalid
    */
   public static SignedRequest verified(String text, Ring ring) {
     SignedRequest read = READ.of(text);
@@ -71,7 +74,9 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     }
   }
 
-  /** What a request asks for that was verified before. */
+  /**
+   * Parses a previously verified request without verifying it again.
+   */
   public static SigningRequest again(String text) {
     return READ.of(text).request();
   }
@@ -92,8 +97,8 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   }
 
   /**
-   * @throws EvidenceException {@code request:not-yet} or {@code request:expired} outside the
-   *     validity, skew allowed at the start only
+   * Requires that the request is valid at this time. Clock skew is tolerated only at the start.
+   * @throws EvidenceException {@code request:not-yet} or {@code request:expired}
    */
   public void requireValidAt(Instant now) {
     long seconds = now.getEpochSecond();
@@ -117,23 +122,15 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   }
 
   /**
-   * Checks that content, where the request says that it travels with it, is the document of the
-   * request.
-   *
-   * @throws EvidenceException {@code request:digest} if length or hash differ
+   * Requires that enclosed content is the request's document.
+   * @throws EvidenceException {@code request:digest} if its length or hash differs
    */
   public void requireContent(byte[] content) {
     if (content.length != request.size()
         || !digest(request.algorithm(), content).equals(request.dochash())) {
       throw new EvidenceException(
           "request:digest",
-          "the content ("
-              + content.length
-              + " octets) is not the document of the request ("
-              + request.size()
-              + " octets, digest "
-              + request.digest()
-              + ")");
+          "the content (" + content.length + " bytes) is not the document of the request (" + request.size() + " bytes, digest " + request.digest() + ")");
     }
   }
 }

@@ -4,24 +4,20 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 
 /**
- * What a client asks: one document, one key, one algorithm (A1). Its id is the SHA-256 of the
- * payload octets of the JWS that the requester signed, so the same request has the same id
- * everywhere and for ever (I6).
- *
+ * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the signed JWS payload, so a request always has the same id everywhere (I6).
  * @param v version, 1
- * @param key name of the key set
- * @param purpose one purpose of the key, repeated so that every signature of this JWS binds it
+ * @param key name of the key
+ * @param purpose one of the key's purposes, stated here so that the requester's signature covers it
  * @param alg label such as {@code RSASSA-PKCS1-v1_5-SHA256}
  * @param mode {@code parallel}, {@code serial} or {@code any}
- * @param digest hash of the document under the algorithm's hash, lower-case hex
- * @param size bytes of the document, or {@link #SIZE_UNKNOWN}
- * @param name the document's name as people see it; no path
- * @param form {@code content} if the document travels with the request, {@code digest} if its
- *     digest alone does
+ * @param digest hash of the document under the algorithm's hash function, lower-case hex
+ * @param size of the document in bytes, or {@link #SIZE_UNKNOWN}
+ * @param name the document name that approvers see, without a path
+ * @param form {@code content} if the document is enclosed, {@code digest} if only its digest is sent
  * @param requester name of the requester
- * @param notBefore seconds since 1970
- * @param notAfter seconds since 1970; nobody approves, votes or signs later
- * @param nonce 16 octets in hex, drawn by the client
+ * @param notBefore epoch seconds
+ * @param notAfter epoch seconds; no approval, vote or signature is given later
+ * @param nonce 16 bytes in hex, chosen by the client
  */
 public record SigningRequest(
     int v,
@@ -40,10 +36,14 @@ public record SigningRequest(
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
 
-  /** Longest validity of a request: 400 days. */
+  /**
+   * Maximum validity of a request: 400 days.
+   */
   public static final long MAX_VALIDITY_SECONDS = 400L * 24 * 3600;
 
-  /** The last second that evidence may name, the end of the year 9999; every reader can show it. */
+  /**
+   * The latest allowed timestamp, the end of the year 9999, which every reader can display.
+   */
   public static final long LAST_SECOND = 253_402_300_799L;
 
   /** The size in a request of form {@code digest} whose requester has only the digest. */
@@ -64,7 +64,7 @@ public record SigningRequest(
         "mode must be parallel, serial or any, got '" + Name.printable(mode) + "'");
     check(
         Hex.spells(digest, algorithm.digestLength()),
-        "digest must be " + algorithm.digestLength() + " octets in lower-case hex");
+        "digest must be " + algorithm.digestLength() + " bytes in lower-case hex");
     check(
         size >= 0 || (size == SIZE_UNKNOWN && form.equals(FORM_DIGEST)),
         "size must not be negative, got " + size);
@@ -85,14 +85,16 @@ public record SigningRequest(
         "validity must be positive, at most "
             + MAX_VALIDITY_SECONDS
             + " s, and end before the year 10000");
-    check(Hex.spells(nonce, 16), "nonce must be 16 octets in lower-case hex");
+    check(Hex.spells(nonce, 16), "nonce must be 16 bytes in lower-case hex");
   }
 
   public SignatureAlgorithm algorithm() {
     return algorithm(alg);
   }
 
-  /** The hash of the document: {@code algorithm().digestLength()} octets. */
+  /**
+   * Returns the document's hash, of {@code algorithm().digestLength()} bytes.
+   */
   public Octets dochash() {
     return Octets.ofHex(digest);
   }

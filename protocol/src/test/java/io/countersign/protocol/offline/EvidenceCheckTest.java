@@ -395,7 +395,6 @@ class EvidenceCheckTest {
       assertThat(revoked("device-3")).isEqualTo("good");
     }
 
-    /** M19 */
     @Test
     void countNobodyWhoMayNotApproveForTheKey() {
       List<String> swaAlone = List.of(RingRecord.SWA);

@@ -33,7 +33,9 @@ public final class ProposedRecord {
   private final RingRecord next;
   private final long now;
 
-  /** The moment at which the record's cards and certificates must not have ended. */
+  /**
+   * The time at which the record's cards and certificates must still be valid.
+   */
   private final long validAt;
 
   private ProposedRecord(Ring ring, RingRecord next, Instant now, boolean asIssued) {
@@ -45,12 +47,8 @@ public final class ProposedRecord {
   }
 
   /**
-   * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for other
-   * keys than the admin key pass.
-   *
-   * @param asIssued whether ends are judged by the record's own date. A device that gave a partial
-   *     signature signs no other record of that number, so the record must stay signable however
-   *     old it gets. Only a device knows that it has voted for it, so all other parties say true
+   * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for keys other than the admin key pass.
+   * @param asIssued true to judge expiry by the record's own date. A device that gave a partial signature signs no other record of that number, so the record must stay signable however old it gets. Only a device knows whether it has voted, so all other parties pass true
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
    */
   public static void check(
@@ -89,7 +87,9 @@ public final class ProposedRecord {
     }
   }
 
-  /** A large change takes several records, of which only the last has an effect. */
+  /**
+   * Returns true for a non-final part of a change that spans several records. It has no effect yet.
+   */
   private boolean isEarlyPart() {
     return next.parties().equals(last.parties())
         && next.agents().equals(last.agents())
@@ -97,7 +97,9 @@ public final class ProposedRecord {
         && next.guards().equals(last.guards());
   }
 
-  /** Later records cannot be dated earlier, and their cards must outlast that date. */
+  /**
+   * Rejects a future date: later records cannot be dated earlier, and their cards must outlast it.
+   */
   private void checkIssued() {
     require(
         next.issued() <= Math.max(last.issued(), now + SignedRequest.CLOCK_SKEW_SECONDS),
@@ -171,7 +173,9 @@ public final class ProposedRecord {
             + " one where it runs, with 'countersign node new-certificate'");
   }
 
-  /** A party that loses a key and is left with a single one that it may not hold. */
+  /**
+   * Returns true if the party is left with a single TLS key, with no proof that it holds that key.
+   */
   private boolean mayBeLockedOut(RingRecord.PartyEntry before, RingRecord.PartyEntry after) {
     if (after.equals(before) || after.revoked() || !after.formerTls().isEmpty()) {
       return false;
@@ -197,7 +201,9 @@ public final class ProposedRecord {
     return devices >= swa.threshold() && has(Role.COORDINATOR, gone) && has(Role.REQUESTER, gone);
   }
 
-  /** The admin key once the record is applied, which may be a successor of the current one. */
+  /**
+   * Returns the admin key after the record is applied, which may be a new one.
+   */
   private KeyRecord adminKey() {
     int at = ring.keys().stream().map(Ring.KeySet::name).toList().indexOf(RingRecord.SWA);
     Jws jws = Jws.parse(next.keys().get(at).record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);

@@ -12,6 +12,8 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface ReadsUpTo {
-  /** The version. */
+  /**
+   * Returns the version.
+   */
   int value();
 }

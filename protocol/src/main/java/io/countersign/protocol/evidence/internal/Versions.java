@@ -35,7 +35,9 @@ public final class Versions {
 
   private Versions() {}
 
-  /** The latest version that a type is read from; empty if the type has no version. */
+  /**
+   * Returns the latest readable version of a type, or empty if the type is not versioned.
+   */
   public static OptionalInt latest(Class<?> type) {
     return LATEST.get(type);
   }
@@ -47,8 +49,7 @@ public final class Versions {
   }
 
   /**
-   * The reason why a version cannot be read, with the next step.
-   *
+   * Returns the error message for an unreadable version, with the next step.
    * @param found a version that this build does not read
    * @param latest the latest one that it does read
    */

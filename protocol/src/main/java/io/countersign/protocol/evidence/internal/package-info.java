@@ -1,4 +1,6 @@
-/** Support for the evidence formats that other packages of Countersign share. Not a public API. */
+/**
+ * Shared support for the evidence formats; not a public API. {@link Versions} checks format versions, {@link ProposedRecord} and {@link Renewal} check configuration records before they are signed, {@link KeyProof} ties a TLS key to a party, and {@link LocalizedNames} finds old file names.
+ */
 @NullMarked
 package io.countersign.protocol.evidence.internal;
 

@@ -44,7 +44,8 @@ public final class SigningRule {
   }
 
   /**
-   * @param detail the cause and the next step, for people
+   * A breach of the rule.
+   * @param detail a message with the cause and the next step
    */
   public record Violation(Reason reason, String detail) {}
 
@@ -58,7 +59,9 @@ public final class SigningRule {
     return purpose.equals(Purposes.ADMIN) || key.purposes().contains(purpose);
   }
 
-  /** The purpose that a requester names for a document: its type, where the key has that. */
+  /**
+   * Returns the purpose to request for a document: its type if the key has that purpose, else the key's first.
+   */
   public static String purposeFor(KeyRecord key, Optional<Octets> content) {
     Purposes purposes = key.purposes();
     String first = purposes.names().get(0);

@@ -1,4 +1,6 @@
-/** The rule for what a key may sign, shared by devices, agents and coordinators. Not an API. */
+/**
+ * {@link SigningRule}, the rule for what a key may sign, shared by devices, agents and coordinators. Not a public API.
+ */
 @NullMarked
 package io.countersign.protocol.internal.policy;
 
