@@ -17,18 +17,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a node believes of the others (M5): the {@link RingRecord} in force, checked. Membership of
- * the cluster gives no authority; this does.
- *
- * <p>One object for the life of a process. It begins with {@link #pinned} (number 0, by its hash);
- * {@link #take} puts the next record in force, signed by the swa key, for everybody who holds this
- * object. A later record only revokes parties and agents, renews TLS certificates, changes guards
- * and how long cards last, adds and deletes keys, so what sees two records within one step is as
- * careful as the later of them at its last look. Thread: safe for concurrent use; each call sees
- * one record whole.
+ * The ring's current, validated configuration ({@link RingRecord}): the only source of trust in parties, agents and keys. Cluster membership grants no authority.
+ * <p>A process has one instance. It starts from record 0 ({@link #pinned}), and {@link #take} applies each later record for all holders of the instance. Thread-safe: each call sees one whole record. Use {@link #snapshot} when several calls must see the same one.
  */
 public final class Ring {
-  /** A message server has its device's name and this. */
+  /**
+   * The suffix that turns a device's name into its message server's name.
+   */
   public static final String MESSAGE_SERVER_SUFFIX = "-server";
 
   /** The most keys of which one device may hold shares; deleted keys do not count. */
@@ -39,11 +34,9 @@ public final class Ring {
 
   /**
    * A node or requester.
-   *
-   * @param tls the TLS certificate that it shows
-   * @param formerTls the one that it showed before, where that is believed too
-   * @param revoked whether nothing counts any more that he says from now on; what he said before
-   *     stays evidence
+   * @param tls its TLS certificate
+   * @param formerTls its previous certificate, if that is still trusted
+   * @param revoked true if its messages are no longer accepted; earlier ones remain valid evidence
    */
   public record Party(
       String name,
@@ -54,21 +47,24 @@ public final class Ring {
       X509Certificate tls,
       Optional<X509Certificate> formerTls,
       boolean revoked) {
-    /** First 16 octets of the SHA-256 of the identity key's SubjectPublicKeyInfo, hex. */
+    /**
+     * Returns the first 16 bytes of the SHA-256 of the identity key's SubjectPublicKeyInfo, in hex.
+     */
     public String serial() {
       return identity.serial();
     }
 
-    /** Whether the identity key signed these octets: 64 octets r || s. */
+    /**
+     * Returns true if the signature (64 bytes, r || s) is valid under the identity key.
+     */
     public boolean verify(byte[] octets, byte[] signature) {
       return IdentityVerifier.verify(identity, octets, signature);
     }
   }
 
   /**
-   * A person with a card, registered at one device (M6).
-   *
-   * @param keys names of the keys for which he may approve (M19)
+   * An authorizing agent (approver) with a card, registered at one device.
+   * @param keys names of the keys for which they may approve
    */
   public record Agent(
       String name,
@@ -83,17 +79,18 @@ public final class Ring {
       keys = Set.copyOf(keys);
     }
 
-    /** RSASSA-PKCS1-v1_5-SHA256 under the card's user key. */
+    /**
+     * Verifies an RSASSA-PKCS1-v1_5-SHA256 signature under the card's user key.
+     */
     public boolean verify(byte[] octets, byte[] signature) {
       return RecordKeys.verifyRs256(userKey, octets, signature);
     }
   }
 
   /**
-   * A key set: its administrative record and the public record of each family over the one N.
-   *
-   * @param recordId SHA-256 of the payload octets of the administrative record (A1)
-   * @param deleted whether it signs nothing any more (M26); what it signed can still be verified
+   * A threshold RSA key: its metadata and the public record of each sharing family, all with one modulus.
+   * @param recordId SHA-256 of the metadata's payload
+   * @param deleted true if it no longer signs; its past signatures stay verifiable
    */
   public record KeySet(
       KeyRecord record, Octets recordId, Map<Family, PublicRecord> families, boolean deleted) {
@@ -101,7 +98,9 @@ public final class Ring {
       families = Map.copyOf(families);
     }
 
-    /** The same key as a later record has it. */
+    /**
+     * Returns a copy with the given deleted flag.
+     */
     KeySet as(boolean isDeleted) {
       return new KeySet(record, recordId, families, isDeleted);
     }
@@ -126,12 +125,16 @@ public final class Ring {
       return Optional.ofNullable(families.get(family));
     }
 
-    /** The public record whose shares a mode works with; a key has one at most for each. */
+    /**
+     * Returns the public record of the sharing that a mode uses, if the key has one.
+     */
     public Optional<PublicRecord> sharing(SigningMode mode) {
       return families.values().stream().filter(r -> r.family().mode() == mode).findFirst();
     }
 
-    /** The index of a device in this key, 1 to n. */
+    /**
+     * Returns a device's index in this key, 1 to n.
+     */
     public Optional<Integer> indexOf(String device) {
       for (KeyRecord.Device one : record.devices()) {
         if (one.name().equals(device)) {
@@ -152,7 +155,9 @@ public final class Ring {
       return record.devices().size();
     }
 
-    /** The ordinary public key that any verifier uses (M4). */
+    /**
+     * Returns the standard RSA public key.
+     */
     public RSAPublicKey publicKey() {
       return RecordKeys.rsa(modulus(), publicExponent());
     }
@@ -176,7 +181,9 @@ public final class Ring {
     return new Ring(genesis, view);
   }
 
-  /** A record that was found to be the next one; {@link #take} puts it in force. */
+  /**
+   * A validated successor of the current record, ready for {@link #take}.
+   */
   public static final class Next {
     private final String text;
     private final RingView view;
@@ -186,7 +193,9 @@ public final class Ring {
       this.view = view;
     }
 
-    /** The compact JWS, as it came. */
+    /**
+     * Returns the compact JWS as received.
+     */
     public String text() {
       return text;
     }
@@ -195,48 +204,45 @@ public final class Ring {
       return view.record.sequence();
     }
 
-    /** As {@link Ring#formatVersion}, once this record is in force. */
+    /**
+     * Returns what {@link Ring#formatVersion} will be once this record is applied.
+     */
     public int formatVersion() {
       return view.formatVersion;
     }
 
-    /** SHA-256 of its payload. */
+    /**
+     * Returns the SHA-256 of the payload.
+     */
     public Octets hash() {
       return view.hash;
     }
   }
 
   /**
-   * Reads record number 0 of a ring: its payload must have the pinned hash, the swa key in it must
-   * have signed it, every key record must be signed by the swa key, and every public record must
-   * pass its own check.
-   *
+   * Parses and validates a ring's record 0. Its payload must have the pinned hash, its own admin key must have signed it and all key metadata, and every public record must be valid.
    * @param pin SHA-256 of the payload, from node.conf
-   * @throws EvidenceException {@code ring-record:pin}, {@code ring-record:signature}, {@code
-   *     ring-record}, {@code key-record}
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is wrong (A9)
+   * @throws EvidenceException {@code ring-record:pin}, {@code ring-record:signature}, {@code ring-record}, {@code key-record}
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
   public static Ring pinned(String text, Octets pin) {
     return new Ring(RingView.pinned(text, pin));
   }
 
   /**
-   * Reads the record that comes after the one in force and changes nothing (I3).
-   *
-   * @param text compact JWS, signed by the swa key
-   * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ring-record:signature}, {@code
-   *     ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
+   * Validates the successor of the current record, without applying it (I3).
+   * @param text compact JWS, signed by the admin key
+   * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ring-record:signature}, {@code ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
    */
   public Next next(String text) {
     return new Next(text, view.next(text));
   }
 
   /**
-   * As {@link #next(String)} of a record that the swa key has still to sign.
-   *
+   * Like {@link #next(String)}, for a record that is not signed yet.
    * @param hash SHA-256 of its payload
-   * @return the keys that it brings
-   * @throws EvidenceException as there, but for the signature
+   * @return the keys that it adds
+   * @throws EvidenceException as {@link #next(String)}, except for the signature
    */
   List<KeySet> requireNext(RingRecord record, Octets hash) {
     RingView now = view;
@@ -244,9 +250,8 @@ public final class Ring {
   }
 
   /**
-   * Applies the checks for a record that is not signed yet.
-   *
-   * @return the keys that it brings
+   * Runs the checks for a record that is not signed yet.
+   * @return the keys that it adds
    */
   static List<KeySet> requireProposal(RingView now, RingView next) {
     RingSuccession.checkProposed(now, next);
@@ -256,25 +261,30 @@ public final class Ring {
         .toList();
   }
 
-  /** The record in force, as one consistent snapshot. */
+  /**
+   * Returns the immutable view of the current record.
+   */
   RingView view() {
     return view;
   }
 
-  /** The format version that a party needs in order to read all records of this ring so far. */
+  /**
+   * Returns the format version that a party needs in order to read all of this ring's records.
+   */
   public int formatVersion() {
     return view.formatVersion;
   }
 
-  /** Whether this is the record in force, whatever its signature. */
+  /**
+   * Returns true if the text is a JWS of the current record, ignoring the signature.
+   */
   public boolean isInForce(String text) {
     return view.isOf(text);
   }
 
   /**
-   * Puts a record in force for everybody who holds this object. Does nothing if it is in force.
-   *
-   * @throws EvidenceException {@code ring-record:sequence} if another came into force meanwhile
+   * Makes a record current for all holders of this object. Does nothing if it already is.
+   * @throws EvidenceException {@code ring-record:sequence} if another record was applied meanwhile
    */
   public synchronized void take(Next next) {
     if (next.hash().equals(view.hash)) {
@@ -292,7 +302,9 @@ public final class Ring {
     return view.record.sequence();
   }
 
-  /** The latest epoch of any of its keys: 0 while all are as they were dealt. */
+  /**
+   * Returns the highest epoch of any key, which is 0 while all shares are as first dealt.
+   */
   public int epoch() {
     return view.keys.values().stream()
         .flatMap(key -> key.families().values().stream())
@@ -301,12 +313,16 @@ public final class Ring {
         .orElse(0);
   }
 
-  /** SHA-256 of the payload of the record in force. */
+  /**
+   * Returns the SHA-256 of the current record's payload.
+   */
   public Octets hash() {
     return view.hash;
   }
 
-  /** SHA-256 of the payload of an earlier record or of the one in force; empty of a later one. */
+  /**
+   * Returns the SHA-256 of a record's payload, or empty for a record not yet applied.
+   */
   public Optional<Octets> hash(long sequence) {
     List<Octets> hashes = view.hashes;
     return sequence < 0 || sequence >= hashes.size()
@@ -314,12 +330,16 @@ public final class Ring {
         : Optional.of(hashes.get((int) sequence));
   }
 
-  /** SHA-256 of the payload of record number 0: which ring it is, whatever its record. */
+  /**
+   * Returns the ring's permanent fingerprint: the SHA-256 of the payload of record 0.
+   */
   public Octets genesis() {
     return genesis;
   }
 
-  /** The record in force: its whole content, in whichever version it was written. */
+  /**
+   * Returns the full content of the current record, whichever version it was written in.
+   */
   public RingRecord record() {
     return view.record;
   }
@@ -328,12 +348,16 @@ public final class Ring {
     return Optional.ofNullable(view.parties.get(name));
   }
 
-  /** Whether nothing counts that this party says from now on; not so of who is none. */
+  /**
+   * Returns true if the party is revoked, and false for an unknown name.
+   */
   public boolean revokes(String party) {
     return view.revokes(party);
   }
 
-  /** Whether nothing counts that this agent says from now on: he or his node was revoked. */
+  /**
+   * Returns true if the agent or the node that hosts their card is revoked.
+   */
   public boolean revokes(Agent agent) {
     return view.revokes(agent);
   }
@@ -346,32 +370,30 @@ public final class Ring {
     return view.parties.values().stream().filter(p -> p.role() == role).toList();
   }
 
-  /** Those of a role that were not revoked. */
+  /**
+   * Returns the unrevoked parties with a role.
+   */
   public List<Party> inForce(Role role) {
     return view.parties.values().stream().filter(p -> p.role() == role && !p.revoked()).toList();
   }
 
   /**
-   * What stands in front of a device, where that is a node of its own (M8): the party {@code
-   * DEVICE-server} with role message-server. Empty where the device is its own.
+   * Returns a device's message server, the party {@code DEVICE-server}, or empty if it has no separate one.
    */
   public Optional<Party> messageServerOf(String device) {
     return party(device + MESSAGE_SERVER_SUFFIX).filter(p -> p.role() == Role.MESSAGE_SERVER);
   }
 
   /**
-   * The device that a message server serves.
-   *
-   * @throws IllegalArgumentException if the party is no message server
+   * Returns the device that a message server serves.
+   * @throws IllegalArgumentException if the party is not a message server
    */
   public Party servedBy(Party messageServer) {
     return view.servedBy(messageServer);
   }
 
   /**
-   * Whether the party is a node of the cluster: coordinators, agents' nodes, and what stands at the
-   * door of a device, which is its message server or the device itself (DESIGN.md "Decided now" 6).
-   * Who was revoked is not.
+   * Returns true if the party is an unrevoked member of the Akka cluster: a coordinator, an agents' node, a message server, or a device without a separate message server.
    */
   public boolean isInCluster(Party party) {
     if (party.revoked()) {
@@ -385,7 +407,8 @@ public final class Ring {
   }
 
   /**
-   * @param certificate DER of a TLS certificate
+   * Returns the party that a TLS certificate belongs to.
+   * @param certificate in DER
    */
   public Optional<Party> partyOfTls(byte[] certificate) {
     return Optional.ofNullable(view.byTls.get(Octets.of(certificate)));
@@ -399,12 +422,16 @@ public final class Ring {
     return view.agentsByDevice.getOrDefault(device, List.of());
   }
 
-  /** Those of a device who may approve for a key: the quorum is made of them (M19). */
+  /**
+   * Returns the agents of a device who may approve for a key, from whom its quorum is drawn.
+   */
   public List<Agent> agentsOf(String device, String key) {
     return agentsOf(device).stream().filter(agent -> agent.keys().contains(key)).toList();
   }
 
-  /** The agents whose cards one agents' node hosts. */
+  /**
+   * Returns the agents whose cards an agents' node hosts.
+   */
   public List<Agent> agentsAt(String node) {
     return view.agents.values().stream().filter(a -> a.node().equals(node)).toList();
   }
@@ -417,31 +444,41 @@ public final class Ring {
     return List.copyOf(view.keys.values());
   }
 
-  /** The keys of which a device has shares to sign with. */
+  /**
+   * Returns the undeleted keys of which a device holds shares.
+   */
   public List<KeySet> keysOf(String device) {
     return view.keys.values().stream()
         .filter(key -> !key.deleted() && key.indexOf(device).isPresent())
         .toList();
   }
 
-  /** Keys whose shares are to be destroyed: deleted ones, and former swa keys (M26). */
+  /**
+   * Returns the keys whose shares must be destroyed: deleted keys and former admin keys.
+   */
   public List<KeySet> retiredKeys() {
     RingView now = view;
     return Stream.concat(now.replaced.stream(), now.keys.values().stream().filter(KeySet::deleted))
         .toList();
   }
 
-  /** The key set of the system-wide authority. */
+  /**
+   * Returns the admin key ({@code swa}, for system-wide authority).
+   */
   public KeySet swa() {
     return view.swa();
   }
 
-  /** What a device needs to hear in order to go on; empty if it has no guard. */
+  /**
+   * Returns a device's guard policy, or empty if it is unguarded.
+   */
   public Optional<GuardPolicy> guard(String device) {
     return Optional.ofNullable(view.guards.get(device));
   }
 
-  /** Serial of an RSA key: first 16 octets of SHA-256 of its SubjectPublicKeyInfo, hex. */
+  /**
+   * Returns an RSA key's serial: the first 16 bytes of the SHA-256 of its SubjectPublicKeyInfo, in hex.
+   */
   public static String serial(RSAPublicKey key) {
     return Octets.of(key.getEncoded()).sha256().hex().substring(0, 32);
   }

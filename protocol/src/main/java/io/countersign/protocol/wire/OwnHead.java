@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's check that its log was not rolled back (I6, I7). Coordinators pass back the greatest
- * head that the node signed, and the log must contain it. A coordinator can hide a rollback by
- * withholding that head, but cannot fake one: a node signs only heads that are durable.
+ * Detects that a node's own log was rolled back (I6, I7). Coordinators relay the highest checkpoint that the node signed, and the log must contain it. A coordinator can hide a rollback by withholding that checkpoint, but cannot fake one, because a node signs only durable heads.
  */
 public final class OwnHead {
   private OwnHead() {}

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Test material that nobody in this project wrote: src/test/resources/external. */
+/**
+ * Third-party test data in src/test/resources/external.
+ */
 final class ExternalFiles {
   static final Path ROOT = Path.of("src/test/resources/external");
 

@@ -26,9 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Wycheproof's and RFC 7520's JWS, aimed at our parser and our check of a signature. None of them
- * is evidence, for none has a {@code typ} of ours, so the parser refuses all; the signatures are
- * checked below the parser.
+ * Runs the Wycheproof and RFC 7520 JWS vectors against our parser and signature check. None has one of our {@code typ} values, so the parser rejects them all, and the signatures are checked separately.
  */
 class ForeignJwsTest {
   private static final String P256_PREFIX =

@@ -16,7 +16,9 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** M26: a ring gets further keys, loses them, and gives its swa key a successor. */
+/**
+ * Tests adding and deleting keys, and replacing the admin key.
+ */
 class FurtherKeyTest {
   private static final TestRing RING = Rings.SMALL;
   private static final RingForge FORGE = new RingForge(RING);
@@ -65,11 +67,11 @@ class FurtherKeyTest {
 
     assertThat(ring.swa().record()).isEqualTo(successor.record());
     assertThat(ring.retiredKeys()).containsExactly(former);
-    // Its shares are destroyed, though what its devices said of them is still signed.
+    // Its shares are destroyed, although its devices' receipts still verify.
     FurtherKey again = new FurtherKey(former.record(), RING.dealing("swa"));
     refused(
         "had a key with the modulus", () -> again.addedTo(RING, ring, PEOPLE, asking).record(now));
-    // What the former key signs is no record any more.
+    // Records signed by the former admin key are no longer accepted.
     RingChange change = RingChange.of(ring).revoke(TestRing.VISITOR);
     assertThatThrownBy(() -> RING.take(ring, change))
         .isInstanceOfSatisfying(
@@ -89,7 +91,9 @@ class FurtherKeyTest {
     refused("purpose must be admin", () -> wrong.addedTo(RING, ring, PEOPLE, asking).record(now));
   }
 
-  /** Whoever asks could have made it himself, and would be the swa key from then on. */
+  /**
+   * Otherwise the requester could generate the key alone and become the admin.
+   */
   @Test
   void nobodyPassesAKeyOffThatItsDevicesDoNotHold() {
     FurtherKey own = FurtherKey.of(ring, "swa", "admin");

@@ -13,7 +13,9 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What a device needs to hear stands in the ring's record (M27, M28, I3). */
+/**
+ * Tests the guard policies in the ring's configuration record (I3).
+ */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class GuardPolicyTest {
   private static final TestRing RING = TestRing.withThreeCoordinators(2, 3);
@@ -153,7 +155,7 @@ class GuardPolicyTest {
         "ring-record:change",
         "leaves device-1 with 0 satellites",
         () -> RingChange.of(ring).revoke(SATELLITE).record(NOW));
-    // What is revoked itself needs nobody, and who asks no satellite can lose it.
+    // A revoked device needs no source, and a satellite that no device polls can be revoked.
     assertThat(RingChange.of(ring).revoke(SOURCE).revoke(DEVICE).record(NOW).sequence())
         .isEqualTo(1);
     assertThat(RingChange.of(ring).guard(HEARD).revoke(SATELLITE).record(NOW).sequence())

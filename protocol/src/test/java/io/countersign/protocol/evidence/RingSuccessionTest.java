@@ -25,8 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What the ring's next record may change and what it may not (I3). Each refused record is signed by
- * the real swa key and revokes the visitor; it differs from a good one in the one thing.
+ * Tests the rules for the ring's next record (I3). Each rejected record is signed by the real admin key, revokes the visitor, and differs from a valid one in one respect.
  */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class RingSuccessionTest {
@@ -223,7 +222,7 @@ class RingSuccessionTest {
             p -> entry(p, p.name(), p.role(), p.address(), p.identity(), key))) {
       refused("ring-record:change", with(good, change, a -> a));
     }
-    // As good a record without the devices' keys in it, so that nothing but the rule refuses it.
+    // Leave out the devices' keys, so that only the rule under test can reject the record.
     refused(
         "ring-record:change",
         withParties(

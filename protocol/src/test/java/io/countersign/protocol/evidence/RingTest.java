@@ -31,7 +31,9 @@ import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Records altered and signed again with the real swa key: each meets the one check it is about. */
+/**
+ * Tests record 0 validation. Each case alters one thing and signs again with the real admin key.
+ */
 class RingTest {
   private static final TestRing RING = Rings.SMALL;
   private static final RingForge FORGE = new RingForge(RING);
@@ -207,7 +209,9 @@ class RingTest {
                             Map.of("device-1", 3, "device-2", 2, "device-3", 2)))));
   }
 
-  /** M19: an agent who may not approve for a key is none of its people. */
+  /**
+   * An agent without the right to a key does not count towards its quorum.
+   */
   @Test
   void refusesAQuorumAboveTheAgentsWhoMayApproveForTheKey() {
     List<String> swaAlone = List.of(RingRecord.SWA);
@@ -268,7 +272,9 @@ class RingTest {
         () -> FORGE.open(device(d -> new KeyRecord.Device(d.index(), d.name(), d.serial(), "00"))));
   }
 
-  /** M24: one person alone never moves a device. */
+  /**
+   * One person alone can never make a device sign.
+   */
   @Test
   void refusesAQuorumOfOne() {
     Map<String, Integer> alone = Map.of("device-1", 2, "device-2", 1, "device-3", 2);
@@ -407,7 +413,9 @@ class RingTest {
         .isInstanceOfAny(CheckFailed.class, EvidenceException.class);
   }
 
-  /** A9: 1024 bits, consistent in everything else and signed by the swa key. */
+  /**
+   * A 1024-bit key that is otherwise consistent and signed by the admin key.
+   */
   @Test
   void refusesAKeyOfAnotherSizeThanPolicyAllows() throws Exception {
     ModularPower power = Engines.best()::powPublic;

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** A person's signed no under a ring: each check by its name. */
+/**
+ * Tests each check on a signed refusal or withdrawal.
+ */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class SignedDissentTest {
   private static final TestRing RING = Rings.SMALL;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The checks that are written by hand, against the expressions that the formats give. */
+/**
+ * Compares the hand-written syntax checks with the regular expressions in the format specification.
+ */
 class SpellingTest {
   @Test
   void namesAndHexadecimalAreWhatTheirExpressionsSay() {

@@ -12,14 +12,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The datagrams of fixed secrets never change, for sources and devices may run different releases.
- * The values were computed from {@link BeatForm}'s formulas with other software.
+ * Frozen test vectors for heartbeat datagrams, since sources and devices may run different releases. They were computed from the formulas in {@link BeatForm} with independent software.
  */
 class BeatFormTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final int MOST = 2 * Chain.SEGMENT;
 
-  /** Value and pass by position; the pass is over all that is before it. */
+  /**
+   * The value and pass at each position. The pass covers all preceding bytes.
+   */
   private static final Map<Integer, String> LAST =
       Map.ofEntries(
           entry(

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * M27: what counts as a beat on the wire; two parties of the test ring play source and stranger.
+ * Tests the authentication of heartbeat datagrams. Two parties of the test ring act as source and stranger.
  */
 class BeatTest {
   private static final TestRing RING = TestRing.of(2, 3);
@@ -91,14 +91,16 @@ class BeatTest {
   void isGoodForOneDeviceOnly(Beat.Kind kind) {
     byte[] forTheOther = sealer.beat("device-2", kind, NOW);
     assertThatThrownBy(() -> opener.open(forTheOther)).isInstanceOf(BeatRefused.class);
-    // Even with the same secret, the name is in what is sealed.
+    // Even with the same secret, the device name is bound into the datagram.
     byte[] forThis = sealer.beat("device-1", kind, NOW);
     try (BeatOpener other = opener("device-2")) {
       assertThatThrownBy(() -> other.open(forThis)).isInstanceOf(BeatRefused.class);
     }
   }
 
-  /** I7: a head that is repeated later would look like a log that was rolled back. */
+  /**
+   * A checkpoint replayed later would look like a rolled-back log.
+   */
   @Test
   void theHeadOfASourcesLogIsReadOnceAndByItsDeviceAlone() throws BeatRefused {
     HeadStatement head =
@@ -122,7 +124,9 @@ class BeatTest {
     assertThatThrownBy(() -> opener.head(datagram)).hasMessageStartingWith("beat:replay");
   }
 
-  /** I3: from that moment on, also in the middle of a sequence; the other source goes on. */
+  /**
+   * Revocation takes effect at once, even within a sequence. The other source is unaffected.
+   */
   @ParameterizedTest
   @EnumSource(Beat.Kind.class)
   void aRevokedSourceIsHeardNoMore(Beat.Kind kind) throws BeatRefused {
@@ -228,7 +232,9 @@ class BeatTest {
         .isInstanceOfSatisfying(BeatRefused.class, e -> assertThat(e.check()).isEqualTo(check));
   }
 
-  /** Whoever recorded beats can make the device compute nothing with them. */
+  /**
+   * Replayed heartbeats cause no cryptographic work.
+   */
   @ParameterizedTest
   @EnumSource(Beat.Kind.class)
   void whatWasAcceptedIsRefusedFromItsHeaderAlone(Beat.Kind kind) throws BeatRefused {
@@ -270,7 +276,9 @@ class BeatTest {
     }
   }
 
-  /** Of another life of the source. */
+  /**
+   * Returns a heartbeat from another incarnation of the source.
+   */
   private byte[] heldBack(long counter) {
     try (BeatSealer other = sealer(2)) {
       return other.beat("device-1", Beat.Kind.SEQUENCE, counter);

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** M27, I5: 2 of 3 sources, 5 s to disarm, 20 s to erase. */
+/**
+ * Tests the heartbeat state machine (I5) with 2 of 3 sources, 5 s to disarm and 20 s to erase.
+ */
 class HeartbeatTest {
   private static final Octets SOFTWARE = Octets.of(new byte[32]);
   private static final HeartbeatPolicy POLICY =
@@ -50,7 +52,9 @@ class HeartbeatTest {
     return outcome.change();
   }
 
-  /** Lets the device run without beats, and returns the last change. */
+  /**
+   * Lets the device run without heartbeats, and returns the last change.
+   */
   private Optional<Heartbeat.Change> run(long millis) {
     Optional<Heartbeat.Change> last = Optional.empty();
     for (long left = millis; left > 0; left -= 500) {
@@ -103,7 +107,7 @@ class HeartbeatTest {
   }
 
   /**
-   * I3: a source that was not needed is not silent yet when it is, and silence so far counts on.
+   * After a policy change, a newly required source starts out not silent, and earlier silence carries over.
    */
   @Test
   void anotherPolicyErasesNobodyWhoHeardWhatHeNeeded() throws BeatRefused {
@@ -144,7 +148,9 @@ class HeartbeatTest {
     assertThat(hear("two")).contains(Heartbeat.Change.ERASE);
   }
 
-  /** SIGSTOP and suspend: the boot clock goes on, and the process sees nothing. */
+  /**
+   * During SIGSTOP or suspend the boot clock runs on while the process sees nothing.
+   */
   @Test
   void aPauseDisarmsAndDoesNotErase() throws BeatRefused {
     arm();
@@ -263,7 +269,9 @@ class HeartbeatTest {
     assertThat(hear("two")).contains(Heartbeat.Change.ARM);
   }
 
-  /** Its counters go on, but its time seems to come from beats that were held back. */
+  /**
+   * The source's counters keep rising, but its timestamps look like delayed heartbeats.
+   */
   @Test
   void aSourceWhoseClockWasSetBackCountsAgainBeforeAnybodyIsErased() throws BeatRefused {
     long counter = now.wall().toEpochMilli() + 100_000;
@@ -322,7 +330,9 @@ class HeartbeatTest {
     assertThat(heart.silence(state, now)).isEqualTo(Duration.ofMillis(9_017));
   }
 
-  /** All beats of both sources come so much late, from the first on; then the sources die. */
+  /**
+   * Delays all heartbeats of both sources by this much, then stops the sources.
+   */
   private Duration armedAfterTheLast(Duration delay) throws BeatRefused {
     Duration last = now.boot();
     for (int second = 0; second < 30; second++) {
@@ -340,7 +350,9 @@ class HeartbeatTest {
     assertThat(armedAfterTheLast(Duration.ofSeconds(4))).isEqualTo(Duration.ofMillis(6_250));
   }
 
-  /** A clock that is behind looks the same, so such beats keep the device from being erased. */
+  /**
+   * A slow clock looks the same, so such heartbeats keep the device from being erased.
+   */
   @Test
   void beatsThatAreAllHeldBackForLongArmNothing() throws BeatRefused {
     assertThat(armedAfterTheLast(Duration.ofSeconds(12))).isZero();
@@ -359,7 +371,9 @@ class HeartbeatTest {
     }
   }
 
-  /** One beat that was held back and given to a device that just started must not shut it up. */
+  /**
+   * One delayed heartbeat given to a freshly started device must not block later ones.
+   */
   @Test
   void anOldFirstBeatDoesNotKeepFreshOnesOut() throws BeatRefused {
     Beat old = beat("one", now.wall().minusSeconds(50).toEpochMilli());
@@ -399,8 +413,7 @@ class HeartbeatTest {
   }
 
   /**
-   * An hour at 30 % loss with the settings that a ring has by default (2 of 3, 15 s, one beat a
-   * second).
+   * An hour at 30 % loss with the default settings (2 of 3, 15 s, one heartbeat a second).
    */
   @Test
   void thirtyPercentLossForAnHourDisarmsNobody() throws BeatRefused {

@@ -18,8 +18,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * M28: what a device and a satellite believe of each other; two agents' nodes of the test ring play
- * satellites.
+ * Tests authentication between a device and a satellite. Two agents' nodes of the test ring act as satellites.
  */
 class SatelliteTest {
   private static final TestRing RING = TestRing.of(2, 3);
@@ -118,7 +117,7 @@ class SatelliteTest {
     byte[] question = asker.ask(OTHER.name(), nonce(1));
     assertThatThrownBy(() -> responder.open(question)).hasMessageStartingWith("satellite:seal");
     byte[] answer = answered(2, true, 0);
-    // Even with the same secret, the names and the record are in what is sealed.
+    // Even with the same secret, the names and the ring's hash are bound into the datagram.
     Ring.Party second = RING.ring().party("device-2").orElseThrow();
     try (SatelliteAsker another = asker(second, RECORD);
         SatelliteAsker later = asker(DEVICE, nonce(9).sha256())) {
@@ -135,7 +134,9 @@ class SatelliteTest {
     }
   }
 
-  /** I3: what it answers to a question that was asked before too. */
+  /**
+   * Revocation also rejects answers to earlier questions (I3).
+   */
   @Test
   void aRevokedSatelliteIsHeardNoMore() throws BeatRefused {
     Set<String> revoked = new HashSet<>(Set.of(OTHER.name()));

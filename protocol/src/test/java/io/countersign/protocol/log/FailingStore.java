@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 
-/** A store on a disk that is full or fails while the test says so. */
+/**
+ * A store that simulates a full or failing disk on demand.
+ */
 class FailingStore implements LogStore {
   private final LogStore store;
   volatile boolean writesFail;

@@ -23,14 +23,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A start reads no more of a log than it has to, however long the log is. */
+/**
+ * Tests log snapshots: startup replays only what it needs, however long the log is.
+ */
 class LogMemoryTest {
   private static final long SEGMENT = 1_500;
   private static final int NODES = 3;
 
   private final TestNode cobalt = TestNode.quickCobalt();
 
-  /** The latest head of each node, as its last record tells it. */
+  /**
+   * Returns a snapshot that keeps the latest head of each node.
+   */
   private static LatestRecords heads() {
     return new LatestRecords(record -> Optional.of(record.text("node")));
   }
@@ -101,7 +105,9 @@ class LogMemoryTest {
     assertThat(read).hasSize(30);
   }
 
-  /** That clock believed much to be over which is not. */
+  /**
+   * A clock that ran ahead dropped state that has not really expired.
+   */
   @Test
   void whatAClockWroteThatWasAheadIsPassedOver() throws IOException {
     MemoryStore store = logOf(20);
@@ -148,7 +154,9 @@ class LogMemoryTest {
     assertThat(store.segments).hasSizeGreaterThan(10);
   }
 
-  /** Else whoever can write to the disk could make a device forget what it has signed. */
+  /**
+   * Otherwise anyone who can write to the disk could make a device forget what it signed.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aMemoryThatTheNodeDidNotSealIsNotBelieved(boolean ended) throws IOException {
@@ -188,7 +196,9 @@ class LogMemoryTest {
     }
   }
 
-  /** All that is left has the node's own seal. */
+  /**
+   * Everything that remains is validly sealed by the node.
+   */
   @Test
   void aMemoryWhoseBeginningWasCutOffIsNotBelieved() throws IOException {
     MemoryStore store = logOf(100);
@@ -205,7 +215,9 @@ class LogMemoryTest {
         .isThrownBy(() -> open(store, new ArrayList<>(), TestNode.CLOCK));
   }
 
-  /** Files of a log may be divided elsewhere by anybody: no line is changed by that. */
+  /**
+   * An attacker can move segment boundaries without changing any line.
+   */
   @Test
   void norIsOneOfWhichAPartWasMovedToTheFileBefore() throws IOException {
     MemoryStore store = new MemoryStore();
@@ -237,7 +249,9 @@ class LogMemoryTest {
     assertThat(read.stream().map(record -> record.text("node")).distinct()).hasSize(all);
   }
 
-  /** Whatever the files are called, a start knows what is remembered, or does not begin. */
+  /**
+   * However the files are renamed, startup restores the full state or fails.
+   */
   @Test
   void otherNumbersOfFilesHideNothing(@TempDir Path parent) throws IOException {
     MemoryStore store = logOf(100);
@@ -271,7 +285,9 @@ class LogMemoryTest {
     }
   }
 
-  /** The files may be served by somebody else, who need not give the same each time. */
+  /**
+   * An untrusted file server may return different content on each read.
+   */
   @Test
   void whatIsReadMustBeWhatWasFound() throws IOException {
     MemoryStore store = logOf(100);
@@ -292,7 +308,9 @@ class LogMemoryTest {
         .isThrownBy(() -> open(changing, new ArrayList<>(), TestNode.CLOCK));
   }
 
-  /** What its node believes then may never have happened, or be over too soon. */
+  /**
+   * The node's state may then include unlogged actions, or have expired too early.
+   */
   @Test
   void nothingIsRememberedAfterAFailureOrByAClockThatWasAhead() throws IOException {
     MemoryStore store = logOf(1);
@@ -363,7 +381,9 @@ class LogMemoryTest {
     store.segments.put(segment, text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** What a start does not read is for audits; what it reads is sealed. */
+  /**
+   * Segments that startup skips are left to audits; everything that it reads is sealed.
+   */
   @Test
   void damageIsFoundWhereAStartReads() throws IOException {
     MemoryStore store = logOf(100);
@@ -378,7 +398,9 @@ class LogMemoryTest {
         .isThrownBy(() -> open(store, new ArrayList<>(), TestNode.CLOCK));
   }
 
-  /** Another node in the first memory of a segment, as somebody without the node's key writes. */
+  /**
+   * Changes a node name in a segment's first snapshot entry, as an attacker without the key would.
+   */
   private static void alter(MemoryStore store, int segment) {
     String text = new String(store.octets(segment), StandardCharsets.US_ASCII);
     String altered = text.replaceFirst("node-[0-9]", "node-7");

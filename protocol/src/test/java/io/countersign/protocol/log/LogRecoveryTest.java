@@ -14,7 +14,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Unfinished writes are set aside, damage is refused, and the two are not confused. */
+/**
+ * Tests that recovery sets interrupted writes aside, rejects damage, and never confuses the two.
+ */
 class LogRecoveryTest {
   private final TestNode cobalt = TestNode.quickCobalt();
 
@@ -277,7 +279,9 @@ class LogRecoveryTest {
     return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** What a power cut leaves: each sector of the batch was written, or not. */
+  /**
+   * Simulates a power cut, after which each sector of the batch is either written or zero.
+   */
   private static byte[] withUnwrittenSectors(byte[] octets, int start, Random random) {
     byte[] torn = octets.clone();
     for (int at = start; at < torn.length; at = (at / 512 + 1) * 512) {

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Segments in memory, without a disk; a power cut takes what was not synced. */
+/**
+ * An in-memory log store that loses unsynced data in a simulated power cut.
+ */
 final class MemoryStore implements LogStore {
   final Map<Integer, byte[]> segments = new TreeMap<>();
   final List<byte[]> setAside = new ArrayList<>();
@@ -23,7 +25,9 @@ final class MemoryStore implements LogStore {
     return store;
   }
 
-  /** What a machine that loses power now finds again. */
+  /**
+   * Returns the store as it would be after a power cut now.
+   */
   MemoryStore afterPowerCut() {
     MemoryStore store = new MemoryStore();
     store.segments.putAll(durable);

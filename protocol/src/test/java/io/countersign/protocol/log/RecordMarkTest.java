@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which of the ring's records a node's log says that it took (I3). */
+/**
+ * Tests the check of a node's configuration records against its log (I3).
+ */
 class RecordMarkTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 
@@ -30,7 +32,9 @@ class RecordMarkTest {
     RING.take(of, RingChange.of(of).revoke(name));
   }
 
-  /** What the log says of records after a start with the ring as it is. */
+  /**
+   * Starts a node with this ring and returns its log entries about configuration records.
+   */
   private List<LogRecord> started(Ring with) throws IOException {
     RecordMark mark = new RecordMark();
     try (NodeLog log =

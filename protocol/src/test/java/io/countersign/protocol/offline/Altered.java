@@ -12,13 +12,17 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** Evidence files altered as whoever holds one can: in their text. */
+/**
+ * Helpers that tamper with the text of an evidence file.
+ */
 final class Altered {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private Altered() {}
 
-  /** Another evidence file, spelled as one is. */
+  /**
+   * Returns a changed evidence file in canonical encoding.
+   */
   static byte[] file(EvidenceFile file, Consumer<ObjectNode> change) {
     ObjectNode root = tree(file);
     change.accept(root);
@@ -48,23 +52,31 @@ final class Altered {
     return signer(file, place).withArray("approvals");
   }
 
-  /** Puts the field of another file into this one. */
+  /**
+   * Copies a field from another file.
+   */
   static Consumer<ObjectNode> taken(String field, EvidenceFile from) {
     return file -> file.set(field, tree(from).get(field));
   }
 
-  /** The same of one device. */
+  /**
+   * Copies one signer's field from another file.
+   */
   static Consumer<ObjectNode> taken(int place, String field, EvidenceFile from) {
     return file -> signer(file, place).set(field, signer(tree(from), place).get(field));
   }
 
-  /** Another character near the end of a text, where signatures stand. */
+  /**
+   * Changes a character near the end of a text, where the signature is.
+   */
   static String bent(String text) {
     int at = text.length() - 8;
     return text.substring(0, at) + (text.charAt(at) == 'A' ? 'B' : 'A') + text.substring(at + 1);
   }
 
-  /** Name of the check that refuses a file; {@code good} if none does. */
+  /**
+   * Returns the name of the check that rejects a file, or {@code good}.
+   */
   static String check(Octets pin, byte[] file, byte[] document, Octets signature) {
     try {
       EvidenceCheck.verify(

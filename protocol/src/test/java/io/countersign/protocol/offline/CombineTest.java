@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The signature made from a bundle, by somebody who has nothing else (M3, M17). */
+/**
+ * Tests combining a signature from an evidence file alone.
+ */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class CombineTest {
   private static final TestRing RING = TestRing.of(3, 4, 2, 2);
@@ -63,7 +65,9 @@ class CombineTest {
     }
   }
 
-  /** Nobody signs such a proof: whoever alters one must not be able to blame an honest device. */
+  /**
+   * These proofs are unsigned, so altering one must not put the blame on an honest device.
+   */
   @Test
   void blamesNobodyWhereProofsAreMissingOrAltered() {
     EvidenceFile file = TestEvidence.withLiar(RING, request("parallel"), AT, 2);
@@ -89,7 +93,9 @@ class CombineTest {
         .hasMessageNotContaining("device-3");
   }
 
-  /** A hop's signature covers its proof: a wrong one convicts. The last hop is its device's own. */
+  /**
+   * A hop's signature covers its proof, so a wrong proof convicts the device. A wrong last hop is blamed on its device.
+   */
   @Test
   void namesTheDeviceWhoseHopIsWrong() {
     assertThatThrownBy(() -> combine(TestEvidence.withLiar(RING, request("serial"), AT, 3)))

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever is altered, left out, doubled or taken from elsewhere is found by a check of its own.
+ * Tests that each altered, missing, duplicated or transplanted item fails its own check.
  */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCheckTest {
@@ -90,7 +90,7 @@ class EvidenceCheckTest {
     int records = new String(octets, StandardCharsets.UTF_8).indexOf("\"request\":");
     Random seeded = new Random(5);
     for (int i = 0; i < 120; i++) {
-      // Most of a file is the ring's record: every second flip is behind it.
+      // Most of a file is the configuration record, so every second flip goes after it.
       int from = i % 2 == 0 ? 0 : records;
       int offset = from + seeded.nextInt(octets.length - from);
       byte[] flipped = octets.clone();
@@ -381,7 +381,9 @@ class EvidenceCheckTest {
     }
   }
 
-  /** The same ring as another record number 0 would have it, signed by the swa key too. */
+  /**
+   * The same ring under a different record 0, also signed by the admin key.
+   */
   @Nested
   class TheRules {
     private final RingForge forge = new RingForge(RING);
@@ -455,14 +457,18 @@ class EvidenceCheckTest {
     }
   }
 
-  /** Alters the value of a base64 field, and not its spelling alone. */
+  /**
+   * Changes the decoded value of a base64 field, not just its encoding.
+   */
   private static void bend(ObjectNode object, String field) {
     byte[] octets = Base64.getDecoder().decode(text(object, field));
     octets[octets.length - 1] ^= 1;
     object.put(field, Base64.getEncoder().encodeToString(octets));
   }
 
-  /** What the coordinator would have logged, with one thing changed. */
+  /**
+   * Returns the body that the coordinator would have logged, with one field changed.
+   */
   private static Map<String, Object> body(String field, Object value) {
     Map<String, Object> body = Release.body(1, List.of("device-1", "device-2"), SIGNATURE, 0);
     body.put(field, value);

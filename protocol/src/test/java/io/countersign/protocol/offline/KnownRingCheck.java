@@ -2,7 +2,9 @@ package io.countersign.protocol.offline;
 
 import io.countersign.protocol.evidence.Ring;
 
-/** {@link EvidenceCheck} for tests that try many files of one ring, whose record was checked. */
+/**
+ * A faster {@link EvidenceCheck} for tests that try many files of one already validated ring.
+ */
 public final class KnownRingCheck {
   private KnownRingCheck() {}
 

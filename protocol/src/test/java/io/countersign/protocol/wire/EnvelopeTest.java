@@ -205,7 +205,7 @@ class EnvelopeTest {
       Octets other = Octets.of(Arrays.copyOf(signature, length));
       assertRefused("envelope:signature", signed(good, other));
     }
-    // As right a signature as his, that the sender never made: (r, q - s).
+    // An equally valid signature that the sender never made: (r, q - s).
     BigInteger q =
         new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
     byte[] s = q.subtract(new BigInteger(1, signature, 32, 32)).toByteArray();
@@ -274,7 +274,9 @@ class EnvelopeTest {
     }
   }
 
-  /** I3: nobody is refused for being a record ahead or behind. */
+  /**
+   * A sender that is one configuration record ahead or behind is still accepted (I3).
+   */
   @Test
   void opensWhatWasSealedUnderAnEarlierOrALaterRecord() {
     openerAt(NOW).open(new Forged().epoch(7).seal());
@@ -285,7 +287,9 @@ class EnvelopeTest {
     opener.open(ahead.seal(TO, probe()));
   }
 
-  /** I3: with what he opened before too. */
+  /**
+   * Revocation also ends existing sessions (I3).
+   */
   @Test
   void aRevokedSenderIsRefusedAtOnceAndAnotherStillGetsIn() {
     Ring ring = RING.freshRing();
@@ -305,7 +309,9 @@ class EnvelopeTest {
     receiver.open(sealerOf(FROM, NOW.plusMillis(1)).seal(TO, probe()));
   }
 
-  /** His signature is not looked at: nobody who is revoked can have another verify anything. */
+  /**
+   * The signature is not checked, so a revoked sender cannot cause any verification work.
+   */
   @Test
   void aRevokedSendersFirstOpeningIsRefusedBeforeItIsVerified() {
     Ring ring = RING.freshRing();
@@ -357,7 +363,9 @@ class EnvelopeTest {
         new Forged().body(f -> f.put("payload", new byte[0])).seal());
   }
 
-  /** M29: only he is blamed whose key it was. */
+  /**
+   * Only an authenticated sender is blamed.
+   */
   @Test
   void namesTheSenderOfWhatCannotBeReadOnlyIfHeSealedIt() {
     SealedEnvelope unreadable = new Forged().body(f -> f.put("payload", new byte[0])).seal();
@@ -626,7 +634,9 @@ class EnvelopeTest {
     return openerOf(TO, clock, Role.COORDINATOR);
   }
 
-  /** Listens to coordinators and requesters. */
+  /**
+   * Returns an opener that accepts coordinators and requesters.
+   */
   private static EnvelopeOpener openerOf(String party, Ring ring) {
     return new EnvelopeOpener(
         party,
@@ -713,7 +723,9 @@ class EnvelopeTest {
       }
     }
 
-    /** Under an opening whose key nobody here has. */
+    /**
+     * Seals under an opening whose key the test does not have.
+     */
     SealedEnvelope seal(Octets octets) {
       try (AgreementKey ephemeral = AgreementKey.fresh()) {
         Opening good =

@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One message of each type, always the same. */
+/**
+ * A fixed sample message of each type.
+ */
 final class Messages {
   private static final Octets REQUEST = filled(32, 1);
   private static final Octets HEADER = filled(32, 2);
@@ -36,7 +38,9 @@ final class Messages {
 
   private Messages() {}
 
-  /** By the word of its type. */
+  /**
+   * Returns the samples by type name.
+   */
   static Map<String, WireMessage> all() {
     return Stream.of(
             new Prepare(

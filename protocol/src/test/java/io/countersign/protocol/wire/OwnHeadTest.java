@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An old copy of a node's folder finds out that it is one (I6, I7). */
+/**
+ * Tests that a node restored from an old copy detects the rollback (I6, I7).
+ */
 class OwnHeadTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final Ring.Party SELF = RING.ring().party("device-1").orElseThrow();

@@ -17,7 +17,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** How a node takes the next record; what would run beside it runs when the test says so (I3). */
+/**
+ * Tests applying the next configuration record (I3), with the disk executor under the test's control.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // Some steps are left unfinished on purpose.
 class RecordTakerTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);

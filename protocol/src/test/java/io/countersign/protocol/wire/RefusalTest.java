@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What peers write is short and forges nothing, however it came. */
+/**
+ * Tests that text from peers is always truncated and sanitized.
+ */
 class RefusalTest {
   private static final String TITLE = "\u001b]0;x\n";
 

@@ -31,8 +31,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 
 /**
- * One message with fixed keys, its octets frozen, opened a second time by the JDK's own ECDH, HMAC
- * and AES-GCM from the formulas alone (M7).
+ * A frozen test vector for one envelope, also decrypted independently from the formulas with the JDK's ECDH, HMAC and AES-GCM.
  */
 class SessionVectorTest {
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");

@@ -50,7 +50,9 @@ class WireTest {
     assertThat(Wire.decode(type, Wire.encode(message(type)))).isEqualTo(message(type));
   }
 
-  /** From the first release on a sample changes only together with a new type. */
+  /**
+   * Samples are frozen once released: a change needs a new message type.
+   */
   @ParameterizedTest
   @MethodSource("types")
   void readsAndWritesTheFrozenSample(String type) throws IOException {
