@@ -56,7 +56,7 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     RingView now = ring.view();
     RingView next = now.nextUnsigned(jws);
     List<Ring.KeySet> further = Ring.requireProposal(now, next);
-    Guards.requireMany(next.record.guards());
+    GuardRules.requireEraseMajority(next.record.guards());
     return new AdminDocument(next.record.sequence(), now.hash, further);
   }
 

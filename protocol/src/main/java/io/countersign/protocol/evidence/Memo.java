@@ -12,15 +12,15 @@ import java.util.function.Function;
  */
 final class Memo<A, R> {
   private final Function<A, R> function;
-  private final int places;
+  private final int capacity;
   private final Map<A, R> known = new LinkedHashMap<>();
 
   /**
-   * @param places maximum number of cached results, at least 1
+   * @param capacity maximum number of cached results, at least 1
    */
-  Memo(int places, Function<A, R> function) {
+  Memo(int capacity, Function<A, R> function) {
     this.function = function;
-    this.places = places;
+    this.capacity = capacity;
   }
 
   R of(A argument) {
@@ -33,7 +33,7 @@ final class Memo<A, R> {
     R result = function.apply(argument);
     synchronized (known) {
       known.put(argument, result);
-      if (known.size() > places) {
+      if (known.size() > capacity) {
         Iterator<A> eldest = known.keySet().iterator();
         eldest.next();
         eldest.remove();

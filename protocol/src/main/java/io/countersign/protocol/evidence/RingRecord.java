@@ -114,9 +114,9 @@ public record RingRecord(
       if (keys.contains(key) == may) {
         return this;
       }
-      List<String> his = new ArrayList<>(keys);
-      boolean unused = may ? his.add(key) : his.remove(key);
-      return new AgentEntry(name, device, node, userKey, notAfter, revoked, his);
+      List<String> rights = new ArrayList<>(keys);
+      boolean unused = may ? rights.add(key) : rights.remove(key);
+      return new AgentEntry(name, device, node, userKey, notAfter, revoked, rights);
     }
   }
 

@@ -23,7 +23,7 @@ final class RingSuccession {
             && next.agents().size() == last.agents().size(),
         "it adds or removes parties or agents");
     require(
-        Guards.haveSameDevices(last.guards(), next.guards()),
+        GuardRules.haveSameDevices(last.guards(), next.guards()),
         "it gives a device a guard, or takes one away");
     for (int i = 0; i < last.parties().size(); i++) {
       checkParty(last.parties().get(i), next.parties().get(i));
@@ -132,7 +132,7 @@ final class RingSuccession {
   static void checkUsable(RingView next) {
     require(has(next, Role.COORDINATOR), "it leaves no coordinator");
     require(has(next, Role.REQUESTER), "it leaves nobody who can ask for another record");
-    Guards.requireEnough(next);
+    GuardRules.requireEnough(next);
     Ring.KeySet swa = next.swa();
     long left = swa.record().devices().stream().filter(d -> isUsable(next, swa, d)).count();
     int need = swa.record().threshold();

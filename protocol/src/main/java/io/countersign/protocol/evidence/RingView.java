@@ -74,7 +74,7 @@ final class RingView {
     record.agents().forEach(entry -> addAgent(entry, before.flatMap(last -> last.same(entry))));
     this.agentsByDevice =
         Map.copyOf(agents.values().stream().collect(groupingBy(Ring.Agent::device)));
-    this.guards = Guards.read(record.guards(), parties);
+    this.guards = GuardRules.read(record.guards(), parties);
     this.keys =
         before
             .map(last -> KeySets.next(last, record.keys(), parties, agents.values()))

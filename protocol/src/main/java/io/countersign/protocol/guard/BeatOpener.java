@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 public final class BeatOpener implements AutoCloseable {
   private final String device;
   private final Predicate<String> revoked;
-  private final Map<String, BeatPeer> bySerial = new HashMap<>();
+  private final Map<String, SourceState> bySerial = new HashMap<>();
 
   /**
    * @param device name of this device
@@ -43,7 +43,7 @@ public final class BeatOpener implements AutoCloseable {
    * @param pair the pairwise secret of source and device; this object takes ownership
    */
   public void add(Ring.Party source, DerivedKey pair) {
-    BeatPeer before = bySerial.put(source.serial(), new BeatPeer(source, pair));
+    SourceState before = bySerial.put(source.serial(), new SourceState(source, pair));
     if (before != null) {
       before.close();
     }
@@ -54,7 +54,7 @@ public final class BeatOpener implements AutoCloseable {
    * @param counters the last accepted counter of each source
    */
   public void accepted(Map<String, Long> counters) {
-    for (BeatPeer peer : bySerial.values()) {
+    for (SourceState peer : bySerial.values()) {
       Long counter = counters.get(peer.party.name());
       if (counter != null) {
         peer.accepted(counter);
@@ -67,13 +67,13 @@ public final class BeatOpener implements AutoCloseable {
    * @throws BeatRefused {@code beat:form}, {@code beat:source}, {@code beat:revoked}, {@code beat:replay}, {@code beat:seal}, {@code beat:signature} or {@code beat:sequence}
    */
   public Beat open(byte[] datagram) throws BeatRefused {
-    BeatPeer peer = sender(datagram);
+    SourceState peer = sender(datagram);
     Octets life = life(datagram);
     long counter = counter(datagram);
-    if (datagram[1] == Beat.Kind.SIGNED.code() && datagram.length == BeatForm.SIGNED) {
+    if (datagram[1] == Beat.Kind.SIGNED.code() && datagram.length == HeartbeatFormat.SIGNED) {
       return signed(peer, life, counter, datagram);
     }
-    if (datagram[1] == Beat.Kind.SEQUENCE.code() && datagram.length == BeatForm.SEQUENCE) {
+    if (datagram[1] == Beat.Kind.SEQUENCE.code() && datagram.length == HeartbeatFormat.SEQUENCE) {
       return sequence(peer, life, counter, datagram);
     }
     throw new BeatRefused(
@@ -84,7 +84,7 @@ public final class BeatOpener implements AutoCloseable {
    * Returns true if a datagram claims to be a log checkpoint rather than a heartbeat.
    */
   public static boolean isHead(byte[] datagram) {
-    return datagram.length == BeatForm.HEAD && datagram[1] == BeatForm.HEAD_KIND;
+    return datagram.length == HeartbeatFormat.HEAD && datagram[1] == HeartbeatFormat.HEAD_KIND;
   }
 
   /**
@@ -92,25 +92,25 @@ public final class BeatOpener implements AutoCloseable {
    * @throws BeatRefused as {@link #open}, including for a replayed datagram
    */
   public HeadStatement head(byte[] datagram) throws BeatRefused {
-    BeatPeer peer = sender(datagram);
+    SourceState peer = sender(datagram);
     long counter = counter(datagram);
     if (counter <= peer.lastHead) {
       throw new BeatRefused("beat:replay", "a log head of " + peer.party.name() + " was replayed");
     }
     byte[] plain = unsealed(peer, life(datagram), counter, datagram);
     peer.lastHead = counter;
-    return HeadForm.read(peer.party.name(), plain);
+    return CheckpointFormat.read(peer.party.name(), plain);
   }
 
   /**
    * Looks up the claimed sender from the unencrypted header.
    */
-  private BeatPeer sender(byte[] datagram) throws BeatRefused {
-    if (datagram.length < BeatForm.HEADER || datagram[0] != BeatForm.VERSION) {
+  private SourceState sender(byte[] datagram) throws BeatRefused {
+    if (datagram.length < HeartbeatFormat.HEADER || datagram[0] != HeartbeatFormat.VERSION) {
       throw new BeatRefused("beat:form", datagram.length + " bytes that are not a version 1 heartbeat");
     }
-    String serial = HexFormat.of().formatHex(datagram, 2, 2 + BeatForm.SERIAL);
-    BeatPeer peer = bySerial.get(serial);
+    String serial = HexFormat.of().formatHex(datagram, 2, 2 + HeartbeatFormat.SERIAL);
+    SourceState peer = bySerial.get(serial);
     if (peer == null) {
       throw new BeatRefused("beat:source", "serial " + serial);
     }
@@ -126,25 +126,25 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   private static Octets life(byte[] datagram) {
-    int from = 2 + BeatForm.SERIAL;
-    return Octets.of(Arrays.copyOfRange(datagram, from, from + BeatForm.LIFE));
+    int from = 2 + HeartbeatFormat.SERIAL;
+    return Octets.of(Arrays.copyOfRange(datagram, from, from + HeartbeatFormat.LIFE));
   }
 
   private static long counter(byte[] datagram) {
-    return ByteBuffer.wrap(datagram).getLong(BeatForm.HEADER - Long.BYTES);
+    return ByteBuffer.wrap(datagram).getLong(HeartbeatFormat.HEADER - Long.BYTES);
   }
 
-  private byte[] unsealed(BeatPeer peer, Octets life, long counter, byte[] datagram)
+  private byte[] unsealed(SourceState peer, Octets life, long counter, byte[] datagram)
       throws BeatRefused {
     String source = peer.party.name();
-    byte[] header = Arrays.copyOf(datagram, BeatForm.HEADER);
-    byte[] sealed = Arrays.copyOfRange(datagram, BeatForm.HEADER, datagram.length);
+    byte[] header = Arrays.copyOf(datagram, HeartbeatFormat.HEADER);
+    byte[] sealed = Arrays.copyOfRange(datagram, HeartbeatFormat.HEADER, datagram.length);
     DerivedKey known = life.equals(peer.sealingLife) ? peer.sealing : null;
-    DerivedKey key = known == null ? BeatForm.sealingKey(peer.pair, life, source, device) : known;
+    DerivedKey key = known == null ? HeartbeatFormat.sealingKey(peer.pair, life, source, device) : known;
     boolean kept = known != null;
     Optional<byte[]> opened;
     try {
-      opened = key.open(BeatForm.nonce(counter), header, sealed);
+      opened = key.open(HeartbeatFormat.nonce(counter), header, sealed);
       if (!kept && opened.isPresent()) {
         peer.sealedUnder(life, key);
         kept = true;
@@ -158,55 +158,55 @@ public final class BeatOpener implements AutoCloseable {
         () -> new BeatRefused("beat:seal", "is not sealed by " + source + " for " + device));
   }
 
-  private Beat signed(BeatPeer peer, Octets life, long counter, byte[] datagram)
+  private Beat signed(SourceState peer, Octets life, long counter, byte[] datagram)
       throws BeatRefused {
     String source = peer.party.name();
-    byte[] header = Arrays.copyOf(datagram, BeatForm.HEADER);
+    byte[] header = Arrays.copyOf(datagram, HeartbeatFormat.HEADER);
     byte[] plain = unsealed(peer, life, counter, datagram);
-    byte[] body = Arrays.copyOf(plain, BeatForm.BODY);
-    byte[] signature = Arrays.copyOfRange(plain, BeatForm.BODY, plain.length);
-    if (!peer.party.verify(BeatForm.signed(source, device, header, body), signature)) {
+    byte[] body = Arrays.copyOf(plain, HeartbeatFormat.BODY);
+    byte[] signature = Arrays.copyOfRange(plain, HeartbeatFormat.BODY, plain.length);
+    if (!peer.party.verify(HeartbeatFormat.signed(source, device, header, body), signature)) {
       throw new BeatRefused("beat:signature", "is not signed by " + source);
     }
     return beat(peer, Beat.Kind.SIGNED, life, counter, body);
   }
 
-  private Beat sequence(BeatPeer peer, Octets life, long counter, byte[] datagram)
+  private Beat sequence(SourceState peer, Octets life, long counter, byte[] datagram)
       throws BeatRefused {
     requirePass(peer, life, datagram);
     boolean known = life.equals(peer.life);
-    long position = ByteBuffer.wrap(datagram).getLong(BeatForm.HEADER);
+    long position = ByteBuffer.wrap(datagram).getLong(HeartbeatFormat.HEADER);
     if (position < 0 || known && position < peer.position) {
       throw new BeatRefused(
           "beat:sequence",
           "position " + position + ", expected " + (known ? peer.position : 0) + " or more");
     }
     try (DerivedKey chain = chainAt(peer, life, position)) {
-      int end = datagram.length - BeatForm.PASS - BeatForm.VALUE;
-      byte[] value = Arrays.copyOfRange(datagram, end, end + BeatForm.VALUE);
-      if (!MessageDigest.isEqual(value, Chain.value(chain, Arrays.copyOf(datagram, end)))) {
+      int end = datagram.length - HeartbeatFormat.PASS - HeartbeatFormat.VALUE;
+      byte[] value = Arrays.copyOfRange(datagram, end, end + HeartbeatFormat.VALUE);
+      if (!MessageDigest.isEqual(value, HmacRatchet.value(chain, Arrays.copyOf(datagram, end)))) {
         throw new BeatRefused(
             "beat:sequence", "not the value of " + peer.party.name() + " at " + position);
       }
-      peer.expect(life, counter, position + 1, Chain.next(chain));
+      peer.expect(life, counter, position + 1, HmacRatchet.next(chain));
     }
-    int body = BeatForm.HEADER + Long.BYTES;
+    int body = HeartbeatFormat.HEADER + Long.BYTES;
     return beat(
         peer,
         Beat.Kind.SEQUENCE,
         life,
         counter,
-        Arrays.copyOfRange(datagram, body, body + BeatForm.BODY));
+        Arrays.copyOfRange(datagram, body, body + HeartbeatFormat.BODY));
   }
 
   /**
    * Checks the pass, at constant cost, so that only the real source can make the device walk a chain.
    */
-  private void requirePass(BeatPeer peer, Octets life, byte[] datagram) throws BeatRefused {
-    int end = datagram.length - BeatForm.PASS;
+  private void requirePass(SourceState peer, Octets life, byte[] datagram) throws BeatRefused {
+    int end = datagram.length - HeartbeatFormat.PASS;
     byte[] pass = Arrays.copyOfRange(datagram, end, datagram.length);
-    try (DerivedKey key = BeatForm.passKey(peer.pair, life, peer.party.name(), device)) {
-      if (!MessageDigest.isEqual(pass, BeatForm.pass(key, Arrays.copyOf(datagram, end)))) {
+    try (DerivedKey key = HeartbeatFormat.passKey(peer.pair, life, peer.party.name(), device)) {
+      if (!MessageDigest.isEqual(pass, HeartbeatFormat.pass(key, Arrays.copyOf(datagram, end)))) {
         throw new BeatRefused("beat:seal", "is not of " + peer.party.name() + " for " + device);
       }
     }
@@ -215,22 +215,22 @@ public final class BeatOpener implements AutoCloseable {
   /**
    * Returns the chain state at a position, continuing from the peer's state if that is earlier in the same segment. The caller closes it.
    */
-  private DerivedKey chainAt(BeatPeer peer, Octets life, long position) {
-    long segment = position - position % Chain.SEGMENT;
+  private DerivedKey chainAt(SourceState peer, Octets life, long position) {
+    long segment = position - position % HmacRatchet.SEGMENT;
     DerivedKey known = peer.chain;
     if (known != null && life.equals(peer.life) && peer.position > segment) {
-      return Chain.walk(known.copy(), position - peer.position);
+      return HmacRatchet.walk(known.copy(), position - peer.position);
     }
-    try (DerivedKey key = BeatForm.sequenceKey(peer.pair, life, peer.party.name(), device)) {
-      return Chain.walk(Chain.begin(key, segment), position - segment);
+    try (DerivedKey key = HeartbeatFormat.sequenceKey(peer.pair, life, peer.party.name(), device)) {
+      return HmacRatchet.walk(HmacRatchet.begin(key, segment), position - segment);
     }
   }
 
-  private static Beat beat(BeatPeer peer, Beat.Kind kind, Octets life, long counter, byte[] body) {
+  private static Beat beat(SourceState peer, Beat.Kind kind, Octets life, long counter, byte[] body) {
     ByteBuffer in = ByteBuffer.wrap(body);
     long epoch = in.getLong();
     long issued = in.getLong();
-    byte[] software = new byte[BeatForm.HASH];
+    byte[] software = new byte[HeartbeatFormat.HASH];
     in.get(software);
     return new Beat(peer.party.name(), kind, life, counter, epoch, issued, Octets.of(software));
   }
@@ -238,7 +238,7 @@ public final class BeatOpener implements AutoCloseable {
   /** Erases the secrets. Idempotent. */
   @Override
   public void close() {
-    bySerial.values().forEach(BeatPeer::close);
+    bySerial.values().forEach(SourceState::close);
     bySerial.clear();
   }
 

@@ -37,10 +37,10 @@ public final class BeatSealer implements AutoCloseable {
 
     private Target(DerivedKey pair, Octets life, String source, String device) {
       try {
-        sealing = kept(BeatForm.sealingKey(pair, life, source, device));
-        sequence = kept(BeatForm.sequenceKey(pair, life, source, device));
-        pass = kept(BeatForm.passKey(pair, life, source, device));
-        chain = Chain.begin(sequence, 0);
+        sealing = kept(HeartbeatFormat.sealingKey(pair, life, source, device));
+        sequence = kept(HeartbeatFormat.sequenceKey(pair, life, source, device));
+        pass = kept(HeartbeatFormat.passKey(pair, life, source, device));
+        chain = HmacRatchet.begin(sequence, 0);
       } catch (IllegalStateException failed) {
         keys.forEach(DerivedKey::close);
         throw failed;
@@ -57,7 +57,7 @@ public final class BeatSealer implements AutoCloseable {
      */
     private void advance() {
       DerivedKey next =
-          Chain.begins(position + 1) ? Chain.begin(sequence, position + 1) : Chain.next(chain);
+          HmacRatchet.begins(position + 1) ? HmacRatchet.begin(sequence, position + 1) : HmacRatchet.next(chain);
       chain.close();
       chain = next;
       position++;
@@ -85,7 +85,7 @@ public final class BeatSealer implements AutoCloseable {
       long epoch,
       Octets software,
       UnaryOperator<byte[]> signer) {
-    if (life.length() != BeatForm.LIFE || software.length() != BeatForm.HASH) {
+    if (life.length() != HeartbeatFormat.LIFE || software.length() != HeartbeatFormat.HASH) {
       throw new IllegalArgumentException("an incarnation id has 16 bytes and a software hash 32");
     }
     this.source = source;
@@ -140,8 +140,8 @@ public final class BeatSealer implements AutoCloseable {
    */
   public byte[] beat(String device, Beat.Kind kind, long now, Octets runs) {
     Target target = counted(device, now);
-    byte[] header = BeatForm.header(kind.code(), serial, life, target.counter);
-    byte[] body = BeatForm.body(epoch, now, runs);
+    byte[] header = HeartbeatFormat.header(kind.code(), serial, life, target.counter);
+    byte[] body = HeartbeatFormat.body(epoch, now, runs);
     return kind == Beat.Kind.SIGNED
         ? signed(device, target, header, body)
         : sequence(target, header, body);
@@ -154,9 +154,9 @@ public final class BeatSealer implements AutoCloseable {
    */
   public byte[] head(String device, HeadStatement head, long now) {
     Target target = counted(device, now);
-    byte[] header = BeatForm.header(BeatForm.HEAD_KIND, serial, life, target.counter);
-    byte[] nonce = BeatForm.nonce(target.counter);
-    return joined(header, target.sealing.seal(nonce, header, HeadForm.octets(head)));
+    byte[] header = HeartbeatFormat.header(HeartbeatFormat.HEAD_KIND, serial, life, target.counter);
+    byte[] nonce = HeartbeatFormat.nonce(target.counter);
+    return joined(header, target.sealing.seal(nonce, header, CheckpointFormat.octets(head)));
   }
 
   private Target counted(String device, long now) {
@@ -169,18 +169,18 @@ public final class BeatSealer implements AutoCloseable {
   }
 
   private byte[] signed(String device, Target target, byte[] header, byte[] body) {
-    byte[] signature = signer.apply(BeatForm.signed(source, device, header, body));
+    byte[] signature = signer.apply(HeartbeatFormat.signed(source, device, header, body));
     byte[] plain =
-        ByteBuffer.allocate(BeatForm.BODY + BeatForm.SIGNATURE).put(body).put(signature).array();
-    byte[] sealed = target.sealing.seal(BeatForm.nonce(target.counter), header, plain);
+        ByteBuffer.allocate(HeartbeatFormat.BODY + HeartbeatFormat.SIGNATURE).put(body).put(signature).array();
+    byte[] sealed = target.sealing.seal(HeartbeatFormat.nonce(target.counter), header, plain);
     return joined(header, sealed);
   }
 
   private static byte[] sequence(Target target, byte[] header, byte[] body) {
     byte[] place = ByteBuffer.allocate(Long.BYTES).putLong(target.position).array();
-    byte[] said = joined(header, place, body);
-    byte[] valued = joined(said, Chain.value(target.chain, said));
-    byte[] all = joined(valued, BeatForm.pass(target.pass, valued));
+    byte[] prefix = joined(header, place, body);
+    byte[] valued = joined(prefix, HmacRatchet.value(target.chain, prefix));
+    byte[] all = joined(valued, HeartbeatFormat.pass(target.pass, valued));
     target.advance();
     return all;
   }

@@ -232,15 +232,15 @@ public final class Heartbeat {
     if (state.phase() == Phase.ERASED) {
       return new Outcome(state, Optional.empty());
     }
-    State looked = looked(state, now);
-    boolean jumped = looked.heard().isEmpty() && !state.heard().isEmpty();
-    if (policy.erases() && runningSilence(looked, now).compareTo(policy.eraseAfter()) >= 0) {
-      return new Outcome(looked.in(Phase.ERASED), Optional.of(Change.ERASE));
+    State advanced = advanced(state, now);
+    boolean jumped = advanced.heard().isEmpty() && !state.heard().isEmpty();
+    if (policy.erases() && runningSilence(advanced, now).compareTo(policy.eraseAfter()) >= 0) {
+      return new Outcome(advanced.in(Phase.ERASED), Optional.of(Change.ERASE));
     }
-    if (looked.phase() == Phase.ARMED && (jumped || !isFresh(looked, now))) {
-      return new Outcome(looked.in(Phase.DISARMED), Optional.of(Change.DISARM));
+    if (advanced.phase() == Phase.ARMED && (jumped || !isFresh(advanced, now))) {
+      return new Outcome(advanced.in(Phase.DISARMED), Optional.of(Change.DISARM));
     }
-    return new Outcome(looked, Optional.empty());
+    return new Outcome(advanced, Optional.empty());
   }
 
   /**
@@ -252,21 +252,21 @@ public final class Heartbeat {
     if (ticked.change().isPresent() || ticked.state().phase() == Phase.ERASED) {
       return ticked;
     }
-    State looked = ticked.state();
-    requireOurs(beat, looked);
-    HeardSource heard = placed(looked.heard().get(beat.source()), beat, now);
-    Map<String, HeardSource> all = new HashMap<>(looked.heard());
+    State advanced = ticked.state();
+    requireExpected(beat, advanced);
+    HeardSource heard = placed(advanced.heard().get(beat.source()), beat, now);
+    Map<String, HeardSource> all = new HashMap<>(advanced.heard());
     all.put(beat.source(), heard);
     State placed =
         new State(
-            looked.phase(),
-            looked.carried(),
-            looked.base(),
+            advanced.phase(),
+            advanced.carried(),
+            advanced.base(),
             now,
             all,
-            counted(looked, beat),
-            looked.away());
-    State next = shortened(placed, runningSilence(looked, now), now);
+            counted(advanced, beat),
+            advanced.away());
+    State next = shortened(placed, runningSilence(advanced, now), now);
     if (next.phase() == Phase.DISARMED && isFresh(next, now)) {
       return new Outcome(next.in(Phase.ARMED), Optional.of(Change.ARM));
     }
@@ -318,7 +318,7 @@ public final class Heartbeat {
     return counters;
   }
 
-  private void requireOurs(Beat beat, State state) throws BeatRefused {
+  private void requireExpected(Beat beat, State state) throws BeatRefused {
     if (!policy.sources().contains(beat.source())) {
       throw new BeatRefused("beat:unasked", beat.source() + " is not one of " + policy.sources());
     }
@@ -344,7 +344,7 @@ public final class Heartbeat {
   /**
    * Advances the time of the last input. Forgets all sources if the boot and wall clocks diverged, as after a pause or a clock change.
    */
-  private State looked(State state, Reading now) {
+  private State advanced(State state, Reading now) {
     Duration boot = now.boot().minus(state.last().boot());
     Duration wall = Duration.between(state.last().wall(), now.wall());
     boolean apart = wall.minus(boot).abs().compareTo(SKEW) > 0;

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * The device side of the satellite protocol: creates polls (questions) and authenticates that answers come from a registered satellite, for this device and ring (I8). The caller checks that the nonce is outstanding. Holds the pairwise secrets until {@link #close}. Not thread-safe.
  */
 public final class SatelliteAsker implements AutoCloseable {
-  private static final byte[] NO_NONCE = new byte[SatelliteForm.GCM_NONCE];
+  private static final byte[] NO_NONCE = new byte[SatelliteFormat.GCM_NONCE];
 
   private final String device;
   private final String serial;
@@ -57,7 +57,7 @@ public final class SatelliteAsker implements AutoCloseable {
    * Returns true if a datagram claims to be a satellite's answer rather than a heartbeat.
    */
   public static boolean isAnswer(byte[] datagram) {
-    return datagram.length >= 2 && datagram[1] == SatelliteForm.ANSWER_KIND;
+    return datagram.length >= 2 && datagram[1] == SatelliteFormat.ANSWER_KIND;
   }
 
   /**
@@ -66,17 +66,17 @@ public final class SatelliteAsker implements AutoCloseable {
    * @throws IllegalArgumentException if the satellite is not registered or the nonce has another length
    */
   public byte[] ask(String satellite, Octets nonce) {
-    if (nonce.length() != SatelliteForm.NONCE) {
+    if (nonce.length() != SatelliteFormat.NONCE) {
       throw new IllegalArgumentException("a nonce of " + nonce.length() + " bytes");
     }
     Peer peer =
         peers
             .named(satellite)
             .orElseThrow(() -> new IllegalArgumentException("no satellite '" + satellite + "'"));
-    byte[] header = SatelliteForm.header(SatelliteForm.QUESTION_KIND, serial, nonce);
+    byte[] header = SatelliteFormat.header(SatelliteFormat.QUESTION_KIND, serial, nonce);
     try (DerivedKey key =
-        SatelliteForm.questionKey(peer.pair(), nonce, satellite, device, record)) {
-      byte[] sealed = key.seal(NO_NONCE, header, new byte[SatelliteForm.PADDING]);
+        SatelliteFormat.questionKey(peer.pair(), nonce, satellite, device, record)) {
+      byte[] sealed = key.seal(NO_NONCE, header, new byte[SatelliteFormat.PADDING]);
       return ByteBuffer.allocate(header.length + sealed.length).put(header).put(sealed).array();
     }
   }
@@ -86,24 +86,24 @@ public final class SatelliteAsker implements AutoCloseable {
    * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:revoked}, {@code satellite:seal} or {@code satellite:signature}
    */
   public SatelliteAnswer open(byte[] datagram) throws BeatRefused {
-    if (datagram.length != SatelliteForm.ANSWER
-        || datagram[0] != SatelliteForm.VERSION
+    if (datagram.length != SatelliteFormat.ANSWER
+        || datagram[0] != SatelliteFormat.VERSION
         || !isAnswer(datagram)) {
       throw new BeatRefused(
           "satellite:form", datagram.length + " bytes that are not a version 2 answer");
     }
-    Peer peer = peers.ofSerial(SatelliteForm.serial(datagram));
+    Peer peer = peers.ofSerial(SatelliteFormat.serial(datagram));
     String satellite = peer.party().name();
     if (revoked.test(satellite)) {
       throw new BeatRefused("satellite:revoked", satellite + " is revoked");
     }
-    Octets nonce = SatelliteForm.nonce(datagram);
-    int sealed = SatelliteForm.HEADER + SatelliteForm.GCM_NONCE;
+    Octets nonce = SatelliteFormat.nonce(datagram);
+    int sealed = SatelliteFormat.HEADER + SatelliteFormat.GCM_NONCE;
     Optional<byte[]> opened;
-    try (DerivedKey key = SatelliteForm.answerKey(peer.pair(), nonce, satellite, device, record)) {
+    try (DerivedKey key = SatelliteFormat.answerKey(peer.pair(), nonce, satellite, device, record)) {
       opened =
           key.open(
-              Arrays.copyOfRange(datagram, SatelliteForm.HEADER, sealed),
+              Arrays.copyOfRange(datagram, SatelliteFormat.HEADER, sealed),
               Arrays.copyOf(datagram, sealed),
               Arrays.copyOfRange(datagram, sealed, datagram.length));
     }
@@ -112,10 +112,10 @@ public final class SatelliteAsker implements AutoCloseable {
             () ->
                 new BeatRefused(
                     "satellite:seal", "is not sealed by " + satellite + " for " + device));
-    byte[] word = Arrays.copyOf(plain, SatelliteForm.WORD);
-    int head = SatelliteForm.WORD + SatelliteForm.SIGNATURE;
-    byte[] signature = Arrays.copyOfRange(plain, SatelliteForm.WORD, head);
-    byte[] signed = SatelliteForm.signed(satellite, device, record, nonce, word);
+    byte[] word = Arrays.copyOf(plain, SatelliteFormat.WORD);
+    int head = SatelliteFormat.WORD + SatelliteFormat.SIGNATURE;
+    byte[] signature = Arrays.copyOfRange(plain, SatelliteFormat.WORD, head);
+    byte[] signed = SatelliteFormat.signed(satellite, device, record, nonce, word);
     if (!peer.party().verify(signed, signature)) {
       throw new BeatRefused("satellite:signature", "is not signed by " + satellite);
     }
@@ -127,7 +127,7 @@ public final class SatelliteAsker implements AutoCloseable {
         nonce,
         word[0] == 1,
         ByteBuffer.wrap(word).getLong(1),
-        HeadForm.read(satellite, Arrays.copyOfRange(plain, head, plain.length)));
+        CheckpointFormat.read(satellite, Arrays.copyOfRange(plain, head, plain.length)));
   }
 
   /** Erases the secrets. Idempotent. */

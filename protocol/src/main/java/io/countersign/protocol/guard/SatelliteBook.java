@@ -111,24 +111,24 @@ public final class SatelliteBook {
   public Outcome take(State state, SignedSatelliteOrder signed, Instant now) {
     SatelliteOrder order = signed.order();
     if (order.asks()) {
-      return said(
+      return unchanged(
           state, signed, expired(order, now) ? "order:expired" : SatelliteReceipt.TOLD, now);
     }
     Standing standing = state.of(order.device());
     Optional<Vote> before = Optional.ofNullable(state.votes().get(key(order)));
     String refused = refusal(order, now);
     if (!refused.isEmpty()) {
-      return said(state, signed, refused, now);
+      return unchanged(state, signed, refused, now);
     }
     if (standing.orders().contains(signed.id())) {
-      return said(state, signed, SatelliteReceipt.DONE, now);
+      return unchanged(state, signed, SatelliteReceipt.DONE, now);
     }
     if (before.filter(vote -> vote.id().equals(signed.id())).isPresent()) {
-      return said(state, signed, SatelliteReceipt.PENDING, now);
+      return unchanged(state, signed, SatelliteReceipt.PENDING, now);
     }
     if (order.number() <= standing.number()
         || before.filter(vote -> order.number() <= vote.number()).isPresent()) {
-      return said(state, signed, SatelliteReceipt.OLD, now);
+      return unchanged(state, signed, SatelliteReceipt.OLD, now);
     }
     return accepted(state, signed, now);
   }
@@ -247,7 +247,7 @@ public final class SatelliteBook {
     return order.device() + "/" + order.by();
   }
 
-  private Outcome said(State state, SignedSatelliteOrder signed, String result, Instant now) {
+  private Outcome unchanged(State state, SignedSatelliteOrder signed, String result, Instant now) {
     return new Outcome(state, receipt(state, signed, result, now), Optional.empty());
   }
 

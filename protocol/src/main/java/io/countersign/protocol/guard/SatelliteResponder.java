@@ -20,7 +20,7 @@ public final class SatelliteResponder implements AutoCloseable {
    */
   static final int REMEMBERED = 1024;
 
-  private static final byte[] NO_NONCE = new byte[SatelliteForm.GCM_NONCE];
+  private static final byte[] NO_NONCE = new byte[SatelliteFormat.GCM_NONCE];
 
   private final String satellite;
   private final String serial;
@@ -77,7 +77,7 @@ public final class SatelliteResponder implements AutoCloseable {
    * Returns true if a datagram claims to be a question rather than an order, which is text.
    */
   public static boolean isQuestion(byte[] datagram) {
-    return datagram.length >= 2 && datagram[1] == SatelliteForm.QUESTION_KIND;
+    return datagram.length >= 2 && datagram[1] == SatelliteFormat.QUESTION_KIND;
   }
 
   /**
@@ -85,19 +85,19 @@ public final class SatelliteResponder implements AutoCloseable {
    * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:seal} or {@code satellite:replay}
    */
   public SatelliteQuestion open(byte[] datagram) throws BeatRefused {
-    if (datagram.length != SatelliteForm.QUESTION
-        || datagram[0] != SatelliteForm.VERSION
+    if (datagram.length != SatelliteFormat.QUESTION
+        || datagram[0] != SatelliteFormat.VERSION
         || !isQuestion(datagram)) {
       throw new BeatRefused(
           "satellite:form", datagram.length + " bytes that are not a version 2 question");
     }
-    Peer peer = peers.ofSerial(SatelliteForm.serial(datagram));
+    Peer peer = peers.ofSerial(SatelliteFormat.serial(datagram));
     String device = peer.party().name();
-    Octets nonce = SatelliteForm.nonce(datagram);
+    Octets nonce = SatelliteFormat.nonce(datagram);
     try (DerivedKey key =
-        SatelliteForm.questionKey(peer.pair(), nonce, satellite, device, record)) {
-      byte[] header = Arrays.copyOf(datagram, SatelliteForm.HEADER);
-      byte[] sealed = Arrays.copyOfRange(datagram, SatelliteForm.HEADER, datagram.length);
+        SatelliteFormat.questionKey(peer.pair(), nonce, satellite, device, record)) {
+      byte[] header = Arrays.copyOf(datagram, SatelliteFormat.HEADER);
+      byte[] sealed = Arrays.copyOfRange(datagram, SatelliteFormat.HEADER, datagram.length);
       if (key.open(NO_NONCE, header, sealed).isEmpty()) {
         throw new BeatRefused("satellite:seal", "is not sealed by " + device + " for " + satellite);
       }
@@ -119,26 +119,26 @@ public final class SatelliteResponder implements AutoCloseable {
         peers
             .named(question.device())
             .orElseThrow(() -> new IllegalArgumentException("no device " + question.device()));
-    byte[] word = SatelliteForm.word(on, number);
+    byte[] word = SatelliteFormat.word(on, number);
     byte[] signature =
         signer.apply(
-            SatelliteForm.signed(satellite, question.device(), record, question.nonce(), word));
+            SatelliteFormat.signed(satellite, question.device(), record, question.nonce(), word));
     // A repeated question may get two answers under one key, so each answer has its own GCM nonce.
-    byte[] fresh = new byte[SatelliteForm.GCM_NONCE];
+    byte[] fresh = new byte[SatelliteFormat.GCM_NONCE];
     random.nextBytes(fresh);
     byte[] before =
-        ByteBuffer.allocate(SatelliteForm.HEADER + fresh.length)
-            .put(SatelliteForm.header(SatelliteForm.ANSWER_KIND, serial, question.nonce()))
+        ByteBuffer.allocate(SatelliteFormat.HEADER + fresh.length)
+            .put(SatelliteFormat.header(SatelliteFormat.ANSWER_KIND, serial, question.nonce()))
             .put(fresh)
             .array();
     byte[] plain =
-        ByteBuffer.allocate(word.length + signature.length + HeadForm.OCTETS)
+        ByteBuffer.allocate(word.length + signature.length + CheckpointFormat.OCTETS)
             .put(word)
             .put(signature)
-            .put(HeadForm.octets(head))
+            .put(CheckpointFormat.octets(head))
             .array();
     try (DerivedKey key =
-        SatelliteForm.answerKey(
+        SatelliteFormat.answerKey(
             peer.pair(), question.nonce(), satellite, question.device(), record)) {
       byte[] sealed = key.seal(fresh, before, plain);
       return ByteBuffer.allocate(before.length + sealed.length).put(before).put(sealed).array();

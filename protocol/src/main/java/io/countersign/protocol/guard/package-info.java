@@ -3,7 +3,7 @@
  * <ul>
  * <li>Heartbeats: a source creates datagrams with {@link BeatSealer}, a device authenticates them with {@link BeatOpener}, and {@link Heartbeat} decides when to arm, disarm or erase. {@link Mark} is the state saved across restarts.
  * <li>Satellites: a device polls with {@link SatelliteAsker}, and a satellite replies with {@link SatelliteResponder}. {@link SatelliteBook} applies each operator's {@link SatelliteOrder}.
- * <li>Datagram layouts: {@code BeatForm} and {@code SatelliteForm}.
+ * <li>Datagram layouts: {@code HeartbeatFormat} and {@code SatelliteFormat}.
  * </ul>
  */
 @NullMarked

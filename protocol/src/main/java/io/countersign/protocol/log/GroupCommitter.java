@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class GroupCommitter implements Closeable {
   private final NodeLog log;
-  private final int most;
+  private final int maxWaiting;
   private final Optional<Executor> writer;
   private final Thread thread;
   private final ReentrantLock lock = new ReentrantLock();
@@ -29,9 +29,9 @@ public final class GroupCommitter implements Closeable {
 
   private record Submission(List<LogEntry> entries, CompletableFuture<List<LogRecord>> done) {}
 
-  private GroupCommitter(NodeLog log, int most) {
+  private GroupCommitter(NodeLog log, int maxWaiting) {
     this.log = log;
-    this.most = most;
+    this.maxWaiting = maxWaiting;
     this.writer = log.writer();
     this.thread = new Thread(this::run, "node-log");
     this.thread.setDaemon(true);
@@ -39,10 +39,10 @@ public final class GroupCommitter implements Closeable {
 
   /**
    * Starts the writer thread. Closing the committer closes the log.
-   * @param most maximum number of waiting submissions, at least 1; further ones are rejected
+   * @param maxWaiting maximum number of waiting submissions, at least 1; further ones are rejected
    */
-  public static GroupCommitter start(NodeLog log, int most) {
-    GroupCommitter committer = new GroupCommitter(log, most);
+  public static GroupCommitter start(NodeLog log, int maxWaiting) {
+    GroupCommitter committer = new GroupCommitter(log, maxWaiting);
     if (committer.writer.isEmpty()) {
       committer.thread.start();
     }
@@ -65,10 +65,10 @@ public final class GroupCommitter implements Closeable {
     Submission submission = new Submission(List.copyOf(entries), new CompletableFuture<>());
     lock.lock();
     try {
-      if (closed || queue.size() >= most) {
+      if (closed || queue.size() >= maxWaiting) {
         submission.done.completeExceptionally(
             new IllegalStateException(
-                closed ? "the log is closed" : most + " submissions are already waiting for the log"));
+                closed ? "the log is closed" : maxWaiting + " submissions are already waiting for the log"));
       } else {
         queue.add(submission);
       }
@@ -175,13 +175,13 @@ public final class GroupCommitter implements Closeable {
         changed.awaitUninterruptibly();
       }
       int records = 0;
-      long octets = 0;
+      long bytes = 0;
       while (!queue.isEmpty()) {
         Submission first = queue.element();
         records += first.entries.size();
-        octets += octets(first);
+        bytes += bytes(first);
         boolean fits =
-            records <= LogLimits.BATCH_RECORDS && octets <= LogLimits.BATCH_OCTETS - 1024;
+            records <= LogLimits.BATCH_RECORDS && bytes <= LogLimits.BATCH_OCTETS - 1024;
         if (!batch.isEmpty() && !fits) {
           break;
         }
@@ -193,9 +193,9 @@ public final class GroupCommitter implements Closeable {
     return batch;
   }
 
-  private static long octets(Submission submission) {
+  private static long bytes(Submission submission) {
     return submission.entries.stream()
-        .mapToLong(entry -> 512L + LogLines.bodyOctets(entry.body()))
+        .mapToLong(entry -> 512L + LogLines.bodyBytes(entry.body()))
         .sum();
   }
 

@@ -25,7 +25,7 @@ public record Halt(String reason, Instant since) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof LogUnwritable) {
         return Optional.of(
-            new Halt("its log cannot be written (" + said(cause.getCause()) + ")", now));
+            new Halt("its log cannot be written (" + errorText(cause.getCause()) + ")", now));
       }
     }
     return Optional.empty();
@@ -34,7 +34,7 @@ public record Halt(String reason, Instant since) {
   /**
    * Returns the operating system's error text, without the file name.
    */
-  private static String said(@Nullable Throwable cause) {
+  private static String errorText(@Nullable Throwable cause) {
     if (cause instanceof FileSystemException file && file.getReason() != null) {
       return file.getReason();
     }

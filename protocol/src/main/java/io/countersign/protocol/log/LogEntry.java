@@ -73,7 +73,7 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
     }
     Map<String, Object> sorted = new TreeMap<>();
     body.forEach((key, value) -> sorted.put(checkedKey(key), checkedValue(key, value)));
-    int octets = LogLines.bodyOctets(sorted);
+    int octets = LogLines.bodyBytes(sorted);
     if (octets > LogLimits.BODY_OCTETS) {
       throw new IllegalArgumentException(
           "a body has at most " + LogLimits.BODY_OCTETS + " bytes when encoded, got " + octets);

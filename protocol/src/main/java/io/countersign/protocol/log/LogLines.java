@@ -43,7 +43,7 @@ final class LogLines {
   static byte[] render(LogRecord record) {
     StringBuilder out = new StringBuilder(256);
     out.append("{\"n\":").append(record.n());
-    out.append(",\"at\":\"").append(Stamp.of(record.at()).text());
+    out.append(",\"at\":\"").append(Timestamp.of(record.at()).text());
     out.append("\",\"prev\":\"").append(record.prev());
     out.append("\",\"kind\":\"").append(record.kind()).append('"');
     record.request().ifPresent(id -> out.append(",\"request\":\"").append(id).append('"'));
@@ -55,7 +55,7 @@ final class LogLines {
   /**
    * Returns the encoded size of a body in bytes, or an upper bound if it is far below the limit.
    */
-  static int bodyOctets(Map<String, Object> sorted) {
+  static int bodyBytes(Map<String, Object> sorted) {
     long most = 2;
     for (Map.Entry<String, Object> field : sorted.entrySet()) {
       most += atMost(field.getKey()) + atMost(field.getValue());
@@ -138,7 +138,7 @@ final class LogLines {
     Optional<String> request =
         head.containsKey("request") ? Optional.of(text(head, "request")) : Optional.empty();
     request.ifPresent(LogEntry::checkRequest);
-    Instant at = Stamp.parse(text(head, "at"));
+    Instant at = Timestamp.parse(text(head, "at"));
     long n = (Long) head.getOrDefault("n", 0L);
     return new LogRecord(n, at, prev, kind, request, LogEntry.checkedBody(body));
   }

@@ -51,7 +51,7 @@ public record LogRecord(
    * Returns the body of a snapshot's end marker.
    * @param first number of the snapshot's first entry. It exposes moved segment boundaries, which an attacker could arrange without the sealing key
    */
-  static Map<String, Object> endOfMemory(long first) {
+  static Map<String, Object> snapshotEndBody(long first) {
     return Map.of(FIRST, first);
   }
 
@@ -83,22 +83,22 @@ public record LogRecord(
     return kind.equals(SEAL);
   }
 
-  boolean isMemory() {
+  boolean isSnapshot() {
     return kind.equals(MEMORY);
   }
 
   /**
    * Returns true if this is the end marker of the snapshot that starts at entry {@code first}.
    */
-  boolean isEndOfMemory(long first) {
-    return isMemory() && Long.valueOf(first).equals(body.get(FIRST));
+  boolean isEndOfSnapshot(long first) {
+    return isSnapshot() && Long.valueOf(first).equals(body.get(FIRST));
   }
 
   /**
    * Returns the entry saved in this snapshot entry.
    * @throws MalformedLine if it holds none
    */
-  LogRecord recalled() throws MalformedLine {
+  LogRecord savedEntry() throws MalformedLine {
     if (body.get(LINE) instanceof String line) {
       return LogLines.parse(line.getBytes(StandardCharsets.UTF_8));
     }

@@ -51,7 +51,7 @@ public final class LogVerification {
     void seal(LogHead head);
   }
 
-  private static final Visitor NOBODY =
+  private static final Visitor NO_VISITOR =
       new Visitor() {
         @Override
         public void record(LogRecord record) {}
@@ -69,7 +69,7 @@ public final class LogVerification {
    */
   public static Result of(Path folder, NodeIdentity identity, LogVerifier verifier)
       throws IOException {
-    return of(folder, identity, verifier, NOBODY);
+    return of(folder, identity, verifier, NO_VISITOR);
   }
 
   /**
@@ -108,15 +108,15 @@ public final class LogVerification {
   }
 
   static Result of(LogStore store, NodeIdentity identity, LogVerifier verifier) throws IOException {
-    return of(store, identity, verifier, NOBODY);
+    return of(store, identity, verifier, NO_VISITOR);
   }
 
   private static Result of(
       LogStore store, NodeIdentity identity, LogVerifier verifier, Visitor visitor)
       throws IOException {
     long[] count = new long[2];
-    LogWalk walk =
-        LogWalk.over(
+    LogScan scan =
+        LogScan.over(
             store,
             identity,
             (records, seal, head) -> {
@@ -128,15 +128,15 @@ public final class LogVerification {
               records.forEach(visitor::record);
               visitor.seal(head);
             });
-    LogWalk.Flaw flaw = walk.flaw();
-    Optional<String> damage = Recovery.damageAtEnd(store, walk, identity, verifier);
+    LogScan.Flaw flaw = scan.flaw();
+    Optional<String> damage = Recovery.damageAtEnd(store, scan, identity, verifier);
     if (flaw != null && damage.isPresent()) {
-      return damaged(store, walk.head(), flaw, damage.get(), identity, verifier);
+      return damaged(store, scan.head(), flaw, damage.get(), identity, verifier);
     }
-    if (walk.sealSegment() == 0) {
-      return new Damaged(store.name(0), 0, 1, walk.head(), "it contains no sealed entry");
+    if (scan.sealSegment() == 0) {
+      return new Damaged(store.name(0), 0, 1, scan.head(), "it contains no sealed entry");
     }
-    return new Sound(walk.head(), count[0], count[1], unsealed(store, walk));
+    return new Sound(scan.head(), count[0], count[1], unsealed(store, scan));
   }
 
   /**
@@ -145,14 +145,14 @@ public final class LogVerification {
   private static Damaged damaged(
       LogStore store,
       LogHead lastGood,
-      LogWalk.Flaw flaw,
+      LogScan.Flaw flaw,
       String reason,
       NodeIdentity identity,
       LogVerifier verifier)
       throws IOException {
     boolean other =
         flaw.record() > 1
-            && reason.equals(Chain.WRONG_LINK)
+            && reason.equals(ChainValidator.WRONG_LINK)
             && isSealedAsItStands(store, flaw, identity, verifier);
     if (!other) {
       return new Damaged(store.name(flaw.segment()), flaw.line(), flaw.record(), lastGood, reason);
@@ -168,7 +168,7 @@ public final class LogVerification {
   }
 
   private static boolean isSealedAsItStands(
-      LogStore store, LogWalk.Flaw flaw, NodeIdentity identity, LogVerifier verifier)
+      LogStore store, LogScan.Flaw flaw, NodeIdentity identity, LogVerifier verifier)
       throws IOException {
     try (InputStream in = store.read(flaw.segment(), flaw.offset())) {
       LineReader lines = new LineReader(in);
@@ -205,8 +205,8 @@ public final class LogVerification {
     }
   }
 
-  private static long unsealed(LogStore store, LogWalk walk) throws IOException {
-    try (var in = store.read(walk.segment(), walk.sealedLength())) {
+  private static long unsealed(LogStore store, LogScan scan) throws IOException {
+    try (var in = store.read(scan.segment(), scan.sealedLength())) {
       return in.readNBytes(LogLimits.BATCH_OCTETS).length;
     }
   }

@@ -38,7 +38,7 @@ public final class NodeLog implements Closeable {
   private volatile LogHead head;
   private int segment;
   private long length;
-  private boolean doubtful;
+  private boolean needsRewind;
   private @Nullable LogMemory memory;
 
   /**
@@ -98,7 +98,7 @@ public final class NodeLog implements Closeable {
         store,
         () -> {
           owner.requireOneKey();
-          if (!Recovery.isUnborn(store, owner)) {
+          if (!Recovery.hasNoSealedBatch(store, owner)) {
             throw new FileAlreadyExistsException(
                 store.name(0), null, "there is a log already: open it, or choose another folder");
           }
@@ -250,7 +250,7 @@ public final class NodeLog implements Closeable {
             length = 0;
             remembered = 0;
           });
-      writeMemory(now);
+      writeSnapshot(now);
     }
     Batch batch = new Batch(head, now);
     for (LogEntry entry : entries) {
@@ -267,7 +267,7 @@ public final class NodeLog implements Closeable {
   /**
    * Writes the snapshot. If that fails midway, the next startup replays from an earlier segment. Writes nothing if the clock ran ahead since opening, because state may then have expired too early.
    */
-  private void writeMemory(Instant at) throws LogUnwritable {
+  private void writeSnapshot(Instant at) throws LogUnwritable {
     if (memory == null || at.isBefore(latest.minus(CLOCK_STEP))) {
       return;
     }
@@ -277,7 +277,7 @@ public final class NodeLog implements Closeable {
     }
     Stream<Map<String, Object>> bodies =
         Stream.concat(
-            known.get().map(LogRecord::remembered), Stream.of(LogRecord.endOfMemory(head.n() + 1)));
+            known.get().map(LogRecord::remembered), Stream.of(LogRecord.snapshotEndBody(head.n() + 1)));
     Batch batch = new Batch(head, at);
     try {
       for (Iterator<Map<String, Object>> all = bodies.iterator(); all.hasNext(); ) {
@@ -316,10 +316,10 @@ public final class NodeLog implements Closeable {
     }
     orUnwritable(
         () -> {
-          doubtful = true;
+          needsRewind = true;
           store.write(batch.lines);
           store.sync();
-          doubtful = false;
+          needsRewind = false;
         });
     length += batch.octets;
     seals.add(sealed);
@@ -335,13 +335,13 @@ public final class NodeLog implements Closeable {
    */
   private void orUnwritable(Writing writing) throws LogUnwritable {
     try {
-      if (doubtful) {
+      if (needsRewind) {
         store.rewind(length);
-        doubtful = false;
+        needsRewind = false;
       }
       writing.run();
     } catch (IOException e) {
-      clearAway();
+      tryRewind();
       memory = null; // The node's state may now include actions that were never logged.
       throw new LogUnwritable(
           store.name(segment)
@@ -353,14 +353,14 @@ public final class NodeLog implements Closeable {
   /**
    * Removes the remains of a failed write at once. Truncating needs no space, whereas recovery at startup copies them aside, which fails on a full disk. If this fails too, the next write retries.
    */
-  private void clearAway() {
+  private void tryRewind() {
     try {
-      if (doubtful) {
+      if (needsRewind) {
         store.rewind(length);
-        doubtful = false;
+        needsRewind = false;
       }
     } catch (IOException e) {
-      doubtful = true;
+      needsRewind = true;
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Startup recovery of a log: verifies the hash chain from its {@link Beginning}, replays the entries and moves an interrupted write aside. Only the last seal's signature is verified, since it covers all earlier lines. If it is wrong, {@link LogVerification} locates the first bad line.
+ * Startup recovery of a log: verifies the hash chain from its {@link ReplayStart}, replays the entries and moves an interrupted write aside. Only the last seal's signature is verified, since it covers all earlier lines. If it is wrong, {@link LogVerification} locates the first bad line.
  */
 final class Recovery {
   private final LogStore store;
@@ -40,45 +40,45 @@ final class Recovery {
 
   Recovered run(Consumer<LogRecord> replay) throws IOException {
     Instant now = clock.instant();
-    Beginning beginning = Beginning.of(store, owner, now);
-    Replay known = new Replay(replay, beginning, now);
-    LogWalk walk = LogWalk.over(store, owner.identity(), beginning, known);
-    requireSealed(walk);
-    requireSignature(walk);
-    int segment = walk.segment();
-    long length = walk.sealedLength();
-    Optional<TornEnd> torn = setAside(walk, segment, length);
-    store.resume(segment, walk.lastBatchStart(), length);
-    known.requireWhole(store.name(beginning.segment()));
-    long remembered = segment == beginning.segment() ? beginning.remembered() : 0;
+    ReplayStart start = ReplayStart.of(store, owner, now);
+    Replay known = new Replay(replay, start, now);
+    LogScan scan = LogScan.over(store, owner.identity(), start, known);
+    requireSealed(scan);
+    requireSignature(scan);
+    int segment = scan.segment();
+    long length = scan.sealedLength();
+    Optional<TornEnd> torn = setAside(scan, segment, length);
+    store.resume(segment, scan.lastBatchStart(), length);
+    known.requireWhole(store.name(start.segment()));
+    long remembered = segment == start.segment() ? start.remembered() : 0;
     return new Recovered(
-        walk.head(), segment, length, remembered, now, torn, known.seals, known.rollback);
+        scan.head(), segment, length, remembered, now, torn, known.seals, known.rollback);
   }
 
   /**
    * Forwards entries to the reader. Unpacks the snapshot at which replay starts, and skips later snapshots, which add nothing.
    */
-  private static final class Replay implements LogWalk.Visitor {
+  private static final class Replay implements LogScan.Visitor {
     private final Consumer<LogRecord> reader;
     private final Instant now;
     private final long first;
     private final RecentSeals seals = new RecentSeals();
-    private boolean recalls;
+    private boolean inSnapshot;
     private Optional<Rollback> rollback = Optional.empty();
 
-    Replay(Consumer<LogRecord> reader, Beginning beginning, Instant now) {
+    Replay(Consumer<LogRecord> reader, ReplayStart start, Instant now) {
       this.reader = reader;
       this.now = now;
-      this.first = beginning.before().n() + 1;
-      this.recalls = beginning.isMemory();
+      this.first = start.before().n() + 1;
+      this.inSnapshot = start.isSnapshot();
     }
 
     @Override
     public void batch(List<LogRecord> records, LogRecord seal, LogHead head) throws MalformedLine {
       for (LogRecord record : records) {
-        if (recalls) {
-          recall(record);
-        } else if (!record.isMemory()) {
+        if (inSnapshot) {
+          restore(record);
+        } else if (!record.isSnapshot()) {
           noteRollback(record);
           reader.accept(record);
         }
@@ -95,14 +95,14 @@ final class Recovery {
       }
     }
 
-    private void recall(LogRecord record) throws MalformedLine {
+    private void restore(LogRecord record) throws MalformedLine {
       if (record.at().isAfter(now)) {
         throw new MalformedLine("the snapshot is dated in the future");
       }
-      if (record.isEndOfMemory(first)) {
-        recalls = false;
+      if (record.isEndOfSnapshot(first)) {
+        inSnapshot = false;
       } else {
-        reader.accept(record.recalled());
+        reader.accept(record.savedEntry());
       }
     }
 
@@ -110,7 +110,7 @@ final class Recovery {
      * Requires that the snapshot ended. It was complete when first read, so a failure means that the files are changing.
      */
     void requireWhole(String segment) throws LogDamaged {
-      if (recalls) {
+      if (inSnapshot) {
         throw LogDamaged.at(segment, 1, "the snapshot in this segment has no end marker");
       }
     }
@@ -119,19 +119,19 @@ final class Recovery {
   /**
    * Returns true if the store has no sealed batch: it is empty, or its creation was interrupted.
    */
-  static boolean isUnborn(LogStore store, LogOwner owner) throws IOException {
-    LogWalk walk = LogWalk.over(store, owner.identity(), (records, seal, head) -> {});
-    return isUnborn(store, walk, owner);
+  static boolean hasNoSealedBatch(LogStore store, LogOwner owner) throws IOException {
+    LogScan scan = LogScan.over(store, owner.identity(), (records, seal, head) -> {});
+    return hasNoSealedBatch(store, scan, owner);
   }
 
-  private static boolean isUnborn(LogStore store, LogWalk walk, LogOwner owner) throws IOException {
-    return walk.sealSegment() == 0
-        && walk.segment() <= 1
-        && damageAtEnd(store, walk, owner.identity(), owner.verifier()).isEmpty();
+  private static boolean hasNoSealedBatch(LogStore store, LogScan scan, LogOwner owner) throws IOException {
+    return scan.sealSegment() == 0
+        && scan.segment() <= 1
+        && damageAtEnd(store, scan, owner.identity(), owner.verifier()).isEmpty();
   }
 
-  private void requireSealed(LogWalk walk) throws IOException {
-    if (isUnborn(store, walk, owner)) {
+  private void requireSealed(LogScan scan) throws IOException {
+    if (hasNoSealedBatch(store, scan, owner)) {
       throw new LogDamaged(
           store.name(0),
           0,
@@ -140,24 +140,24 @@ final class Recovery {
     }
   }
 
-  private void requireSignature(LogWalk walk) throws IOException {
-    LogRecord seal = walk.lastSeal();
+  private void requireSignature(LogScan scan) throws IOException {
+    LogRecord seal = scan.lastSeal();
     if (seal != null && !Seals.holds(owner.identity(), owner.verifier(), seal)) {
       LogVerification.Result result = LogVerification.of(store, owner.identity(), owner.verifier());
       if (result instanceof LogVerification.Damaged damaged) {
         throw LogDamaged.at(damaged.file(), damaged.line(), damaged.reason());
       }
       throw LogDamaged.at(
-          store.name(walk.sealSegment()), walk.sealLine(), "the seal's signature is wrong");
+          store.name(scan.sealSegment()), scan.sealLine(), "the seal's signature is wrong");
     }
   }
 
-  private Optional<TornEnd> setAside(LogWalk walk, int segment, long length) throws IOException {
-    LogWalk.Flaw flaw = walk.flaw();
-    if (flaw == null && walk.acceptedLength() == length) {
+  private Optional<TornEnd> setAside(LogScan scan, int segment, long length) throws IOException {
+    LogScan.Flaw flaw = scan.flaw();
+    if (flaw == null && scan.acceptedLength() == length) {
       return Optional.empty();
     }
-    Optional<String> damage = damageAtEnd(store, walk, owner.identity(), owner.verifier());
+    Optional<String> damage = damageAtEnd(store, scan, owner.identity(), owner.verifier());
     if (flaw != null && damage.isPresent()) {
       throw LogDamaged.at(store.name(flaw.segment()), flaw.line(), damage.get());
     }
@@ -168,9 +168,9 @@ final class Recovery {
    * Returns the damage after the last seal, or empty if there is at most an interrupted write.
    */
   static Optional<String> damageAtEnd(
-      LogStore store, LogWalk walk, NodeIdentity identity, LogVerifier verifier)
+      LogStore store, LogScan scan, NodeIdentity identity, LogVerifier verifier)
       throws IOException {
-    LogWalk.Flaw flaw = walk.flaw();
+    LogScan.Flaw flaw = scan.flaw();
     int tail = store.segments().stream().mapToInt(Integer::intValue).max().orElse(0);
     if (flaw == null) {
       return Optional.empty();
@@ -179,14 +179,14 @@ final class Recovery {
       return Optional.of(flaw.reason());
     }
     byte[] octets;
-    try (InputStream in = store.read(tail, walk.sealedLength())) {
+    try (InputStream in = store.read(tail, scan.sealedLength())) {
       octets = in.readNBytes(LogLimits.BATCH_OCTETS + 1);
     }
     boolean unfinished =
         octets.length <= LogLimits.BATCH_OCTETS
-            && new UnsealedEnd(octets, walk.sealedLength())
+            && new TornWriteDetector(octets, scan.sealedLength())
                 .isUnfinishedWrite(
-                    Math.toIntExact(flaw.offset() - walk.sealedLength()),
+                    Math.toIntExact(flaw.offset() - scan.sealedLength()),
                     line -> isSeal(line, identity, verifier));
     return unfinished ? Optional.empty() : Optional.of(flaw.reason());
   }

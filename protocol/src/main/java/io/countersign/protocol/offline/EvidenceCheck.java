@@ -84,15 +84,15 @@ public final class EvidenceCheck {
     if (file.signers().isEmpty()) {
       throw EvidenceFile.missing("the list of partial signatures");
     }
-    Work work = new Work(ring, key, request, file);
+    AttemptCheck attempt = new AttemptCheck(ring, key, request, file);
     Instant then = release.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
-    List<Findings.Device> devices = devices(work.devices(), then);
+    List<Findings.Device> devices = devices(attempt.devices(), then);
     release.requireOf(
         request, file.attempt(), devices.stream().map(Findings.Device::name).toList());
-    work.requireVotes();
-    Signature made = work.signature();
+    attempt.requireVotes();
+    Signature made = attempt.signature();
     if (signature.isPresent() && !signature.get().equals(made.octets())) {
       throw new EvidenceException(
           "signature:other", "the signature is valid, but the evidence is for a different one");
@@ -114,7 +114,7 @@ public final class EvidenceCheck {
   }
 
   private List<Findings.Device> devices(List<Ring.Party> signers, Instant then) {
-    People people = new People(ring, key, request, then);
+    ApprovalCheck approvals = new ApprovalCheck(ring, key, request, then);
     List<Findings.Device> devices = new ArrayList<>();
     for (int i = 0; i < signers.size(); i++) {
       Ring.Party device = signers.get(i);
@@ -122,7 +122,7 @@ public final class EvidenceCheck {
         throw new EvidenceException(
             "header:revoked", "the device " + device.name() + " was revoked when it signed");
       }
-      List<String> approved = people.approved(device, file.signers().get(i).approvals());
+      List<String> approved = approvals.approved(device, file.signers().get(i).approvals());
       devices.add(new Findings.Device(device.name(), approved));
     }
     return devices;

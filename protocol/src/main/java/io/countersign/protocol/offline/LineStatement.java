@@ -42,21 +42,21 @@ public record LineStatement(int v, String node, String line) {
    */
   static LineStatement verified(String text, Ring ring) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
-    LineStatement said = Json.read(CHECK, jws.payload().toByteArray(), LineStatement.class);
+    LineStatement statement = Json.read(CHECK, jws.payload().toByteArray(), LineStatement.class);
     Ring.Party coordinator =
-        ring.party(said.node())
+        ring.party(statement.node())
             .filter(party -> party.role() == Role.COORDINATOR)
             .orElseThrow(
                 () ->
                     new EvidenceException(
                         "log:signature",
-                        "'" + Name.printable(said.node()) + "' is not a coordinator of the ring"));
+                        "'" + Name.printable(statement.node()) + "' is not a coordinator of the ring"));
     jws.verify("ES256", coordinator.serial(), coordinator::verify, "log:signature");
     if (coordinator.revoked()) {
       throw new EvidenceException(
           "log:revoked", "the coordinator " + coordinator.name() + " was revoked");
     }
-    return said;
+    return statement;
   }
 
   /**

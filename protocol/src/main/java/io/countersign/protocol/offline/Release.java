@@ -52,14 +52,14 @@ public record Release(
    * @throws EvidenceException {@code log:signature}, {@code log:revoked}, or {@code log} if the line is not a release
    */
   static Release verified(String statement, Ring ring) {
-    LineStatement said = LineStatement.verified(statement, ring);
-    LogRecord record = said.record();
+    LineStatement signed = LineStatement.verified(statement, ring);
+    LogRecord record = signed.record();
     try {
       if (!record.kind().equals(KIND)) {
         throw new IllegalArgumentException("is of kind " + record.kind() + ", want " + KIND);
       }
       return new Release(
-          said.node(),
+          signed.node(),
           record.at(),
           record.request().orElse(""),
           record.number("attempt"),

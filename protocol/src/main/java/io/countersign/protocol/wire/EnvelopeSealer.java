@@ -43,7 +43,7 @@ public final class EnvelopeSealer implements AutoCloseable {
   private final long keyMessages;
   private final Clock clock;
   private final String channel;
-  private final Map<String, Line> lines = new HashMap<>();
+  private final Map<String, Outbound> byRecipient = new HashMap<>();
   private boolean closed;
 
   /**
@@ -63,7 +63,7 @@ public final class EnvelopeSealer implements AutoCloseable {
   /**
    * The sequence number and current session for one recipient.
    */
-  private static final class Line {
+  private static final class Outbound {
     private long sequence;
     private @Nullable Session session;
   }
@@ -123,9 +123,9 @@ public final class EnvelopeSealer implements AutoCloseable {
     }
     byte[] body = Wire.encode(new Body(Wire.typeOf(message), Octets.of(Wire.encode(message))));
     long now = clock.millis();
-    Line line = lines.computeIfAbsent(to, name -> new Line());
-    Session session = session(line, to, now);
-    long sequence = ++line.sequence;
+    Outbound outbound = byRecipient.computeIfAbsent(to, name -> new Outbound());
+    Session session = session(outbound, to, now);
+    long sequence = ++outbound.sequence;
     long expires = now + LIFETIME.toMillis();
     byte[] associated =
         SessionBinding.associatedData(session.salt(), session.signature(), sequence, now, expires);
@@ -138,16 +138,16 @@ public final class EnvelopeSealer implements AutoCloseable {
         Octets.of(session.key().seal(sequence, associated, body)));
   }
 
-  private Session session(Line line, String to, long now) {
-    Session present = line.session;
+  private Session session(Outbound outbound, String to, long now) {
+    Session present = outbound.session;
     if (present != null
-        && line.sequence < present.last()
+        && outbound.sequence < present.last()
         && now >= present.issued()
         && now - present.issued() < KEY_LIFE.toMillis()) {
       return present;
     }
-    Session next = open(to, now, line.sequence + keyMessages);
-    line.session = next;
+    Session next = open(to, now, outbound.sequence + keyMessages);
+    outbound.session = next;
     if (present != null) {
       present.key().close();
     }
@@ -187,12 +187,12 @@ public final class EnvelopeSealer implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    for (Line line : lines.values()) {
-      Session session = line.session;
+    for (Outbound outbound : byRecipient.values()) {
+      Session session = outbound.session;
       if (session != null) {
         session.key().close();
       }
     }
-    lines.clear();
+    byRecipient.clear();
   }
 }

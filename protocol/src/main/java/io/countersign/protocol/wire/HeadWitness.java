@@ -119,8 +119,8 @@ public final class HeadWitness {
    * @param self name of this node, whose own checkpoint is ignored
    * @param every minimum interval between entries of one kind about one node; positive
    */
-  public Taken take(List<HeadStatement> told, Ring ring, String self, Instant now, Duration every) {
-    return take(told, ring, self, now, every, every);
+  public Taken take(List<HeadStatement> received, Ring ring, String self, Instant now, Duration every) {
+    return take(received, ring, self, now, every, every);
   }
 
   /**
@@ -129,7 +129,7 @@ public final class HeadWitness {
    * @param forkEvery the interval for {@link #FORK_SEEN} entries
    */
   public Taken take(
-      List<HeadStatement> told,
+      List<HeadStatement> received,
       Ring ring,
       String self,
       Instant now,
@@ -137,7 +137,7 @@ public final class HeadWitness {
       Duration forkEvery) {
     HeadWitness witness = this;
     List<Finding> findings = new ArrayList<>();
-    for (HeadStatement statement : told) {
+    for (HeadStatement statement : received) {
       String node = statement.node();
       if (!node.equals(self)) {
         Optional<Ring.Party> party = ring.party(node).filter(HeadWitness::keepsALog);
@@ -175,28 +175,28 @@ public final class HeadWitness {
   /**
    * Returns true if the checkpoint would be logged now.
    */
-  private boolean isNews(HeadStatement told, Instant now, Duration every, Duration forkEvery) {
-    Known known = known(told.node());
+  private boolean isNews(HeadStatement received, Instant now, Duration every, Duration forkEvery) {
+    Known known = known(received.node());
     long last = known.last.n();
     Instant before =
-        told.n() > last ? known.witnessed : told.n() == last ? known.proven : known.suspected;
-    return !told.sameHead(known.last) && isDue(before, now, told.n() > last ? every : forkEvery);
+        received.n() > last ? known.witnessed : received.n() == last ? known.proven : known.suspected;
+    return !received.sameHead(known.last) && isDue(before, now, received.n() > last ? every : forkEvery);
   }
 
   /**
    * Returns the state after a new, verified checkpoint, and adds its finding.
    */
-  private HeadWitness with(HeadStatement told, Instant now, List<Finding> findings) {
-    Known known = known(told.node());
+  private HeadWitness with(HeadStatement received, Instant now, List<Finding> findings) {
+    Known known = known(received.node());
     HeadStatement last = known.last;
-    if (told.n() > last.n()) {
-      findings.add(witness(told));
-      return with(told.node(), new Known(told, now, known.proven, known.suspected));
+    if (received.n() > last.n()) {
+      findings.add(witness(received));
+      return with(received.node(), new Known(received, now, known.proven, known.suspected));
     }
-    boolean proof = told.n() == last.n();
-    findings.add(fork(told, last, proof));
+    boolean proof = received.n() == last.n();
+    findings.add(fork(received, last, proof));
     return with(
-        told.node(),
+        received.node(),
         proof
             ? new Known(last, known.witnessed, now, known.suspected)
             : new Known(last, known.witnessed, known.proven, now));
@@ -215,37 +215,37 @@ public final class HeadWitness {
     return before == null || now.isBefore(before) || !now.isBefore(before.plus(every));
   }
 
-  private static Finding witness(HeadStatement told) {
-    Map<String, Object> body = body(told);
+  private static Finding witness(HeadStatement received) {
+    Map<String, Object> body = body(received);
     return new Finding(
         LogEntry.of(WITNESS, body),
         false,
-        "the log of " + told.node() + " stands at record " + told.n());
+        "the log of " + received.node() + " stands at record " + received.n());
   }
 
-  private static Finding fork(HeadStatement told, HeadStatement last, boolean proof) {
-    Map<String, Object> body = body(told);
+  private static Finding fork(HeadStatement received, HeadStatement last, boolean proof) {
+    Map<String, Object> body = body(received);
     body.put("seenN", last.n());
     body.put("seenHash", last.hash().hex());
     body.put("seenSignature", last.signature().hex());
     body.put("proof", proof);
     String text =
         proof
-            ? "signed two different heads as record " + told.n() + ": its log was forked"
+            ? "signed two different heads as record " + received.n() + ": its log was forked"
             : "tells record "
-                + told.n()
+                + received.n()
                 + " as its head, after record "
                 + last.n()
                 + ": its log was rolled back, or an old statement was repeated";
-    return new Finding(LogEntry.of(FORK_SEEN, body), true, told.node() + " " + text);
+    return new Finding(LogEntry.of(FORK_SEEN, body), true, received.node() + " " + text);
   }
 
-  private static Map<String, Object> body(HeadStatement told) {
+  private static Map<String, Object> body(HeadStatement received) {
     Map<String, Object> body = new HashMap<>();
-    body.put("node", told.node());
-    body.put("n", told.n());
-    body.put("hash", told.hash().hex());
-    body.put("signature", told.signature().hex());
+    body.put("node", received.node());
+    body.put("n", received.n());
+    body.put("hash", received.hash().hex());
+    body.put("signature", received.signature().hex());
     return body;
   }
 

@@ -18,13 +18,13 @@ public final class OwnHead {
    * Checks the log against the head that a coordinator passed back, and records a rollback in it.
    *
    * @param from name of that coordinator
-   * @param told heads of all nodes; an honest coordinator passes on one of this node, so at most
+   * @param received heads of all nodes; an honest coordinator passes on one of this node, so at most
    *     one signature is verified
    * @throws RolledBack if this node signed a head that its log does not contain
    */
-  public static void require(String from, List<HeadStatement> told, Ring.Party self, NodeLog log) {
+  public static void require(String from, List<HeadStatement> received, Ring.Party self, NodeLog log) {
     Optional<HeadStatement> lost =
-        told.stream()
+        received.stream()
             .filter(head -> head.node().equals(self.name()))
             .findFirst()
             .filter(head -> head.formed() && log.lacks(logHead(head)) && head.saidBy(self));
@@ -49,13 +49,13 @@ public final class OwnHead {
 
   /**
    * Checks only the last seal, and logs nothing. Nodes use {@link #require(String, List, Ring.Party, NodeLog)}, which also detects a fork that has grown past the lost head.
-   * @param told relayed heads of all nodes; only the first of this node is checked, so at most one signature is verified
+   * @param received relayed heads of all nodes; only the first of this node is checked, so at most one signature is verified
    * @param own the log's head, read after {@code told} was received
    * @throws RolledBack if this node signed a later head, or a different one with the same number
    */
-  public static void require(List<HeadStatement> told, Ring.Party self, LogHead own) {
+  public static void require(List<HeadStatement> received, Ring.Party self, LogHead own) {
     Optional<HeadStatement> mine =
-        told.stream().filter(head -> head.node().equals(self.name())).findFirst();
+        received.stream().filter(head -> head.node().equals(self.name())).findFirst();
     if (mine.filter(HeadStatement::formed).isPresent()) {
       HeadStatement statement = mine.get();
       boolean other =

@@ -171,7 +171,7 @@ class BeatTest {
           .isInstanceOfSatisfying(
               BeatRefused.class, e -> assertThat(e.check()).isEqualTo("beat:sequence"));
     }
-    for (int gap : new int[] {1, Chain.SEGMENT - 5, 1, Chain.SEGMENT, 3 * Chain.SEGMENT + 7}) {
+    for (int gap : new int[] {1, HmacRatchet.SEGMENT - 5, 1, HmacRatchet.SEGMENT, 3 * HmacRatchet.SEGMENT + 7}) {
       for (int lost = 0; lost < gap; lost++) {
         sealer.beat("device-1", Beat.Kind.SEQUENCE, NOW + 3);
       }
@@ -193,7 +193,7 @@ class BeatTest {
   @Test
   void whatTheSourceDidNotMakeIsRefusedBeforeAnyChainIsWalked() {
     byte[] datagram = sealer.beat("device-1", Beat.Kind.SEQUENCE, NOW);
-    for (int at = BeatForm.HEADER - 24; at < datagram.length; at++) {
+    for (int at = HeartbeatFormat.HEADER - 24; at < datagram.length; at++) {
       byte[] forged = datagram.clone();
       forged[at] ^= 1;
       assertThatThrownBy(() -> opener.open(forged))
@@ -205,13 +205,13 @@ class BeatTest {
   @Test
   void aPassWithoutTheValueIsNoBeat() {
     byte[] datagram = sealer.beat("device-1", Beat.Kind.SEQUENCE, NOW);
-    int end = datagram.length - BeatForm.PASS;
+    int end = datagram.length - HeartbeatFormat.PASS;
     datagram[end - 1] ^= 1;
     try (DerivedKey secret = DerivedKey.of(pair);
         DerivedKey key =
-            BeatForm.passKey(secret, Octets.of(filled(16, 1)), SOURCE.name(), "device-1")) {
+            HeartbeatFormat.passKey(secret, Octets.of(filled(16, 1)), SOURCE.name(), "device-1")) {
       System.arraycopy(
-          BeatForm.pass(key, Arrays.copyOf(datagram, end)), 0, datagram, end, BeatForm.PASS);
+          HeartbeatFormat.pass(key, Arrays.copyOf(datagram, end)), 0, datagram, end, HeartbeatFormat.PASS);
     }
     assertThatThrownBy(() -> opener.open(datagram))
         .isInstanceOfSatisfying(
@@ -248,7 +248,7 @@ class BeatTest {
       refused("beat:replay", before);
     }
     byte[] forged = sealer.beat("device-1", kind, NOW + 1000);
-    forged[BeatForm.HEADER - 7] ^= 1;
+    forged[HeartbeatFormat.HEADER - 7] ^= 1;
     assertThatThrownBy(() -> opener.open(forged)).isInstanceOf(BeatRefused.class);
     opener.open(sealer.beat("device-1", kind, NOW + 1001));
   }

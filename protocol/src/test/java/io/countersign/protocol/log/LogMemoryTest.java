@@ -172,7 +172,7 @@ class LogMemoryTest {
             head.hash(),
             LogRecord.MEMORY,
             Optional.empty(),
-            LogRecord.endOfMemory(head.n() + 1));
+            LogRecord.snapshotEndBody(head.n() + 1));
     byte[] line = LogLines.render(memory);
     LogRecord open =
         new LogRecord(

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /**
  * Verifies the devices' contributions to one attempt: it derives the session header, checks each device's vote and signed partial signature or hop, and combines them into the signature.
  */
-final class Work {
+final class AttemptCheck {
   private final Ring ring;
   private final Ring.KeySet key;
   private final PublicRecord record;
@@ -44,7 +44,7 @@ final class Work {
    * @throws EvidenceException {@code header:signers} if the key has no such device, {@code header:mode} if it has no sharing for the mode
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the header is invalid
    */
-  Work(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file) {
+  AttemptCheck(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file) {
     this.ring = ring;
     this.key = key;
     this.signers = file.signers();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A streaming scan of a log store that holds at most one batch in memory and stops at the first flaw. The caller decides whether an unsealed end is damage or an interrupted write.
  */
-final class LogWalk {
+final class LogScan {
 
   /**
    * Receives each sealed batch. Throwing marks the batch's seal as the flaw.
@@ -25,7 +25,7 @@ final class LogWalk {
   record Flaw(int segment, long line, long offset, long record, String reason) {}
 
   private final LogStore store;
-  private final Chain chain;
+  private final ChainValidator chain;
   private final Visitor visitor;
   private int segment;
   private int sealSegment;
@@ -37,9 +37,9 @@ final class LogWalk {
   private @Nullable LogRecord lastSeal;
   private @Nullable Flaw flaw;
 
-  private LogWalk(LogStore store, NodeIdentity identity, Beginning beginning, Visitor visitor) {
+  private LogScan(LogStore store, NodeIdentity identity, ReplayStart start, Visitor visitor) {
     this.store = store;
-    this.chain = new Chain(identity, beginning.before());
+    this.chain = new ChainValidator(identity, start.before());
     this.visitor = visitor;
     this.head = chain.head();
   }
@@ -47,28 +47,28 @@ final class LogWalk {
   /**
    * Scans the whole log, from genesis.
    */
-  static LogWalk over(LogStore store, NodeIdentity identity, Visitor visitor) throws IOException {
-    return over(store, identity, Beginning.FIRST, visitor);
+  static LogScan over(LogStore store, NodeIdentity identity, Visitor visitor) throws IOException {
+    return over(store, identity, ReplayStart.FIRST, visitor);
   }
 
-  static LogWalk over(LogStore store, NodeIdentity identity, Beginning beginning, Visitor visitor)
+  static LogScan over(LogStore store, NodeIdentity identity, ReplayStart start, Visitor visitor)
       throws IOException {
-    LogWalk walk = new LogWalk(store, identity, beginning, visitor);
+    LogScan scan = new LogScan(store, identity, start, visitor);
     List<Integer> segments =
-        store.segments().stream().filter(number -> number >= beginning.segment()).toList();
-    for (int i = 0; i < segments.size() && walk.flaw == null; i++) {
-      int wanted = beginning.segment() + i;
-      walk.segment = segments.get(i);
-      if (walk.segment != wanted) {
-        walk.flaw = new Flaw(wanted, 0, 0, walk.chain.next(), "the segment is missing");
+        store.segments().stream().filter(number -> number >= start.segment()).toList();
+    for (int i = 0; i < segments.size() && scan.flaw == null; i++) {
+      int wanted = start.segment() + i;
+      scan.segment = segments.get(i);
+      if (scan.segment != wanted) {
+        scan.flaw = new Flaw(wanted, 0, 0, scan.chain.next(), "the segment is missing");
       } else {
-        walk.walkSegment(i + 1 == segments.size());
+        scan.scanSegment(i + 1 == segments.size());
       }
     }
-    return walk;
+    return scan;
   }
 
-  private void walkSegment(boolean last) throws IOException {
+  private void scanSegment(boolean last) throws IOException {
     end = 0;
     try (InputStream in = store.read(segment, 0)) {
       LineReader lines = new LineReader(in);

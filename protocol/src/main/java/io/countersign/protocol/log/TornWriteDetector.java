@@ -7,18 +7,18 @@ import java.util.function.Predicate;
  * Classifies the bytes after the last valid seal as an interrupted write or as damage.
  * <p>A process crash leaves a prefix of the last batch. A power failure may also leave whole sectors of zeros in it. Anything else, such as a complete but invalid line, may have been acknowledged and is damage. This also detects a changed byte in the last acknowledged batch.
  */
-final class UnsealedEnd {
+final class TornWriteDetector {
   private static final int SECTOR = 512;
 
-  private final byte[] octets;
+  private final byte[] bytes;
   private final long offset;
 
   /**
-   * @param octets the bytes after the last valid seal
+   * @param bytes the bytes after the last valid seal
    * @param offset their position in the file
    */
-  UnsealedEnd(byte[] octets, long offset) {
-    this.octets = octets;
+  TornWriteDetector(byte[] bytes, long offset) {
+    this.bytes = bytes;
     this.offset = offset;
   }
 
@@ -28,16 +28,16 @@ final class UnsealedEnd {
    * @param isSeal tests whether a line is a validly signed seal, ignoring its hash link
    */
   boolean isUnfinishedWrite(int flaw, Predicate<byte[]> isSeal) {
-    if (flaw == octets.length) {
+    if (flaw == bytes.length) {
       return true;
     }
     int feed = lineEnd(flaw);
     if (hasHole(flaw, feed)) {
       return !sealBeforeTheLastLine(feed, isSeal);
     }
-    return feed == octets.length
-        && octets[feed - 1] != '\n'
-        && !LogLines.isObjectThenMore(Arrays.copyOfRange(octets, flaw, feed));
+    return feed == bytes.length
+        && bytes[feed - 1] != '\n'
+        && !LogLines.isObjectThenMore(Arrays.copyOfRange(bytes, flaw, feed));
   }
 
   /**
@@ -45,17 +45,17 @@ final class UnsealedEnd {
    */
   private int lineEnd(int from) {
     int at = from;
-    while (at < octets.length && octets[at] != '\n') {
+    while (at < bytes.length && bytes[at] != '\n') {
       at++;
     }
-    return Math.min(at + 1, octets.length);
+    return Math.min(at + 1, bytes.length);
   }
 
   private boolean hasHole(int from, int to) {
     int at = from;
     while (at < to) {
       int start = at;
-      while (at < to && octets[at] == 0) {
+      while (at < to && bytes[at] == 0) {
         at++;
       }
       if (at > start && isEdge(start) && isEdge(at)) {
@@ -67,7 +67,7 @@ final class UnsealedEnd {
   }
 
   private boolean isEdge(int at) {
-    return at == 0 || at == octets.length || (offset + at) % SECTOR == 0;
+    return at == 0 || at == bytes.length || (offset + at) % SECTOR == 0;
   }
 
   /**
@@ -75,9 +75,9 @@ final class UnsealedEnd {
    */
   private boolean sealBeforeTheLastLine(int from, Predicate<byte[]> isSeal) {
     int at = from;
-    while (at < octets.length) {
+    while (at < bytes.length) {
       int next = lineEnd(at);
-      if (next < octets.length && isSeal.test(Arrays.copyOfRange(octets, at, next - 1))) {
+      if (next < bytes.length && isSeal.test(Arrays.copyOfRange(bytes, at, next - 1))) {
         return true;
       }
       at = next;

@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * Validates the guard policies of a configuration record against its parties.
  */
-final class Guards {
-  private Guards() {}
+final class GuardRules {
+  private GuardRules() {}
 
   /**
    * Validates the policies and indexes them by device.
@@ -64,7 +64,7 @@ final class Guards {
    * Requires that erasing takes at least two satellites, and a majority. Applies only to proposed records; signed ones are accepted as they are.
    * @throws EvidenceException {@code ring-record:change} otherwise
    */
-  static void requireMany(List<GuardPolicy> policies) {
+  static void requireEraseMajority(List<GuardPolicy> policies) {
     for (GuardPolicy policy : policies) {
       int need = policy.needSatellites();
       if (policy.eraseWhenOff() && (need < 2 || 2 * need <= policy.satellites().size())) {

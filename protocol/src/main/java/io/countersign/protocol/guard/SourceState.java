@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys, counters and sequence state that a {@link BeatOpener} keeps for one source. Holds secrets; not thread-safe.
  */
-final class BeatPeer implements AutoCloseable {
+final class SourceState implements AutoCloseable {
   final Ring.Party party;
   final DerivedKey pair;
   Octets life = Octets.EMPTY;
@@ -27,9 +27,9 @@ final class BeatPeer implements AutoCloseable {
   /**
    * The sequence state of a new incarnation, until one of its heartbeats is accepted.
    */
-  private @Nullable Begun begun;
+  private @Nullable PendingSequence pending;
 
-  BeatPeer(Ring.Party party, DerivedKey pair) {
+  SourceState(Ring.Party party, DerivedKey pair) {
     this.party = party;
     this.pair = pair;
   }
@@ -37,15 +37,15 @@ final class BeatPeer implements AutoCloseable {
   /**
    * Takes ownership of the state for the next position. Another incarnation's state stays pending until its heartbeat is accepted, so an old heartbeat cannot displace the current sequence.
    */
-  void expect(Octets ofLife, long counter, long next, DerivedKey state) {
-    if (chain == null || ofLife.equals(life)) {
-      forget();
-      life = ofLife;
+  void expect(Octets incarnation, long counter, long next, DerivedKey state) {
+    if (chain == null || incarnation.equals(life)) {
+      closeChain();
+      life = incarnation;
       chain = state;
       position = next;
     } else {
-      forgetBegun();
-      begun = new Begun(ofLife, counter, next, state);
+      closePending();
+      pending = new PendingSequence(incarnation, counter, next, state);
     }
   }
 
@@ -54,50 +54,50 @@ final class BeatPeer implements AutoCloseable {
    */
   void accepted(long counter) {
     last = Math.max(last, counter);
-    Begun now = begun;
+    PendingSequence now = pending;
     if (now != null && now.counter() == counter) {
-      forget();
+      closeChain();
       life = now.life();
       chain = now.chain();
       position = now.position();
-      begun = null;
+      pending = null;
     }
   }
 
   /**
    * Takes ownership of the key of an incarnation that has sent an authentic datagram.
    */
-  void sealedUnder(Octets ofLife, DerivedKey key) {
-    forgetSealing();
-    sealingLife = ofLife;
+  void sealedUnder(Octets incarnation, DerivedKey key) {
+    closeSealingKey();
+    sealingLife = incarnation;
     sealing = key;
   }
 
-  private void forgetSealing() {
+  private void closeSealingKey() {
     if (sealing != null) {
       sealing.close();
     }
   }
 
-  private void forget() {
+  private void closeChain() {
     if (chain != null) {
       chain.close();
     }
   }
 
-  private void forgetBegun() {
-    if (begun != null) {
-      begun.chain().close();
-      begun = null;
+  private void closePending() {
+    if (pending != null) {
+      pending.chain().close();
+      pending = null;
     }
   }
 
   @Override
   public void close() {
     pair.close();
-    forgetSealing();
-    forget();
-    forgetBegun();
+    closeSealingKey();
+    closeChain();
+    closePending();
   }
 
   /**
@@ -105,10 +105,10 @@ final class BeatPeer implements AutoCloseable {
    * @param counter of the heartbeat from which it was derived
    * @param position the next expected position
    */
-  private record Begun(Octets life, long counter, long position, DerivedKey chain) {
+  private record PendingSequence(Octets life, long counter, long position, DerivedKey chain) {
     @Override
     public String toString() {
-      return "Begun[redacted]";
+      return "PendingSequence[redacted]";
     }
   }
 }

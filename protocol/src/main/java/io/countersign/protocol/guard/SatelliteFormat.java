@@ -25,7 +25,7 @@ import java.util.HexFormat;
  * HKDF({@link PairSecret}, salt = nonce, info = Enc(label, satellite, device, hash of record 0)),
  * with the label "countersign/satellite-question" or "countersign/satellite-answer".
  */
-final class SatelliteForm {
+final class SatelliteFormat {
   static final int VERSION = 2;
   static final int QUESTION_KIND = 17;
   static final int ANSWER_KIND = 18;
@@ -38,9 +38,9 @@ final class SatelliteForm {
   static final int WORD = 1 + Long.BYTES;
   static final int PADDING = 190;
   static final int QUESTION = HEADER + PADDING + TAG;
-  static final int ANSWER = HEADER + GCM_NONCE + WORD + SIGNATURE + HeadForm.OCTETS + TAG;
+  static final int ANSWER = HEADER + GCM_NONCE + WORD + SIGNATURE + CheckpointFormat.OCTETS + TAG;
 
-  private SatelliteForm() {}
+  private SatelliteFormat() {}
 
   static byte[] header(int kind, String serial, Octets nonce) {
     return ByteBuffer.allocate(HEADER)

@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param before the head that the segment's first line links to
  * @param remembered length of the snapshot, in bytes
  */
-record Beginning(int segment, LogHead before, long remembered) {
-  static final Beginning FIRST = new Beginning(1, new LogHead(0, Seals.NO_LINE_BEFORE), 0);
+record ReplayStart(int segment, LogHead before, long remembered) {
+  static final ReplayStart FIRST = new ReplayStart(1, new LogHead(0, Seals.NO_LINE_BEFORE), 0);
 
   /**
    * Finds the starting point in a store.
    * @param now snapshots dated later are skipped: a clock that ran ahead may have dropped state that has not really expired
    */
-  static Beginning of(LogStore store, LogOwner owner, Instant now) throws IOException {
+  static ReplayStart of(LogStore store, LogOwner owner, Instant now) throws IOException {
     List<Integer> segments = store.segments();
     for (int i = segments.size() - 1; i >= 0 && segments.get(i) > FIRST.segment(); i--) {
-      Optional<Beginning> beginning = at(store, segments.get(i), owner, now);
-      if (beginning.isPresent()) {
-        return beginning.get();
+      Optional<ReplayStart> start = at(store, segments.get(i), owner, now);
+      if (start.isPresent()) {
+        return start.get();
       }
     }
     return FIRST;
@@ -34,15 +34,15 @@ record Beginning(int segment, LogHead before, long remembered) {
   /**
    * Returns true if replay starts with a snapshot.
    */
-  boolean isMemory() {
+  boolean isSnapshot() {
     return remembered > 0;
   }
 
-  private static Optional<Beginning> at(LogStore store, int segment, LogOwner owner, Instant now)
+  private static Optional<ReplayStart> at(LogStore store, int segment, LogOwner owner, Instant now)
       throws IOException {
     try (InputStream in = store.read(segment, 0)) {
       LineReader lines = new LineReader(in);
-      @Nullable Chain chain = null;
+      @Nullable ChainValidator chain = null;
       LogHead before = FIRST.before();
       boolean whole = false;
       // An unterminated line marks the end of what was written.
@@ -52,20 +52,20 @@ record Beginning(int segment, LogHead before, long remembered) {
         if (chain == null) {
           LogRecord first = LogLines.parse(line.octets);
           before = new LogHead(first.n() - 1, first.prev());
-          chain = new Chain(owner.identity(), before);
+          chain = new ChainValidator(owner.identity(), before);
         }
         LogRecord record = chain.accept(line.octets);
         if (record.isSeal()) {
           if (whole) {
             return Seals.holds(owner.identity(), owner.verifier(), record)
-                ? Optional.of(new Beginning(segment, before, line.end))
+                ? Optional.of(new ReplayStart(segment, before, line.end))
                 : Optional.empty();
           }
           List<LogRecord> unused = chain.takeBatch();
-        } else if (!record.isMemory() || record.at().isAfter(now)) {
+        } else if (!record.isSnapshot() || record.at().isAfter(now)) {
           return Optional.empty();
         }
-        whole = record.isEndOfMemory(before.n() + 1);
+        whole = record.isEndOfSnapshot(before.n() + 1);
       }
       return Optional.empty();
     } catch (MalformedLine e) {

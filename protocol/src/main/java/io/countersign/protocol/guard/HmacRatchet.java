@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * The HMAC ratchet behind sequence heartbeats. Each secret state yields a value that proves knowledge of it, and a next state from which earlier values cannot be recovered.
  */
-final class Chain {
+final class HmacRatchet {
   /**
    * Positions per chain segment, which bounds the steps needed to verify one datagram.
    */
@@ -17,7 +17,7 @@ final class Chain {
   private static final byte[] VALUE = "value".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NEXT = "next".getBytes(StandardCharsets.US_ASCII);
 
-  private Chain() {}
+  private HmacRatchet() {}
 
   /**
    * Derives the state at the start of a segment. The caller closes it.

@@ -13,22 +13,22 @@ import java.util.Set;
 /**
  * Checks that a quorum of a device's agents approved a request (I2).
  */
-final class People {
-  private static final Set<String> OVER = Set.of("approval:revoked", "approval:expired");
+final class ApprovalCheck {
+  private static final Set<String> LAPSED = Set.of("approval:revoked", "approval:expired");
 
   private final Ring ring;
   private final Ring.KeySet key;
   private final SignedRequest request;
-  private final Instant then;
+  private final Instant signedAt;
 
   /**
-   * @param then the time of signing
+   * @param signedAt the time of signing
    */
-  People(Ring ring, Ring.KeySet key, SignedRequest request, Instant then) {
+  ApprovalCheck(Ring ring, Ring.KeySet key, SignedRequest request, Instant signedAt) {
     this.ring = ring;
     this.key = key;
     this.request = request;
-    this.then = then;
+    this.signedAt = signedAt;
   }
 
   /**
@@ -37,25 +37,25 @@ final class People {
    */
   List<String> approved(Ring.Party device, List<String> approvals) {
     List<String> names = new ArrayList<>();
-    Optional<EvidenceException> over = Optional.empty();
+    Optional<EvidenceException> lapsed = Optional.empty();
     for (String text : approvals) {
       try {
         String agent =
-            SignedApproval.verified(text, request, ring, device, then).approval().agent();
+            SignedApproval.verified(text, request, ring, device, signedAt).approval().agent();
         if (names.contains(agent)) {
           throw new EvidenceException("approval:twice", agent + " counts once at " + device.name());
         }
         names.add(agent);
       } catch (EvidenceException e) {
-        if (!OVER.contains(e.check())) {
+        if (!LAPSED.contains(e.check())) {
           throw e;
         }
-        over = Optional.of(e);
+        lapsed = Optional.of(e);
       }
     }
     int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
     if (names.size() < need) {
-      throw over.orElseGet(() -> tooFew(device, names, need));
+      throw lapsed.orElseGet(() -> tooFew(device, names, need));
     }
     return names;
   }

@@ -7,13 +7,13 @@ import java.nio.ByteBuffer;
 /**
  * The encoding of a log checkpoint in heartbeat and satellite datagrams: n (8 bytes), hash (32) and signature (64). All zeros means no checkpoint.
  */
-final class HeadForm {
+final class CheckpointFormat {
   private static final int HASH = 32;
   private static final int SIGNATURE = 64;
 
   static final int OCTETS = Long.BYTES + HASH + SIGNATURE;
 
-  private HeadForm() {}
+  private CheckpointFormat() {}
 
   static byte[] octets(HeadStatement head) {
     ByteBuffer all = ByteBuffer.allocate(OCTETS);

@@ -34,10 +34,10 @@ import java.util.HexFormat;
  *   "countersign/beat-pass"      pass = first 16 bytes of the HMAC of the preceding bytes
  * </pre>
  *
- * <p>The chain restarts every {@link Chain#SEGMENT} positions, so a device can catch up after a
+ * <p>The chain restarts every {@link HmacRatchet#SEGMENT} positions, so a device can catch up after a
  * long absence. The pass has constant cost and is checked before a chain is walked.
  */
-final class BeatForm {
+final class HeartbeatFormat {
   static final int VERSION = 1;
   static final int LIFE = 16;
   static final int SERIAL = 16;
@@ -49,11 +49,11 @@ final class BeatForm {
   static final int BODY = 8 + 8 + HASH;
   static final int SIGNED = HEADER + BODY + SIGNATURE + TAG;
   static final int HEAD_KIND = 3;
-  static final int HEAD = HEADER + HeadForm.OCTETS + TAG;
+  static final int HEAD = HEADER + CheckpointFormat.OCTETS + TAG;
   static final int PASS = 16;
   static final int SEQUENCE = HEADER + 8 + BODY + VALUE + PASS;
 
-  private BeatForm() {}
+  private HeartbeatFormat() {}
 
   static byte[] header(int kind, String serial, Octets life, long counter) {
     return ByteBuffer.allocate(HEADER)

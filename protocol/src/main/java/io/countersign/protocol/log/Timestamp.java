@@ -11,19 +11,19 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * A log timestamp with its canonical text. The last one is cached, because the entries of a batch share it. Thread-safe.
  */
-record Stamp(Instant at, String text) {
+record Timestamp(Instant at, String text) {
   private static final DateTimeFormatter FORM =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
-  private static final AtomicReference<Stamp> LAST = new AtomicReference<>(spelled(Instant.EPOCH));
+  private static final AtomicReference<Timestamp> LAST = new AtomicReference<>(formatted(Instant.EPOCH));
 
-  static Stamp of(Instant time) {
+  static Timestamp of(Instant time) {
     Instant at = time.truncatedTo(ChronoUnit.MILLIS);
-    return LAST.updateAndGet(last -> last.at.equals(at) ? last : spelled(at));
+    return LAST.updateAndGet(last -> last.at.equals(at) ? last : formatted(at));
   }
 
-  private static Stamp spelled(Instant at) {
-    return new Stamp(at, FORM.format(at));
+  private static Timestamp formatted(Instant at) {
+    return new Timestamp(at, FORM.format(at));
   }
 
   /**
@@ -31,7 +31,7 @@ record Stamp(Instant at, String text) {
    * @throws java.time.DateTimeException if the text is not a timestamp
    */
   static Instant parse(String text) {
-    Stamp last = Objects.requireNonNull(LAST.get());
+    Timestamp last = Objects.requireNonNull(LAST.get());
     return last.text.equals(text) ? last.at : Instant.parse(text);
   }
 }

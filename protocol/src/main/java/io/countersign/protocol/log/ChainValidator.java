@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Checks a log's structure line by line: syntax, numbering, hash links, genesis first, and a seal after at most {@link LogLimits#BATCH_RECORDS} entries. Does not verify signatures.
  */
-final class Chain {
+final class ChainValidator {
   /**
    * The reason reported for a broken hash link.
    */
@@ -22,7 +22,7 @@ final class Chain {
   /**
    * @param before the head that the first line must link to
    */
-  Chain(NodeIdentity identity, LogHead before) {
+  ChainValidator(NodeIdentity identity, LogHead before) {
     this.identity = identity;
     this.head = before;
     this.n = before.n();
