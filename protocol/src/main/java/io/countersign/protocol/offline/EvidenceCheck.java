@@ -138,7 +138,7 @@ public final class EvidenceCheck {
     if (ring.sequence() > release.ringRecord()) {
       throw new EvidenceException(
           "log:record",
-          "record %d of the ring was in force, the file goes on to %d"
+          "it was signed under record %d of the ring, but the file has records up to %d"
               .formatted(release.ringRecord(), ring.sequence()));
     }
   }

@@ -37,7 +37,7 @@ public final class RecordMark implements Consumer<LogRecord> {
   public void agree(Ring ring, NodeLog log) throws LogUnwritable {
     if (sequence > ring.sequence()) {
       throw new IllegalArgumentException(
-          "the log says that record %d of ring %s was in force, this node has only record %d: copy the missing files of its folder records/ from another node"
+          "the log says that record %d of ring %s was applied, but this node has only record %d: copy the missing files of its folder records/ from another node"
               .formatted(sequence, ring.name(), ring.sequence()));
     }
     if (sequence == 0 && !ring.genesis().equals(hash)) {

@@ -128,7 +128,7 @@ public final class RecordTaker {
   public void obey(Ring.Next next) {
     busy = false;
     ring.take(next);
-    LOG.info("record {} of the ring is in force", next.sequence());
+    LOG.info("applied configuration record {}", next.sequence());
   }
 
   /**

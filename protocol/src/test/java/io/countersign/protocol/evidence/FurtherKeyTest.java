@@ -98,7 +98,7 @@ class FurtherKeyTest {
   void nobodyPassesAKeyOffThatItsDevicesDoNotHold() {
     FurtherKey own = FurtherKey.of(ring, "swa", "admin");
     refused(
-        "the word of 0 devices", () -> own.addedTo(ring, List.of(), PEOPLE, asking).record(now));
+        "share receipts from 0 devices", () -> own.addedTo(ring, List.of(), PEOPLE, asking).record(now));
     List<String> good = own.receipts(RING);
     for (int i = 0; i < good.size(); i++) {
       List<String> forged = new ArrayList<>(good);

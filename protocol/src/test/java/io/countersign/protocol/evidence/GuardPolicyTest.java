@@ -83,7 +83,7 @@ class GuardPolicyTest {
   @Test
   void refusesAGuardOfNoDeviceOfTwoOrOfSourcesAndSatellitesThatAreNone() {
     refused("ring-record", "no device agents-1", () -> ring(policy("agents-1", SOURCE)));
-    refused("ring-record", "device-1 twice", () -> ring(HEARD, ASKING));
+    refused("ring-record", "device-1 is listed twice", () -> ring(HEARD, ASKING));
     refused("ring-record", "no heartbeat", () -> ring(policy(DEVICE, SATELLITE)));
     refused("ring-record", "no satellite", () -> ring(HEARD.asking(satellites(SOURCE))));
   }
@@ -100,7 +100,7 @@ class GuardPolicyTest {
         () -> new GuardPolicy(DEVICE, List.of(SOURCE), 1, 0, 9000, List.of(), 0, 0, 0, false));
     refused(
         "ring-record",
-        "names none",
+        "names no satellite",
         () ->
             new GuardPolicy(
                 DEVICE, List.of(SOURCE), 1, 5000, 9000, List.of(), 1, 5000, 1000, false));
@@ -120,7 +120,7 @@ class GuardPolicyTest {
     RingChange change = RingChange.of(ring);
     refused(
         "ring-record:change",
-        "no device with a guard",
+        "is not a device with a guard",
         () -> change.guard(policy("device-2", SOURCE)));
     RingRecord good = change.revoke("agent-1-1").record(NOW);
     assertThatCode(() -> ring.next(signed(good))).doesNotThrowAnyException();

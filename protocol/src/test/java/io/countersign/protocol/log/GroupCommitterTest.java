@@ -116,7 +116,7 @@ class GroupCommitterTest {
     assertThat(all.get(3))
         .failsWithin(50, TimeUnit.SECONDS)
         .withThrowableThat()
-        .withMessageContaining("2 submissions wait for the log already");
+        .withMessageContaining("2 submissions are already waiting for the log");
     disk.countDown();
     committer.close();
     assertThat(all.get(0)).succeedsWithin(50, TimeUnit.SECONDS);

@@ -19,7 +19,7 @@ class LogEntryTest {
     assertRefused(Map.of("a", LONG), "a has at most 65536 chars, got 65537");
     assertRefused(Map.of("a", List.of(LONG)), "a has at most 65536 chars, got 65537");
     assertRefused(Map.of("a", Collections.nCopies(257, "")), "at most 256 texts, got 257");
-    assertRefused(Map.of("a", "\u0001".repeat(22000)), "at most 131072 octets as written");
+    assertRefused(Map.of("a", "\u0001".repeat(22000)), "at most 131072 bytes when encoded");
     Map<String, Object> many = new TreeMap<>();
     for (int i = 0; i < 65; i++) {
       many.put("k" + i, i);

@@ -72,7 +72,7 @@ class RecordMarkTest {
 
     assertThatThrownBy(() -> started(RING.freshRing()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("record 2 of ring test was in force, this node has only record 0");
+        .hasMessageContaining("record 2 of ring test was applied, but this node has only record 0");
     started(ring);
   }
 
