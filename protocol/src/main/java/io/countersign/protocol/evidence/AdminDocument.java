@@ -8,19 +8,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A proposed configuration record, parsed from a request to the admin key. That key signs only the signing input of the ring's next record (I3). Approvers and devices validate it with this class.
+ * A proposed configuration record, parsed from a request to the admin key. That key signs only the
+ * signing input of the ring's next record (I3). Approvers and devices validate it with this class.
+ *
  * @param sequence number of the record
  * @param previous hash of the preceding record
  * @param further the keys that it adds
  */
 public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> further) {
   /**
-   * The only algorithm for configuration records. With another, a device would commit to an unusable signature.
+   * The only algorithm for configuration records. With another, a device would commit to an
+   * unusable signature.
    */
   public static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
   /**
-   * Maximum validity of a request for a record, and so the longest that one vote blocks competing records.
+   * Maximum validity of a request for a record, and so the longest that one vote blocks competing
+   * records.
    */
   public static final long MAX_VALIDITY_SECONDS = 7L * 24 * 3600;
 
@@ -30,8 +34,12 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
 
   /**
    * Parses and validates a proposed record.
+   *
    * @param octets the document
-   * @throws EvidenceException {@code content:admin} if it is not a record's signing input for the admin key, or the request's algorithm or validity is not allowed; {@code ring-record}, {@code ring-record:sequence} or {@code ring-record:change} if it is not a valid successor of the current record
+   * @throws EvidenceException {@code content:admin} if it is not a record's signing input for the
+   *     admin key, or the request's algorithm or validity is not allowed; {@code ring-record},
+   *     {@code ring-record:sequence} or {@code ring-record:change} if it is not a valid successor
+   *     of the current record
    */
   public static AdminDocument read(SigningRequest request, byte[] octets, Ring ring) {
     if (request.algorithm() != ALGORITHM) {
@@ -47,7 +55,8 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     try {
       jws = parse(octets);
     } catch (EvidenceException e) {
-      throw new EvidenceException("content:admin", "is not a ring's configuration record: " + e.getMessage());
+      throw new EvidenceException(
+          "content:admin", "is not a ring's configuration record: " + e.getMessage());
     }
     String swa = Ring.serial(ring.swa().publicKey());
     if (!jws.algorithm().equals("RS256") || !jws.keyId().equals(swa)) {
@@ -61,23 +70,24 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
   }
 
   /**
-   * Returns the configuration that a document of any version would produce. A record that carries an incomplete change leaves the configuration as it is.
+   * Returns the configuration that a document of any version would produce. A record that carries
+   * an incomplete change leaves the configuration as it is.
+   *
    * @throws EvidenceException if it is not a valid next record
    */
   public static RingRecord proposed(byte[] octets, Ring ring) {
     return ring.view().nextUnsigned(parse(octets)).record;
   }
 
-  /**
-   * Parses a signing input, adding the dummy signature that the parser requires.
-   */
+  /** Parses a signing input, adding the dummy signature that the parser requires. */
   private static Jws parse(byte[] octets) {
     String text = new String(octets, StandardCharsets.ISO_8859_1) + ".AA";
     return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS);
   }
 
   /**
-   * Returns the serial of the key that is to sign a document, or empty if it is not a record's signing input.
+   * Returns the serial of the key that is to sign a document, or empty if it is not a record's
+   * signing input.
    */
   public static Optional<String> signer(byte[] octets) {
     try {
@@ -87,16 +97,12 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     }
   }
 
-  /**
-   * Returns true if this is still the successor of the current record.
-   */
+  /** Returns true if this is still the successor of the current record. */
   public boolean isNext(Ring ring) {
     return sequence == ring.sequence() + 1 && previous.equals(ring.hash());
   }
 
-  /**
-   * Joins a document and its signature into a compact JWS, for {@link Ring#next} to verify.
-   */
+  /** Joins a document and its signature into a compact JWS, for {@link Ring#next} to verify. */
   public static String signed(byte[] octets, byte[] signature) {
     return new String(octets, StandardCharsets.ISO_8859_1)
         + "."

@@ -3,7 +3,9 @@ package io.countersign.protocol.evidence;
 import java.time.Instant;
 
 /**
- * An approver's API call, signed with their card. It names the coordinator, the HTTP request and the coordinator's challenge, so it cannot be replayed or used for anything else.
+ * An approver's API call, signed with their card. It names the coordinator, the HTTP request and
+ * the coordinator's challenge, so it cannot be replayed or used for anything else.
+ *
  * @param v version, 1
  * @param ring hash of the ring's configuration record 0, 64 hex digits
  * @param coordinator name of the called coordinator
@@ -12,7 +14,8 @@ import java.time.Instant;
  * @param nonce 16 bytes in hex, chosen by the caller
  * @param method {@code GET} or {@code POST}
  * @param target path and query, such as {@code /v1/inbox}
- * @param evidence SHA-256 of the enclosed approval or dissent, 64 hex digits; empty if there is none
+ * @param evidence SHA-256 of the enclosed approval or dissent, 64 hex digits; empty if there is
+ *     none
  */
 public record AgentCall(
     int v,
@@ -27,9 +30,7 @@ public record AgentCall(
   public static final String TYPE = "countersign-agent-call+jws";
   public static final int VERSION = 1;
 
-  /**
-   * Maximum length of a signed call, in characters.
-   */
+  /** Maximum length of a signed call, in characters. */
   public static final int MAX_CHARS = 4 * 1024;
 
   private static final int MAX_TARGET = 512;
@@ -50,16 +51,18 @@ public record AgentCall(
         "evidence must be 32 bytes in lower-case hex, or empty");
   }
 
-  /**
-   * Signs the call and returns its compact JWS.
-   */
+  /** Signs the call and returns its compact JWS. */
   public String sign(String agentSerial, Jws.Signer card) {
     return Jws.sign("RS256", TYPE, agentSerial, Json.write(this), card).text();
   }
 
   /**
-   * Parses a call and verifies that a registered agent signed it with a currently valid card. The receiver must still check the addressee and freshness.
-   * @throws EvidenceException {@code jws} or {@code call} if it is malformed; {@code call:agent} if the ring has no such agent; {@code call:signature}, {@code call:revoked}, {@code call:expired}
+   * Parses a call and verifies that a registered agent signed it with a currently valid card. The
+   * receiver must still check the addressee and freshness.
+   *
+   * @throws EvidenceException {@code jws} or {@code call} if it is malformed; {@code call:agent} if
+   *     the ring has no such agent; {@code call:signature}, {@code call:revoked}, {@code
+   *     call:expired}
    */
   public static AgentCall verified(String text, Ring ring, Instant now) {
     AgentCall call = authentic(text, ring);

@@ -1,7 +1,9 @@
 package io.countersign.protocol.evidence;
 
 /**
- * One agent's approval of one request for one device. It names no attempt, so it stays valid when a failed device is replaced in the signer set.
+ * One agent's approval of one request for one device. It names no attempt, so it stays valid when a
+ * failed device is replaced in the signer set.
+ *
  * @param v version, 1
  * @param request id of the request, 64 hex digits
  * @param device name of the device

@@ -23,7 +23,8 @@ import org.bouncycastle.asn1.x509.TBSCertList;
 import org.bouncycastle.asn1.x509.TBSCertificate;
 
 /**
- * Detects the ASN.1 content types, first by {@link Asn1Outline} and then by parsing with Bouncy Castle.
+ * Detects the ASN.1 content types, first by {@link Asn1Outline} and then by parsing with Bouncy
+ * Castle.
  */
 final class Asn1Content {
   private static final String ANY = "S\\(\\w*\\)";
@@ -32,9 +33,7 @@ final class Asn1Content {
   private static final String PUBLIC_KEY = "S\\(SB\\)";
   private static final String REST = ".*";
 
-  /**
-   * Types of signing input: the bytes that each kind of signature covers.
-   */
+  /** Types of signing input: the bytes that each kind of signature covers. */
   private static final List<Type> SIGNING_INPUTS =
       List.of(
           new Type(
@@ -59,6 +58,7 @@ final class Asn1Content {
 
   /**
    * An ASN.1 type and how to recognize it.
+   *
    * @param parser throws if the value is not of this type
    */
   private record Type(ContentKind kind, Pattern outline, Consumer<ASN1Primitive> parser) {
@@ -103,9 +103,7 @@ final class Asn1Content {
     return Pattern.compile("S\\(" + String.join("", elements) + "\\)");
   }
 
-  /**
-   * Reads every CRL entry, because Bouncy Castle parses them lazily.
-   */
+  /** Reads every CRL entry, because Bouncy Castle parses them lazily. */
   private static void crl(ASN1Primitive value) {
     for (TBSCertList.CRLEntry entry : TBSCertList.getInstance(value).getRevokedCertificates()) {
       entry.getUserCertificate();

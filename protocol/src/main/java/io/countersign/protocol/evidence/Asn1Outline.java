@@ -14,9 +14,7 @@ import java.util.Optional;
 final class Asn1Outline {
   private static final int LEVELS = 2;
 
-  /**
-   * Maximum elements described per sequence or set. No type depends on later ones.
-   */
+  /** Maximum elements described per sequence or set. No type depends on later ones. */
   private static final int ELEMENTS = 16;
 
   private static final int INDEFINITE = -1;
@@ -35,9 +33,7 @@ final class Asn1Outline {
     this.bytes = bytes;
   }
 
-  /**
-   * Returns the outline, or empty unless the bytes are exactly one value.
-   */
+  /** Returns the outline, or empty unless the bytes are exactly one value. */
   static Optional<String> of(byte[] bytes) {
     Asn1Outline outline = new Asn1Outline(bytes);
     try {

@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The coordinator's choices for one attempt. Devices, coordinators and offline verifiers each derive the rest of the session header from the request and the key metadata, and never accept it from another party.
+ * The coordinator's choices for one attempt. Devices, coordinators and offline verifiers each
+ * derive the rest of the session header from the request and the key metadata, and never accept it
+ * from another party.
+ *
  * @param attempt counts from 1 per request
  * @param keyId id of the sharing's public record
  * @param epoch of that public record
@@ -26,7 +29,10 @@ public record AttemptPlan(
   }
 
   /**
-   * Returns the order in which serial signing visits the signers. It rotates by request and attempt, because the first hop is the most expensive. Devices use it to precompute, but accept any order.
+   * Returns the order in which serial signing visits the signers. It rotates by request and
+   * attempt, because the first hop is the most expensive. Devices use it to precompute, but accept
+   * any order.
+   *
    * @param signers ascending
    * @param requestId SHA-256 of the request's payload
    */
@@ -39,6 +45,7 @@ public record AttemptPlan(
 
   /**
    * Derives the session header that devices vote for and sign under.
+   *
    * @param key the key, in which the signers are indices from 1 to n
    * @param requestId SHA-256 of the request's payload
    */
@@ -54,14 +61,14 @@ public record AttemptPlan(
             row,
             signers,
             signers.stream().map(i -> Octets.ofHex(key.device(i).identity()).sha256()).toList(),
-            attempt); 
+            attempt);
     Octets salt =
         DerivedSalt.derive(
             key.modulus(),
             key.publicExponent().intValueExact(),
             requestId,
             request.dochash(),
-            algorithm); 
+            algorithm);
     return new SessionHeader(
         keyId, epoch, sessionId, algorithm, request.dochash(), salt, mode, row, signers);
   }

@@ -33,16 +33,12 @@ public enum ContentKind {
     this.purpose = purpose;
   }
 
-  /**
-   * Returns the purpose that allows this kind.
-   */
+  /** Returns the purpose that allows this kind. */
   public String purpose() {
     return purpose;
   }
 
-  /**
-   * Returns the kind that the content parses as, or {@link #DOCUMENT} if none matches.
-   */
+  /** Returns the kind that the content parses as, or {@link #DOCUMENT} if none matches. */
   public static ContentKind of(byte[] content) {
     return Asn1Content.kind(content)
         .or(() -> JwsContent.of(content).map(JwsContent::kind))
@@ -50,7 +46,9 @@ public enum ContentKind {
   }
 
   /**
-   * Returns the kind of object that signing the content would produce, for a verifier that tolerates malformed fields. Empty for ordinary documents and for objects that are already signed.
+   * Returns the kind of object that signing the content would produce, for a verifier that
+   * tolerates malformed fields. Empty for ordinary documents and for objects that are already
+   * signed.
    */
   public static Optional<ContentKind> ofSigningInput(byte[] content) {
     return Asn1Content.signingInput(content)

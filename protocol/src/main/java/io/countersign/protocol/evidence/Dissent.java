@@ -1,7 +1,9 @@
 package io.countersign.protocol.evidence;
 
 /**
- * An agent's refusal of a request, or withdrawal of their approval. It is signed and stored like an approval.
+ * An agent's refusal of a request, or withdrawal of their approval. It is signed and stored like an
+ * approval.
+ *
  * @param v version, 1
  * @param request id of the request, 64 hex digits
  * @param device name of the device at which the agent is registered
@@ -26,9 +28,7 @@ public record Dissent(
   public static final String REFUSE = "refuse";
   public static final String WITHDRAW = "withdraw";
 
-  /**
-   * Maximum length of the reason, in characters.
-   */
+  /** Maximum length of the reason, in characters. */
   public static final int MAX_REASON = 256;
 
   public Dissent {

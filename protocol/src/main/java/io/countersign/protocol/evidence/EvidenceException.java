@@ -1,7 +1,8 @@
 package io.countersign.protocol.evidence;
 
 /**
- * Thrown if a signed object is malformed or fails verification. The message says what was found and what was expected.
+ * Thrown if a signed object is malformed or fails verification. The message says what was found and
+ * what was expected.
  */
 public final class EvidenceException extends RuntimeException {
   private final String check;
@@ -15,9 +16,7 @@ public final class EvidenceException extends RuntimeException {
     this.check = check;
   }
 
-  /**
-   * Returns the name of the failed check, such as {@code request:signature}.
-   */
+  /** Returns the name of the failed check, such as {@code request:signature}. */
   public String check() {
     return check;
   }

@@ -5,17 +5,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The heartbeat and satellite requirements for one device. They are part of the signed configuration record, so editing the device's files cannot remove them. A device without a policy is unguarded.
+ * The heartbeat and satellite requirements for one device. They are part of the signed
+ * configuration record, so editing the device's files cannot remove them. A device without a policy
+ * is unguarded.
+ *
  * @param device name of the device
  * @param sources names of its heartbeat sources
  * @param need number of sources that must have been heard within {@code disarmAfterMillis}
  * @param disarmAfterMillis silence after which the device stops signing
- * @param eraseAfterMillis silence while running after which it destroys its shares, or {@link HeartbeatPolicy#NEVER}
- * @param satellites names of the satellites that it polls; if empty, the remaining fields are 0 and false
+ * @param eraseAfterMillis silence while running after which it destroys its shares, or {@link
+ *     HeartbeatPolicy#NEVER}
+ * @param satellites names of the satellites that it polls; if empty, the remaining fields are 0 and
+ *     false
  * @param needSatellites number of satellites that must answer {@code on}
  * @param wordMillis how long an answer stays valid
  * @param askMillis the polling interval per satellite
- * @param eraseWhenOff true if it destroys its shares when {@code needSatellites} satellites answer {@code off}
+ * @param eraseWhenOff true if it destroys its shares when {@code needSatellites} satellites answer
+ *     {@code off}
  */
 public record GuardPolicy(
     String device,
@@ -54,9 +60,7 @@ public record GuardPolicy(
     }
   }
 
-  /**
-   * Creates a policy without satellites.
-   */
+  /** Creates a policy without satellites. */
   public static GuardPolicy of(String device, HeartbeatPolicy heartbeat) {
     return new GuardPolicy(
         device,
@@ -71,9 +75,7 @@ public record GuardPolicy(
         false);
   }
 
-  /**
-   * Returns a copy with the given satellite policy.
-   */
+  /** Returns a copy with the given satellite policy. */
   public GuardPolicy asking(SatellitePolicy policy) {
     return new GuardPolicy(
         device,
@@ -88,17 +90,13 @@ public record GuardPolicy(
         policy.eraseWhenOff());
   }
 
-  /**
-   * Returns the heartbeat part of the policy.
-   */
+  /** Returns the heartbeat part of the policy. */
   public HeartbeatPolicy heartbeat() {
     return new HeartbeatPolicy(
         need, sources, Duration.ofMillis(disarmAfterMillis), Duration.ofMillis(eraseAfterMillis));
   }
 
-  /**
-   * Returns the satellite part of the policy, if there is one.
-   */
+  /** Returns the satellite part of the policy, if there is one. */
   public Optional<SatellitePolicy> asked() {
     return satellites.isEmpty()
         ? Optional.empty()

@@ -4,15 +4,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Validates the guard policies of a configuration record against its parties.
- */
+/** Validates the guard policies of a configuration record against its parties. */
 final class GuardRules {
   private GuardRules() {}
 
   /**
    * Validates the policies and indexes them by device.
-   * @throws EvidenceException {@code ring-record} if one is a duplicate or names an unknown device, source or satellite
+   *
+   * @throws EvidenceException {@code ring-record} if one is a duplicate or names an unknown device,
+   *     source or satellite
    */
   static Map<String, GuardPolicy> read(List<GuardPolicy> policies, Map<String, Ring.Party> all) {
     Map<String, GuardPolicy> guards = new LinkedHashMap<>();
@@ -21,7 +21,8 @@ final class GuardRules {
       policy.sources().forEach(name -> requireRole(policy, name, Role.HEARTBEAT, all));
       policy.satellites().forEach(name -> requireRole(policy, name, Role.SATELLITE, all));
       if (guards.put(policy.device(), policy) != null) {
-        throw new EvidenceException("ring-record", "the guard of " + policy.device() + " is listed twice");
+        throw new EvidenceException(
+            "ring-record", "the guard of " + policy.device() + " is listed twice");
       }
     }
     return guards;
@@ -38,7 +39,8 @@ final class GuardRules {
   }
 
   /**
-   * Returns true if both lists guard the same devices. A guard is created with its device; later records may change it but never add or remove one.
+   * Returns true if both lists guard the same devices. A guard is created with its device; later
+   * records may change it but never add or remove one.
    */
   static boolean haveSameDevices(List<GuardPolicy> before, List<GuardPolicy> next) {
     return next.stream()
@@ -49,6 +51,7 @@ final class GuardRules {
 
   /**
    * Requires that each unrevoked device keeps enough unrevoked sources and satellites.
+   *
    * @throws EvidenceException {@code ring-record:change} otherwise
    */
   static void requireEnough(RingView ring) {
@@ -61,7 +64,9 @@ final class GuardRules {
   }
 
   /**
-   * Requires that erasing takes at least two satellites, and a majority. Applies only to proposed records; signed ones are accepted as they are.
+   * Requires that erasing takes at least two satellites, and a majority. Applies only to proposed
+   * records; signed ones are accepted as they are.
+   *
    * @throws EvidenceException {@code ring-record:change} otherwise
    */
   static void requireEraseMajority(List<GuardPolicy> policies) {

@@ -7,10 +7,12 @@ import java.util.List;
 
 /**
  * The heartbeats that a device needs in order to stay armed: k of m sources.
+ *
  * @param need k: sources that must have been heard within {@code disarmAfter}, 1 to m
  * @param sources names of the m sources, parties of the ring with role {@code heartbeat}
  * @param disarmAfter silence after which the device stops signing, 1 s to 1 day
- * @param eraseAfter silence while running after which it destroys its shares: longer than {@code disarmAfter} and at most 366 days, or {@link #NEVER}
+ * @param eraseAfter silence while running after which it destroys its shares: longer than {@code
+ *     disarmAfter} and at most 366 days, or {@link #NEVER}
  */
 public record HeartbeatPolicy(
     int need, List<String> sources, Duration disarmAfter, Duration eraseAfter) {
@@ -19,12 +21,14 @@ public record HeartbeatPolicy(
   private static final Duration LONGEST_ERASE = Duration.ofDays(366);
 
   /**
-   * The reserved {@code eraseAfter} value that disables erasing. It lies within the range that every reader of a version 1 configuration record accepts.
+   * The reserved {@code eraseAfter} value that disables erasing. It lies within the range that
+   * every reader of a version 1 configuration record accepts.
    */
   public static final Duration NEVER = LONGEST_ERASE.minusMillis(1);
 
   /**
    * Validates the fields.
+   *
    * @throws IllegalArgumentException naming the field that is out of bounds
    */
   public HeartbeatPolicy {
@@ -46,9 +50,7 @@ public record HeartbeatPolicy(
     }
   }
 
-  /**
-   * Returns true if silence can make the device destroy its shares.
-   */
+  /** Returns true if silence can make the device destroy its shares. */
   public boolean erases() {
     return !eraseAfter.equals(NEVER);
   }

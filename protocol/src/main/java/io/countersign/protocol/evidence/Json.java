@@ -31,12 +31,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A strict JSON codec for signed payloads: UTF-8 only; no unknown, duplicate or null fields; no type coercion or trailing text; bounded depth and string length. A format's version is checked first ({@link Versions}).
+ * A strict JSON codec for signed payloads: UTF-8 only; no unknown, duplicate or null fields; no
+ * type coercion or trailing text; bounded depth and string length. A format's version is checked
+ * first ({@link Versions}).
  */
 public final class Json {
-  /**
-   * Input size in bytes from which decoding is streamed.
-   */
+  /** Input size in bytes from which decoding is streamed. */
   private static final int LONG = 256 * 1024;
 
   private static final JsonMapper MAPPER =
@@ -69,9 +69,7 @@ public final class Json {
 
   private Json() {}
 
-  /**
-   * Encodes a value as UTF-8 JSON. Equal values give the same bytes in every process.
-   */
+  /** Encodes a value as UTF-8 JSON. Equal values give the same bytes in every process. */
   public static byte[] write(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -80,9 +78,7 @@ public final class Json {
     }
   }
 
-  /**
-   * Encodes a value as JSON with all non-ASCII characters escaped.
-   */
+  /** Encodes a value as JSON with all non-ASCII characters escaped. */
   static String writeAscii(Object value) {
     try {
       return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(value);
@@ -93,7 +89,9 @@ public final class Json {
 
   /**
    * Parses one value strictly.
-   * @throws EvidenceException with the given check name if the bytes are not exactly one value of that type, or are a later version of it
+   *
+   * @throws EvidenceException with the given check name if the bytes are not exactly one value of
+   *     that type, or are a later version of it
    */
   public static <T> T read(String check, byte[] octets, Class<T> type) {
     Versions.latest(type).ifPresent(latest -> version(check, octets, latest));
@@ -112,6 +110,7 @@ public final class Json {
 
   /**
    * Returns the version in a JSON object's field {@code v}, ignoring all other content.
+   *
    * @param latest the latest version that the caller reads
    * @return 1 if there is none, so that the strict version 1 reader reports the defect
    * @throws EvidenceException with the given check name if the version is later than {@code latest}
@@ -163,9 +162,7 @@ public final class Json {
     }
   }
 
-  /**
-   * Decodes strict UTF-8. Given raw bytes, Jackson would also accept UTF-16 and UTF-32.
-   */
+  /** Decodes strict UTF-8. Given raw bytes, Jackson would also accept UTF-16 and UTF-32. */
   private static String utf8(byte[] octets) throws CharacterCodingException {
     return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(octets)).toString();
   }
@@ -180,6 +177,7 @@ public final class Json {
 
   /**
    * Checks that the bytes start with the {@link #write} encoding of a value, without buffering it.
+   *
    * @return the length of that encoding, or -1 if the bytes differ
    */
   public static int spelled(Object value, byte[] octets) {
@@ -192,9 +190,7 @@ public final class Json {
     return comparison.same ? comparison.at : -1;
   }
 
-  /**
-   * An output stream that compares what is written with expected bytes.
-   */
+  /** An output stream that compares what is written with expected bytes. */
   private static final class Comparison extends OutputStream {
     private final byte[] wanted;
     private int at;
@@ -219,25 +215,19 @@ public final class Json {
     }
   }
 
-  /**
-   * Disables coercion of numbers and booleans to strings. The CBOR wire codec uses it too.
-   */
+  /** Disables coercion of numbers and booleans to strings. The CBOR wire codec uses it too. */
   public static void refuseNumbers(MutableCoercionConfig text) {
     text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
         .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
         .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail);
   }
 
-  /**
-   * Returns a pretty-printing writer for display.
-   */
+  /** Returns a pretty-printing writer for display. */
   public static ObjectWriter pretty() {
     return MAPPER.writerWithDefaultPrettyPrinter();
   }
 
-  /**
-   * Returns an equally strict reader for other callers, such as the HTTP API.
-   */
+  /** Returns an equally strict reader for other callers, such as the HTTP API. */
   public static ObjectReader reader(Class<?> type) {
     return MAPPER.readerFor(type);
   }

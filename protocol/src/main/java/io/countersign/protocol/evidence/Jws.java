@@ -9,17 +9,18 @@ import java.util.Base64;
 import java.util.Set;
 
 /**
- * A compact JWS (RFC 7515), parsed strictly: the header has exactly {@code alg}, {@code typ} and {@code kid}. The text and payload are kept byte for byte.
+ * A compact JWS (RFC 7515), parsed strictly: the header has exactly {@code alg}, {@code typ} and
+ * {@code kid}. The text and payload are kept byte for byte.
+ *
  * @param text the compact serialization
- * @param algorithm {@code ES256} (devices, coordinators, requesters) or {@code RS256} (cards, the admin key)
+ * @param algorithm {@code ES256} (devices, coordinators, requesters) or {@code RS256} (cards, the
+ *     admin key)
  * @param type the {@code typ}, such as {@code countersign-request+jws}
  * @param keyId the signer's serial: 32 hex digits
  * @param payload the signed payload
  */
 public record Jws(String text, String algorithm, String type, String keyId, Octets payload) {
-  /**
-   * Maximum length of any compact JWS, sized for a configuration record with several keys.
-   */
+  /** Maximum length of any compact JWS, sized for a configuration record with several keys. */
   public static final int MAX_CHARS = 8 * 1024 * 1024;
 
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
@@ -27,34 +28,30 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
   private static final Set<String> ALGORITHMS = Set.of("ES256", "RS256");
 
   /**
-   * Extra algorithms for a {@link KeyRevision}, which is signed by a key that may allow only one of these.
+   * Extra algorithms for a {@link KeyRevision}, which is signed by a key that may allow only one of
+   * these.
    */
   private static final Set<String> KEY_ALGORITHMS =
       Set.of("RS384", "RS512", "PS256", "PS384", "PS512");
 
-  /**
-   * Headers up to this length are cached. That covers all of ours, one per signer and type.
-   */
+  /** Headers up to this length are cached. That covers all of ours, one per signer and type. */
   private static final int USUAL_HEADER = 256;
 
   private static final Memo<String, Header> HEADERS = new Memo<>(509, Jws::header);
 
-  /**
-   * The only permitted header parameters, which excludes {@code crit} and embedded keys.
-   */
+  /** The only permitted header parameters, which excludes {@code crit} and embedded keys. */
   private record Header(String alg, String kid, String typ) {}
 
   /**
-   * A signing function. It returns 64 bytes, r || s, for ES256, and a modulus-sized value for RS256.
+   * A signing function. It returns 64 bytes, r || s, for ES256, and a modulus-sized value for
+   * RS256.
    */
   @FunctionalInterface
   public interface Signer {
     byte[] sign(byte[] octets);
   }
 
-  /**
-   * A signature verification function.
-   */
+  /** A signature verification function. */
   @FunctionalInterface
   public interface Verifier {
     boolean verify(byte[] octets, byte[] signature);
@@ -67,25 +64,19 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
    */
   public record Unsigned(
       String input, String algorithm, String type, String keyId, Octets payload) {
-    /**
-     * Returns the bytes to sign.
-     */
+    /** Returns the bytes to sign. */
     public byte[] octets() {
       return input.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /**
-     * Attaches a signature without verifying it.
-     */
+    /** Attaches a signature without verifying it. */
     public Jws with(byte[] signature) {
       return new Jws(
           input + "." + BASE64.encodeToString(signature), algorithm, type, keyId, payload);
     }
   }
 
-  /**
-   * Creates an unsigned JWS over exactly this payload.
-   */
+  /** Creates an unsigned JWS over exactly this payload. */
   public static Unsigned unsigned(String algorithm, String type, String keyId, byte[] payload) {
     String input =
         BASE64.encodeToString(Json.write(new Header(algorithm, keyId, type)))
@@ -94,9 +85,7 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     return new Unsigned(input, algorithm, type, keyId, Octets.of(payload));
   }
 
-  /**
-   * Creates and signs a JWS over exactly this payload.
-   */
+  /** Creates and signs a JWS over exactly this payload. */
   public static Jws sign(
       String algorithm, String type, String keyId, byte[] payload, Signer signer) {
     Unsigned unsigned = unsigned(algorithm, type, keyId, payload);
@@ -113,9 +102,7 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     return parse(text, Set.of(expectedType), maxChars);
   }
 
-  /**
-   * Like {@link #parse(String, String, int)}, accepting any of several types.
-   */
+  /** Like {@link #parse(String, String, int)}, accepting any of several types. */
   public static Jws parse(String text, Set<String> expectedTypes, int maxChars) {
     if (text.length() > maxChars) {
       throw new EvidenceException("jws", text.length() + " characters, at most " + maxChars);
@@ -148,7 +135,8 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
   }
 
   /**
-   * Decodes canonical base64url only, so that one signed object cannot have two texts and thus two ids.
+   * Decodes canonical base64url only, so that one signed object cannot have two texts and thus two
+   * ids.
    */
   private static byte[] decode(String part) {
     try {
@@ -167,6 +155,7 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
 
   /**
    * Verifies the signature.
+   *
    * @param expectedAlgorithm the algorithm of the signer's registered key
    * @param check the check name to report on failure
    * @throws EvidenceException if the algorithm, key id or signature is wrong
@@ -188,16 +177,12 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     }
   }
 
-  /**
-   * Returns the SHA-256 of the payload, which is the id of a request or record.
-   */
+  /** Returns the SHA-256 of the payload, which is the id of a request or record. */
   public Octets payloadSha256() {
     return payload.sha256();
   }
 
-  /**
-   * Returns the SHA-256 of the whole text, including the signature.
-   */
+  /** Returns the SHA-256 of the whole text, including the signature. */
   public Octets textSha256() {
     return Octets.of(text.getBytes(StandardCharsets.US_ASCII)).sha256();
   }

@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
 
 /**
  * Detects content that starts with a JWS header: a base64 JSON object with {@code alg}, then a dot.
- * <p>Detection is as tolerant as a lax verifier: either alphabet, optional padding, and other characters skipped. Only {@link #kind} requires the syntax of RFC 7515.
+ *
+ * <p>Detection is as tolerant as a lax verifier: either alphabet, optional padding, and other
+ * characters skipped. Only {@link #kind} requires the syntax of RFC 7515.
  */
 final class JwsContent {
   private static final Pattern NOT_BASE64 = Pattern.compile("[^A-Za-z0-9+/_-]+");
@@ -96,7 +98,8 @@ final class JwsContent {
   }
 
   /**
-   * Extracts the ASCII structure of JSON in UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
+   * Extracts the ASCII structure of JSON in UTF-8, UTF-16 or UTF-32, with or without a byte order
+   * mark.
    */
   private static String asJson(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);

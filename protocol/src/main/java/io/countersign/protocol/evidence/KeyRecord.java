@@ -13,18 +13,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The signed metadata of one key: its purposes, threshold, devices and quorums. Every session id includes the SHA-256 of this payload (the recordId), which binds each vote, proof and partial signature to this policy. See {@link RingRecord.KeyEntry} for who signs it.
- * @param v format version: 1, or 2 if {@link Purposes#recordVersion} requires it; the fields are the same
+ * The signed metadata of one key: its purposes, threshold, devices and quorums. Every session id
+ * includes the SHA-256 of this payload (the recordId), which binds each vote, proof and partial
+ * signature to this policy. See {@link RingRecord.KeyEntry} for who signs it.
+ *
+ * @param v format version: 1, or 2 if {@link Purposes#recordVersion} requires it; the fields are
+ *     the same
  * @param name name of the key
  * @param version revision number of this metadata, from 1
  * @param purpose the key's purposes, as {@link Purposes#field}
  * @param threshold t, the number of devices needed to sign
- * @param families maps each sharing family (one of {@code add}, {@code plain} and {@code poly}, and/or {@code mult}) to the hex keyId of its public record; all have the same modulus
- * @param algorithms maps each allowed mode ({@code parallel}, {@code serial}) to its allowed algorithm labels
+ * @param families maps each sharing family (one of {@code add}, {@code plain} and {@code poly},
+ *     and/or {@code mult}) to the hex keyId of its public record; all have the same modulus
+ * @param algorithms maps each allowed mode ({@code parallel}, {@code serial}) to its allowed
+ *     algorithm labels
  * @param devices ascending by index, from 1, without gaps
  * @param quorums maps each device name to the number of approvals it needs, at least 2
- * @param digestOnly true if a key of purpose {@code document} signs any bytes, even by digest alone; otherwise it signs only content that its devices inspect
- * @param imported true if the key existed before it was split, so that anyone with a copy can sign without the ring and without a trace
+ * @param digestOnly true if a key of purpose {@code document} signs any bytes, even by digest
+ *     alone; otherwise it signs only content that its devices inspect
+ * @param imported true if the key existed before it was split, so that anyone with a copy can sign
+ *     without the ring and without a trace
  */
 @ReadsUpTo(KeyRecord.LATEST_VERSION)
 public record KeyRecord(
@@ -44,14 +52,10 @@ public record KeyRecord(
   static final int LATEST_VERSION = 2;
   public static final int MAX_CHARS = 256 * 1024;
 
-  /**
-   * Minimum quorum at any device, so that one person's card is never enough.
-   */
+  /** Minimum quorum at any device, so that one person's card is never enough. */
   public static final int MIN_QUORUM = 2;
 
-  /**
-   * Maximum quorum at a device, which is the number of approvals read per request.
-   */
+  /** Maximum quorum at a device, which is the number of approvals read per request. */
   public static final int MAX_QUORUM = 32;
 
   /** The names of all purposes. */
@@ -59,6 +63,7 @@ public record KeyRecord(
 
   /**
    * A device that holds a share of this key. Its index is specific to the key.
+   *
    * @param index 1 to n
    * @param serial serial of the identity key, 32 hex digits
    * @param identity SubjectPublicKeyInfo of the identity key, DER in hex
@@ -103,9 +108,7 @@ public record KeyRecord(
     return Purposes.ofField(purpose);
   }
 
-  /**
-   * Returns true if the key signs any bytes of any size, whatever other purposes it has.
-   */
+  /** Returns true if the key signs any bytes of any size, whatever other purposes it has. */
   public boolean signsAnything() {
     return digestOnly && purposes().contains(Purposes.DOCUMENT);
   }
@@ -120,7 +123,10 @@ public record KeyRecord(
   }
 
   /**
-   * Returns the bytes that a device signs once it has verified and stored its shares of an added key. The key enters the configuration only with a receipt from each of its devices; otherwise a requester could pass off a key that they generated themselves.
+   * Returns the bytes that a device signs once it has verified and stored its shares of an added
+   * key. The key enters the configuration only with a receipt from each of its devices; otherwise a
+   * requester could pass off a key that they generated themselves.
+   *
    * @param ring name of the ring that gets the key
    */
   public Octets receipt(String ring, String device) {
@@ -132,9 +138,7 @@ public record KeyRecord(
         .toOctets();
   }
 
-  /**
-   * Requires at most one sharing family per mode, and one for each allowed mode.
-   */
+  /** Requires at most one sharing family per mode, and one for each allowed mode. */
   private static void checkModes(Set<String> families, Map<String, List<String>> algorithms) {
     try {
       Map<SigningMode, Family> sharings = new EnumMap<>(SigningMode.class);

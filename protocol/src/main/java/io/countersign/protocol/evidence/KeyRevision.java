@@ -11,7 +11,11 @@ import java.util.List;
 
 /**
  * The next version of a key's metadata, with different purposes and everything else unchanged.
- * <p>The key itself signs it, in a request of purpose {@code admin} that the key's own agents approve. It takes effect with the configuration record that contains it ({@link RingChange#reviseKey}). So neither the admin key's owner nor the key's owner can change the purposes alone.
+ *
+ * <p>The key itself signs it, in a request of purpose {@code admin} that the key's own agents
+ * approve. It takes effect with the configuration record that contains it ({@link
+ * RingChange#reviseKey}). So neither the admin key's owner nor the key's owner can change the
+ * purposes alone.
  */
 public final class KeyRevision {
   private final Ring.KeySet key;
@@ -69,6 +73,7 @@ public final class KeyRevision {
 
   /**
    * Verifies a revision and returns the key with its new metadata.
+   *
    * @param text compact JWS, signed by the key
    * @throws EvidenceException as {@link #requireRequest}, and {@code key-record:signature}
    */
@@ -104,9 +109,7 @@ public final class KeyRevision {
     return revision;
   }
 
-  /**
-   * Returns true if the revision changes what the key may sign.
-   */
+  /** Returns true if the revision changes what the key may sign. */
   public boolean changesKey() {
     return !record.purpose().equals(key.record().purpose())
         || record.signsAnything() != key.record().signsAnything();
@@ -116,18 +119,14 @@ public final class KeyRevision {
     return record;
   }
 
-  /**
-   * Returns the document name of the request, which approvers see.
-   */
+  /** Returns the document name of the request, which approvers see. */
   public String title() {
     return "set the purposes of key %s to %s%s"
         .formatted(
             key.name(), record.purposes(), record.signsAnything() ? " (signs any bytes)" : "");
   }
 
-  /**
-   * Returns the first algorithm that the key allows in any mode.
-   */
+  /** Returns the first algorithm that the key allows in any mode. */
   public SignatureAlgorithm algorithm() {
     return record.algorithms().values().stream()
         .flatMap(List::stream)
@@ -138,9 +137,7 @@ public final class KeyRevision {
             () -> new EvidenceException("header:alg", "key " + key.name() + " has no algorithm"));
   }
 
-  /**
-   * Returns the JWS for the key to sign.
-   */
+  /** Returns the JWS for the key to sign. */
   public Jws.Unsigned unsigned() {
     return Jws.unsigned(
         joseName(algorithm()), KeyRecord.TYPE, Ring.serial(key.publicKey()), Json.write(record));
@@ -154,9 +151,7 @@ public final class KeyRevision {
     }
   }
 
-  /**
-   * Returns the JWS algorithm name (RFC 7518, section 3.1).
-   */
+  /** Returns the JWS algorithm name (RFC 7518, section 3.1). */
   private static String joseName(SignatureAlgorithm algorithm) {
     return (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
   }

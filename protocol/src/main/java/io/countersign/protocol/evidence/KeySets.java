@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Parses and validates the keys of a configuration record. It checks each key's metadata against its signature, the public records of its sharings, and the parties and agents that it names.
+ * Parses and validates the keys of a configuration record. It checks each key's metadata against
+ * its signature, the public records of its sharings, and the parties and agents that it names.
  */
 final class KeySets {
   /**
-   * Maximum number of active keys per device. It bounds the time that a device needs to open its shares.
+   * Maximum number of active keys per device. It bounds the time that a device needs to open its
+   * shares.
    */
   static final int MOST = 64;
 
@@ -37,6 +39,7 @@ final class KeySets {
 
   /**
    * Validates the keys of record 0. The admin key signs all their metadata, including its own.
+   *
    * @throws EvidenceException {@code ring-record}, {@code key-record}, {@code key-record:signature}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
@@ -61,7 +64,10 @@ final class KeySets {
   }
 
   /**
-   * Validates the keys of a later record, skipping unchanged ones. An added key needs the signature of the party that requested it and a receipt from each of its devices. A {@link KeyRevision} needs the key's own signature.
+   * Validates the keys of a later record, skipping unchanged ones. An added key needs the signature
+   * of the party that requested it and a receipt from each of its devices. A {@link KeyRevision}
+   * needs the key's own signature.
+   *
    * @param before the preceding record; {@link RingSuccession} defines what may change
    * @throws EvidenceException as {@link #first}, and {@code key-record:held}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed as {@link #first}
@@ -123,12 +129,14 @@ final class KeySets {
             .orElseThrow(
                 () ->
                     new EvidenceException(
-                        "key-record:signature", "the added key's metadata is not signed by a party of the ring"));
+                        "key-record:signature",
+                        "the added key's metadata is not signed by a party of the ring"));
     jws.verify("ES256", party.serial(), party::verify, "key-record:signature");
   }
 
   /**
-   * Rejects a modulus that the ring had before. A replaced key's shares are gone, despite its old receipts.
+   * Rejects a modulus that the ring had before. A replaced key's shares are gone, despite its old
+   * receipts.
    */
   private void requireNew(RingView before) {
     KeySet key = keys.values().stream().reduce((first, last) -> last).orElseThrow();
@@ -138,9 +146,7 @@ final class KeySets {
         "the ring had a key with the modulus of " + key.name() + " before");
   }
 
-  /**
-   * Requires a valid share receipt from every device of an added key.
-   */
+  /** Requires a valid share receipt from every device of an added key. */
   private void requireHeld(String ring, KeyRecord key, RingRecord.KeyEntry entry) {
     List<KeyRecord.Device> devices = key.devices();
     check(
@@ -242,9 +248,7 @@ final class KeySets {
             .formatted(key.name(), device.name(), need, entitled));
   }
 
-  /**
-   * Requires that an agent may approve only for keys of which their device has a share.
-   */
+  /** Requires that an agent may approve only for keys of which their device has a share. */
   private void checkRights(Agent agent) {
     for (String name : agent.keys()) {
       KeySet key = keys.get(name);

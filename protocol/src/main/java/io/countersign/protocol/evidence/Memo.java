@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A fixed-size FIFO cache for a pure function of public values, so that input handled by several components of a process is parsed once. Hostile arguments can only cause evictions. Exceptions are not cached. Thread-safe.
+ * A fixed-size FIFO cache for a pure function of public values, so that input handled by several
+ * components of a process is parsed once. Hostile arguments can only cause evictions. Exceptions
+ * are not cached. Thread-safe.
+ *
  * @param <A> the argument; immutable, and equal only if the results are equal
  * @param <R> the result; immutable
  */

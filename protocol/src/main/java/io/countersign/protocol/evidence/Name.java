@@ -1,13 +1,13 @@
 package io.countersign.protocol.evidence;
 
-import java.util.regex.Pattern;
+import io.countersign.protocol.internal.text.Printable;
 
 /**
- * Validates the names of rings, nodes, agents and keys, {@code [a-z0-9-]{1,32}}, and sanitizes text.
+ * Validates the names of rings, nodes, agents and keys, {@code [a-z0-9-]{1,32}}, and sanitizes
+ * text.
  */
 public final class Name {
   private static final int LONGEST = 32;
-  private static final Pattern UNPRINTABLE = Pattern.compile("[^\\p{Print}]");
 
   private static final int ZERO_WIDTH_NON_JOINER = 0x200c;
   private static final int ZERO_WIDTH_JOINER = 0x200d;
@@ -29,6 +29,7 @@ public final class Name {
 
   /**
    * Returns the name if it is valid.
+   *
    * @throws EvidenceException check {@code name} otherwise
    */
   public static String require(String what, String name) {
@@ -40,7 +41,9 @@ public final class Name {
   }
 
   /**
-   * Returns true if a character could forge a line, control a terminal or change text direction: controls, line and paragraph separators, invisible format characters and lone surrogates. The two zero-width joiners are allowed, because many scripts and emoji need them.
+   * Returns true if a character could forge a line, control a terminal or change text direction:
+   * controls, line and paragraph separators, invisible format characters and lone surrogates. The
+   * two zero-width joiners are allowed, because many scripts and emoji need them.
    */
   public static boolean isControl(int codePoint) {
     int type = Character.getType(codePoint);
@@ -53,11 +56,8 @@ public final class Name {
             && codePoint != ZERO_WIDTH_NON_JOINER);
   }
 
-  /**
-   * Returns the text cut to 64 characters, with '?' for everything but printable ASCII.
-   */
+  /** Returns the text cut to 64 characters, with '?' for everything but printable ASCII. */
   public static String printable(String text) {
-    String cut = text.length() > 64 ? text.substring(0, 64) + "..." : text;
-    return UNPRINTABLE.matcher(cut).replaceAll("?");
+    return Printable.of(text);
   }
 }

@@ -12,9 +12,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 
-/**
- * A Jackson module that writes {@link Octets} as binary: a byte string in CBOR, base64 in JSON.
- */
+/** A Jackson module that writes {@link Octets} as binary: a byte string in CBOR, base64 in JSON. */
 public final class OctetsModule extends SimpleModule {
   public OctetsModule() {
     addSerializer(

@@ -1,7 +1,9 @@
 package io.countersign.protocol.evidence;
 
 /**
- * The part of a multi-record change that consecutive {@link RingRecordV2 version 2 records} have carried so far. Any other record abandons it.
+ * The part of a multi-record change that consecutive {@link RingRecordV2 version 2 records} have
+ * carried so far. Any other record abandons it.
+ *
  * @param length of the complete change text
  * @param text the prefix received so far
  */
@@ -10,7 +12,9 @@ record PendingChanges(int length, String text) {
 
   /**
    * Returns these changes extended by the next record's part.
-   * @throws EvidenceException {@code ring-record} if the part neither starts a text nor continues this one
+   *
+   * @throws EvidenceException {@code ring-record} if the part neither starts a text nor continues
+   *     this one
    */
   PendingChanges plus(RingRecordV2 next) {
     if (next.offset() == 0) {

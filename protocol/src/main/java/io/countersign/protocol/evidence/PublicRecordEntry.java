@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The JSON form of a {@link PublicRecord}: numbers in hex, with group elements padded to the modulus length. It has no id; the reader computes that.
+ * The JSON form of a {@link PublicRecord}: numbers in hex, with group elements padded to the
+ * modulus length. It has no id; the reader computes that.
+ *
  * @param family {@code add}, {@code mult}, {@code plain} or {@code poly}
  * @param modulus N, big-endian hex
  * @param values verification values: a list of t per row, or one list of n for {@code poly}
@@ -78,8 +80,10 @@ public record PublicRecordEntry(
 
   /**
    * Converts to a public record whose sizes are consistent but whose values are not yet verified.
+   *
    * @throws EvidenceException {@code ring-record} if a number is malformed
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code record} or {@code phf} if sizes are inconsistent
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code record} or {@code phf} if sizes
+   *     are inconsistent
    */
   public PublicRecord toRecord() {
     try {
@@ -145,7 +149,8 @@ public record PublicRecordEntry(
   }
 
   /**
-   * Parses a number of bounded length, enough for 255 factorial. Java needs seconds for very long ones.
+   * Parses a number of bounded length, enough for 255 factorial. Java needs seconds for very long
+   * ones.
    */
   private static BigInteger small(String hex) {
     if (hex.length() > SMALL_DIGITS) {

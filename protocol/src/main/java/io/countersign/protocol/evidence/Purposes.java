@@ -75,16 +75,12 @@ public record Purposes(List<String> names) {
     return names.contains(purpose);
   }
 
-  /**
-   * Returns the value for a {@code purpose} field.
-   */
+  /** Returns the value for a {@code purpose} field. */
   public String field() {
     return String.join(",", names);
   }
 
-  /**
-   * Returns the lowest version of {@link KeyRecord} that can hold these purposes.
-   */
+  /** Returns the lowest version of {@link KeyRecord} that can hold these purposes. */
   public int recordVersion() {
     return names.size() == 1 && OF_VERSION_1.containsAll(names) ? 1 : 2;
   }

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The difference between a configuration record and its predecessor: the content of a {@link RingRecordV2}. A key entry without families keeps those of the entry that it replaces, so a key's public data is written only once. Applying a delta checks no rules; {@link RingSuccession} checks the result.
+ * The difference between a configuration record and its predecessor: the content of a {@link
+ * RingRecordV2}. A key entry without families keeps those of the entry that it replaces, so a key's
+ * public data is written only once. Applying a delta checks no rules; {@link RingSuccession} checks
+ * the result.
  */
 record RecordDelta(
     Edits<PartyEntry> parties,
@@ -74,6 +77,7 @@ record RecordDelta(
 
   /**
    * Applies the delta and returns the full record.
+   *
    * @param last the version 2 record that completes this delta
    * @throws EvidenceException {@code ring-record} if a position does not exist
    */

@@ -1,19 +1,26 @@
 package io.countersign.protocol.evidence;
 
 /**
- * The next unsigned configuration record for a change, in the earliest format that can hold it. Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes, and is used if the whole record is too long, has version 2 content, or follows a version 2 record.
+ * The next unsigned configuration record for a change, in the earliest format that can hold it.
+ * Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes, and is used if the
+ * whole record is too long, has version 2 content, or follows a version 2 record.
+ *
  * @param unsigned the document for the admin key to sign
  * @param version the format version that every node must be able to read
- * @param remaining how many more records the change needs, usually 0. Once this one is applied, create the next draft of the same change
+ * @param remaining how many more records the change needs, usually 0. Once this one is applied,
+ *     create the next draft of the same change
  */
 public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
 
   /**
    * Drafts the next record.
-   * @param wanted the target configuration, from {@link RingChange#record}; its sequence number and previous hash are taken from {@code ring}
+   *
+   * @param wanted the target configuration, from {@link RingChange#record}; its sequence number and
+   *     previous hash are taken from {@code ring}
    * @param earliest the earliest version to use; 1 unless the change needs rules of a later one
    * @param maxBytes the maximum size of a document that can be signed
-   * @throws EvidenceException {@code ring-record} if the changes are too long for any number of records
+   * @throws EvidenceException {@code ring-record} if the changes are too long for any number of
+   *     records
    */
   public static RecordDraft of(Ring ring, RingRecord wanted, int earliest, int maxBytes) {
     RingView view = ring.view();
@@ -45,9 +52,7 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
     return new RecordDraft(unsigned(view, part), RingRecordV2.VERSION, remaining);
   }
 
-  /**
-   * Returns the same content, renumbered to follow the current record.
-   */
+  /** Returns the same content, renumbered to follow the current record. */
   public static RingRecord following(Ring ring, RingRecord wanted) {
     RingView view = ring.view();
     return new RingRecord(
@@ -68,7 +73,8 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
   }
 
   /**
-   * Returns the payload bytes available for changes, assuming the longest values in all other fields.
+   * Returns the payload bytes available for changes, assuming the longest values in all other
+   * fields.
    */
   private static int room(RingView view, int maxBytes) {
     RingRecordV2 frame =
@@ -89,7 +95,8 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
   }
 
   /**
-   * Returns the end index of the part that fits. Quotes and backslashes take two bytes in a JSON string.
+   * Returns the end index of the part that fits. Quotes and backslashes take two bytes in a JSON
+   * string.
    */
   private static int endOfPart(String changes, int from, int room) {
     int left = room;

@@ -20,23 +20,20 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Parses the hex-encoded public keys and certificates of current or prospective ring members. Failures use the check code {@code ring-record}.
+ * Parses the hex-encoded public keys and certificates of current or prospective ring members.
+ * Failures use the check code {@code ring-record}.
  */
 public final class RecordKeys {
   private static final int MIN_CARD_BITS = 2048;
   private static final int MIN_EXPONENT_BITS = 16;
 
-  /**
-   * A cache, because converting a key for the provider costs more than verifying with it.
-   */
+  /** A cache, because converting a key for the provider costs more than verifying with it. */
   private static final Memo<RSAPublicKey, PublicKey> TRANSLATED =
       new Memo<>(1021, RecordKeys::translated);
 
   private RecordKeys() {}
 
-  /**
-   * Parses a P-256 identity key.
-   */
+  /** Parses a P-256 identity key. */
   public static IdentityPublicKey identity(String hex) {
     try {
       return IdentityPublicKey.fromSpki(Octets.ofHex(hex).toByteArray());
@@ -45,9 +42,7 @@ public final class RecordKeys {
     }
   }
 
-  /**
-   * Parses a P-256 agreement key and returns its SubjectPublicKeyInfo.
-   */
+  /** Parses a P-256 agreement key and returns its SubjectPublicKeyInfo. */
   public static Octets agreement(String name, String hex) {
     try {
       return Octets.of(IdentityPublicKey.fromSpki(Octets.ofHex(hex).toByteArray()).spki());
@@ -57,9 +52,7 @@ public final class RecordKeys {
     }
   }
 
-  /**
-   * Parses a TLS certificate, which must be exactly its DER encoding.
-   */
+  /** Parses a TLS certificate, which must be exactly its DER encoding. */
   public static X509Certificate certificate(String name, String hex) {
     try {
       byte[] der = Octets.ofHex(hex).toByteArray();
@@ -103,9 +96,7 @@ public final class RecordKeys {
     }
   }
 
-  /**
-   * Creates an RSA public key.
-   */
+  /** Creates an RSA public key. */
   public static RSAPublicKey rsa(BigInteger modulus, BigInteger exponent) {
     try {
       return (RSAPublicKey)
@@ -126,9 +117,7 @@ public final class RecordKeys {
     }
   }
 
-  /**
-   * Verifies an RSASSA-PKCS1-v1_5 signature with SHA-256.
-   */
+  /** Verifies an RSASSA-PKCS1-v1_5 signature with SHA-256. */
   public static boolean verifyRs256(RSAPublicKey key, byte[] octets, byte[] signature) {
     Optional<Provider> fast = FastProvider.forVerification();
     try {

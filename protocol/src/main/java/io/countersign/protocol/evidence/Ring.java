@@ -17,13 +17,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The ring's current, validated configuration ({@link RingRecord}): the only source of trust in parties, agents and keys. Cluster membership grants no authority.
- * <p>A process has one instance. It starts from record 0 ({@link #pinned}), and {@link #take} applies each later record for all holders of the instance. Thread-safe: each call sees one whole record. Use {@link #snapshot} when several calls must see the same one.
+ * The ring's current, validated configuration ({@link RingRecord}): the only source of trust in
+ * parties, agents and keys. Cluster membership grants no authority.
+ *
+ * <p>A process has one instance. It starts from record 0 ({@link #pinned}), and {@link #take}
+ * applies each later record for all holders of the instance. Thread-safe: each call sees one whole
+ * record. Use {@link #snapshot} when several calls must see the same one.
  */
 public final class Ring {
-  /**
-   * The suffix that turns a device's name into its message server's name.
-   */
+  /** The suffix that turns a device's name into its message server's name. */
   public static final String MESSAGE_SERVER_SUFFIX = "-server";
 
   /** The most keys of which one device may hold shares; deleted keys do not count. */
@@ -34,6 +36,7 @@ public final class Ring {
 
   /**
    * A node or requester.
+   *
    * @param tls its TLS certificate
    * @param formerTls its previous certificate, if that is still trusted
    * @param revoked true if its messages are no longer accepted; earlier ones remain valid evidence
@@ -54,9 +57,7 @@ public final class Ring {
       return identity.serial();
     }
 
-    /**
-     * Returns true if the signature (64 bytes, r || s) is valid under the identity key.
-     */
+    /** Returns true if the signature (64 bytes, r || s) is valid under the identity key. */
     public boolean verify(byte[] octets, byte[] signature) {
       return IdentityVerifier.verify(identity, octets, signature);
     }
@@ -64,6 +65,7 @@ public final class Ring {
 
   /**
    * An authorizing agent (approver) with a card, registered at one device.
+   *
    * @param keys names of the keys for which they may approve
    */
   public record Agent(
@@ -79,16 +81,16 @@ public final class Ring {
       keys = Set.copyOf(keys);
     }
 
-    /**
-     * Verifies an RSASSA-PKCS1-v1_5-SHA256 signature under the card's user key.
-     */
+    /** Verifies an RSASSA-PKCS1-v1_5-SHA256 signature under the card's user key. */
     public boolean verify(byte[] octets, byte[] signature) {
       return RecordKeys.verifyRs256(userKey, octets, signature);
     }
   }
 
   /**
-   * A threshold RSA key: its metadata and the public record of each sharing family, all with one modulus.
+   * A threshold RSA key: its metadata and the public record of each sharing family, all with one
+   * modulus.
+   *
    * @param recordId SHA-256 of the metadata's payload
    * @param deleted true if it no longer signs; its past signatures stay verifiable
    */
@@ -98,9 +100,7 @@ public final class Ring {
       families = Map.copyOf(families);
     }
 
-    /**
-     * Returns a copy with the given deleted flag.
-     */
+    /** Returns a copy with the given deleted flag. */
     KeySet as(boolean isDeleted) {
       return new KeySet(record, recordId, families, isDeleted);
     }
@@ -125,16 +125,12 @@ public final class Ring {
       return Optional.ofNullable(families.get(family));
     }
 
-    /**
-     * Returns the public record of the sharing that a mode uses, if the key has one.
-     */
+    /** Returns the public record of the sharing that a mode uses, if the key has one. */
     public Optional<PublicRecord> sharing(SigningMode mode) {
       return families.values().stream().filter(r -> r.family().mode() == mode).findFirst();
     }
 
-    /**
-     * Returns a device's index in this key, 1 to n.
-     */
+    /** Returns a device's index in this key, 1 to n. */
     public Optional<Integer> indexOf(String device) {
       for (KeyRecord.Device one : record.devices()) {
         if (one.name().equals(device)) {
@@ -155,9 +151,7 @@ public final class Ring {
       return record.devices().size();
     }
 
-    /**
-     * Returns the standard RSA public key.
-     */
+    /** Returns the standard RSA public key. */
     public RSAPublicKey publicKey() {
       return RecordKeys.rsa(modulus(), publicExponent());
     }
@@ -181,9 +175,7 @@ public final class Ring {
     return new Ring(genesis, view);
   }
 
-  /**
-   * A validated successor of the current record, ready for {@link #take}.
-   */
+  /** A validated successor of the current record, ready for {@link #take}. */
   public static final class Next {
     private final String text;
     private final RingView view;
@@ -193,9 +185,7 @@ public final class Ring {
       this.view = view;
     }
 
-    /**
-     * Returns the compact JWS as received.
-     */
+    /** Returns the compact JWS as received. */
     public String text() {
       return text;
     }
@@ -204,25 +194,24 @@ public final class Ring {
       return view.record.sequence();
     }
 
-    /**
-     * Returns what {@link Ring#formatVersion} will be once this record is applied.
-     */
+    /** Returns what {@link Ring#formatVersion} will be once this record is applied. */
     public int formatVersion() {
       return view.formatVersion;
     }
 
-    /**
-     * Returns the SHA-256 of the payload.
-     */
+    /** Returns the SHA-256 of the payload. */
     public Octets hash() {
       return view.hash;
     }
   }
 
   /**
-   * Parses and validates a ring's record 0. Its payload must have the pinned hash, its own admin key must have signed it and all key metadata, and every public record must be valid.
+   * Parses and validates a ring's record 0. Its payload must have the pinned hash, its own admin
+   * key must have signed it and all key metadata, and every public record must be valid.
+   *
    * @param pin SHA-256 of the payload, from node.conf
-   * @throws EvidenceException {@code ring-record:pin}, {@code ring-record:signature}, {@code ring-record}, {@code key-record}
+   * @throws EvidenceException {@code ring-record:pin}, {@code ring-record:signature}, {@code
+   *     ring-record}, {@code key-record}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
   public static Ring pinned(String text, Octets pin) {
@@ -231,8 +220,10 @@ public final class Ring {
 
   /**
    * Validates the successor of the current record, without applying it (I3).
+   *
    * @param text compact JWS, signed by the admin key
-   * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ring-record:signature}, {@code ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
+   * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ring-record:signature}, {@code
+   *     ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
    */
   public Next next(String text) {
     return new Next(text, view.next(text));
@@ -240,6 +231,7 @@ public final class Ring {
 
   /**
    * Like {@link #next(String)}, for a record that is not signed yet.
+   *
    * @param hash SHA-256 of its payload
    * @return the keys that it adds
    * @throws EvidenceException as {@link #next(String)}, except for the signature
@@ -251,6 +243,7 @@ public final class Ring {
 
   /**
    * Runs the checks for a record that is not signed yet.
+   *
    * @return the keys that it adds
    */
   static List<KeySet> requireProposal(RingView now, RingView next) {
@@ -261,29 +254,24 @@ public final class Ring {
         .toList();
   }
 
-  /**
-   * Returns the immutable view of the current record.
-   */
+  /** Returns the immutable view of the current record. */
   RingView view() {
     return view;
   }
 
-  /**
-   * Returns the format version that a party needs in order to read all of this ring's records.
-   */
+  /** Returns the format version that a party needs in order to read all of this ring's records. */
   public int formatVersion() {
     return view.formatVersion;
   }
 
-  /**
-   * Returns true if the text is a JWS of the current record, ignoring the signature.
-   */
+  /** Returns true if the text is a JWS of the current record, ignoring the signature. */
   public boolean isInForce(String text) {
     return view.isOf(text);
   }
 
   /**
    * Makes a record current for all holders of this object. Does nothing if it already is.
+   *
    * @throws EvidenceException {@code ring-record:sequence} if another record was applied meanwhile
    */
   public synchronized void take(Next next) {
@@ -302,9 +290,7 @@ public final class Ring {
     return view.record.sequence();
   }
 
-  /**
-   * Returns the highest epoch of any key, which is 0 while all shares are as first dealt.
-   */
+  /** Returns the highest epoch of any key, which is 0 while all shares are as first dealt. */
   public int epoch() {
     return view.keys.values().stream()
         .flatMap(key -> key.families().values().stream())
@@ -313,16 +299,12 @@ public final class Ring {
         .orElse(0);
   }
 
-  /**
-   * Returns the SHA-256 of the current record's payload.
-   */
+  /** Returns the SHA-256 of the current record's payload. */
   public Octets hash() {
     return view.hash;
   }
 
-  /**
-   * Returns the SHA-256 of a record's payload, or empty for a record not yet applied.
-   */
+  /** Returns the SHA-256 of a record's payload, or empty for a record not yet applied. */
   public Optional<Octets> hash(long sequence) {
     List<Octets> hashes = view.hashes;
     return sequence < 0 || sequence >= hashes.size()
@@ -330,16 +312,12 @@ public final class Ring {
         : Optional.of(hashes.get((int) sequence));
   }
 
-  /**
-   * Returns the ring's permanent fingerprint: the SHA-256 of the payload of record 0.
-   */
+  /** Returns the ring's permanent fingerprint: the SHA-256 of the payload of record 0. */
   public Octets genesis() {
     return genesis;
   }
 
-  /**
-   * Returns the full content of the current record, whichever version it was written in.
-   */
+  /** Returns the full content of the current record, whichever version it was written in. */
   public RingRecord record() {
     return view.record;
   }
@@ -348,16 +326,12 @@ public final class Ring {
     return Optional.ofNullable(view.parties.get(name));
   }
 
-  /**
-   * Returns true if the party is revoked, and false for an unknown name.
-   */
+  /** Returns true if the party is revoked, and false for an unknown name. */
   public boolean revokes(String party) {
     return view.revokes(party);
   }
 
-  /**
-   * Returns true if the agent or the node that hosts their card is revoked.
-   */
+  /** Returns true if the agent or the node that hosts their card is revoked. */
   public boolean revokes(Agent agent) {
     return view.revokes(agent);
   }
@@ -370,15 +344,14 @@ public final class Ring {
     return view.parties.values().stream().filter(p -> p.role() == role).toList();
   }
 
-  /**
-   * Returns the unrevoked parties with a role.
-   */
+  /** Returns the unrevoked parties with a role. */
   public List<Party> inForce(Role role) {
     return view.parties.values().stream().filter(p -> p.role() == role && !p.revoked()).toList();
   }
 
   /**
-   * Returns a device's message server, the party {@code DEVICE-server}, or empty if it has no separate one.
+   * Returns a device's message server, the party {@code DEVICE-server}, or empty if it has no
+   * separate one.
    */
   public Optional<Party> messageServerOf(String device) {
     return party(device + MESSAGE_SERVER_SUFFIX).filter(p -> p.role() == Role.MESSAGE_SERVER);
@@ -386,6 +359,7 @@ public final class Ring {
 
   /**
    * Returns the device that a message server serves.
+   *
    * @throws IllegalArgumentException if the party is not a message server
    */
   public Party servedBy(Party messageServer) {
@@ -393,7 +367,8 @@ public final class Ring {
   }
 
   /**
-   * Returns true if the party is an unrevoked member of the Akka cluster: a coordinator, an agents' node, a message server, or a device without a separate message server.
+   * Returns true if the party is an unrevoked member of the Akka cluster: a coordinator, an agents'
+   * node, a message server, or a device without a separate message server.
    */
   public boolean isInCluster(Party party) {
     if (party.revoked()) {
@@ -408,6 +383,7 @@ public final class Ring {
 
   /**
    * Returns the party that a TLS certificate belongs to.
+   *
    * @param certificate in DER
    */
   public Optional<Party> partyOfTls(byte[] certificate) {
@@ -422,16 +398,12 @@ public final class Ring {
     return view.agentsByDevice.getOrDefault(device, List.of());
   }
 
-  /**
-   * Returns the agents of a device who may approve for a key, from whom its quorum is drawn.
-   */
+  /** Returns the agents of a device who may approve for a key, from whom its quorum is drawn. */
   public List<Agent> agentsOf(String device, String key) {
     return agentsOf(device).stream().filter(agent -> agent.keys().contains(key)).toList();
   }
 
-  /**
-   * Returns the agents whose cards an agents' node hosts.
-   */
+  /** Returns the agents whose cards an agents' node hosts. */
   public List<Agent> agentsAt(String node) {
     return view.agents.values().stream().filter(a -> a.node().equals(node)).toList();
   }
@@ -444,40 +416,33 @@ public final class Ring {
     return List.copyOf(view.keys.values());
   }
 
-  /**
-   * Returns the undeleted keys of which a device holds shares.
-   */
+  /** Returns the undeleted keys of which a device holds shares. */
   public List<KeySet> keysOf(String device) {
     return view.keys.values().stream()
         .filter(key -> !key.deleted() && key.indexOf(device).isPresent())
         .toList();
   }
 
-  /**
-   * Returns the keys whose shares must be destroyed: deleted keys and former admin keys.
-   */
+  /** Returns the keys whose shares must be destroyed: deleted keys and former admin keys. */
   public List<KeySet> retiredKeys() {
     RingView now = view;
     return Stream.concat(now.replaced.stream(), now.keys.values().stream().filter(KeySet::deleted))
         .toList();
   }
 
-  /**
-   * Returns the admin key ({@code swa}, for system-wide authority).
-   */
+  /** Returns the admin key ({@code swa}, for system-wide authority). */
   public KeySet swa() {
     return view.swa();
   }
 
-  /**
-   * Returns a device's guard policy, or empty if it is unguarded.
-   */
+  /** Returns a device's guard policy, or empty if it is unguarded. */
   public Optional<GuardPolicy> guard(String device) {
     return Optional.ofNullable(view.guards.get(device));
   }
 
   /**
-   * Returns an RSA key's serial: the first 16 bytes of the SHA-256 of its SubjectPublicKeyInfo, in hex.
+   * Returns an RSA key's serial: the first 16 bytes of the SHA-256 of its SubjectPublicKeyInfo, in
+   * hex.
    */
   public static String serial(RSAPublicKey key) {
     return Octets.of(key.getEncoded()).sha256().hex().substring(0, 32);

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A builder for the ring's next configuration record (I3), starting from the current one. The admin key signs the result like any other document, and {@link Ring#next} then accepts it. Not thread-safe.
+ * A builder for the ring's next configuration record (I3), starting from the current one. The admin
+ * key signs the result like any other document, and {@link Ring#next} then accepts it. Not
+ * thread-safe.
  */
 public final class RingChange {
   private final Ring ring;
@@ -20,9 +22,7 @@ public final class RingChange {
   private final List<RingRecord.AgentEntry> agents;
   private final List<RingRecord.KeyEntry> keys;
 
-  /**
-   * The names of {@link #keys}, in the same order.
-   */
+  /** The names of {@link #keys}, in the same order. */
   private final List<String> names;
 
   private final List<GuardPolicy> guards;
@@ -36,15 +36,14 @@ public final class RingChange {
     this.guards = new ArrayList<>(ring.record().guards());
   }
 
-  /**
-   * Starts a change from the current record.
-   */
+  /** Starts a change from the current record. */
   public static RingChange of(Ring ring) {
     return new RingChange(ring);
   }
 
   /**
    * Permanently revokes a party or agent.
+   *
    * @throws EvidenceException {@code ring-record:change} if the name is unknown or already revoked
    */
   public RingChange revoke(String name) {
@@ -65,8 +64,11 @@ public final class RingChange {
 
   /**
    * Replaces a party's TLS certificate.
-   * @param keepFormer true to trust the old certificate too until the next renewal, so that the party can still receive this record; false if its key was stolen
-   * @throws EvidenceException {@code ring-record:change} if the party is unknown or revoked, or already has that certificate
+   *
+   * @param keepFormer true to trust the old certificate too until the next renewal, so that the
+   *     party can still receive this record; false if its key was stolen
+   * @throws EvidenceException {@code ring-record:change} if the party is unknown or revoked, or
+   *     already has that certificate
    */
   public RingChange renew(String name, X509Certificate certificate, boolean keepFormer) {
     RingRecord.PartyEntry old = party(name);
@@ -79,7 +81,9 @@ public final class RingChange {
 
   /**
    * Extends the validity of an agent's card.
-   * @throws EvidenceException {@code ring-record:change} if the agent is unknown or revoked, or the card is already valid that long
+   *
+   * @throws EvidenceException {@code ring-record:change} if the agent is unknown or revoked, or the
+   *     card is already valid that long
    */
   public RingChange extend(String name, Instant until) {
     RingRecord.AgentEntry old = agent(name);
@@ -102,6 +106,7 @@ public final class RingChange {
 
   /**
    * Replaces a device's guard policy.
+   *
    * @throws EvidenceException {@code ring-record:change} if the device has no guard
    */
   public RingChange guard(GuardPolicy policy) {
@@ -113,9 +118,11 @@ public final class RingChange {
 
   /**
    * Adds a key, or replaces the admin key. The key's devices must already hold their shares.
+   *
    * @param record the key's metadata
    * @param families the public records of its sharings
-   * @param holders its devices' signatures of {@link KeyRecord#receipt}, as in {@link RingRecord.KeyEntry}
+   * @param holders its devices' signatures of {@link KeyRecord#receipt}, as in {@link
+   *     RingRecord.KeyEntry}
    * @param entitled names of the agents who may approve for it
    * @param asking identity key of the requesting party
    * @throws EvidenceException {@code ring-record:change} if a key of that name exists
@@ -158,8 +165,11 @@ public final class RingChange {
   }
 
   /**
-   * Permanently deletes a key, so that its devices destroy their shares. Its past signatures stay verifiable.
-   * @throws EvidenceException {@code ring-record:change} if the key is unknown, already deleted, or the admin key
+   * Permanently deletes a key, so that its devices destroy their shares. Its past signatures stay
+   * verifiable.
+   *
+   * @throws EvidenceException {@code ring-record:change} if the key is unknown, already deleted, or
+   *     the admin key
    */
   public RingChange deleteKey(String name) {
     int at = names.indexOf(name);
@@ -169,9 +179,7 @@ public final class RingChange {
     return this;
   }
 
-  /**
-   * Returns true if the next record would equal the current one.
-   */
+  /** Returns true if the next record would equal the current one. */
   public boolean changesNothing() {
     RingRecord last = ring.record();
     return parties.equals(last.parties())
@@ -182,6 +190,7 @@ public final class RingChange {
 
   /**
    * Builds and validates the unsigned record.
+   *
    * @throws EvidenceException as {@link Ring#requireNext}
    */
   public RingRecord record(Instant now) {
@@ -201,9 +210,7 @@ public final class RingChange {
     return next;
   }
 
-  /**
-   * Returns the document, of purpose admin, that the admin key signs for a record.
-   */
+  /** Returns the document, of purpose admin, that the admin key signs for a record. */
   public static Jws.Unsigned unsigned(Ring ring, RingRecord record) {
     return Jws.unsigned(
         "RS256", RingRecord.TYPE, Ring.serial(ring.swa().publicKey()), Json.write(record));

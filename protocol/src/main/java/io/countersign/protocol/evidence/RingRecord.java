@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The payload of a ring's configuration record: its parties, agents, keys and guards. Record 0 is pinned by its SHA-256 in every node.conf, and each later one must be signed by the admin key, {@code swa}. Programs use the validated view, {@link Ring}. A version 2 record, which lists only changes, is expanded to this form when read; {@link RecordDraft} chooses the version to write.
+ * The payload of a ring's configuration record: its parties, agents, keys and guards. Record 0 is
+ * pinned by its SHA-256 in every node.conf, and each later one must be signed by the admin key,
+ * {@code swa}. Programs use the validated view, {@link Ring}. A version 2 record, which lists only
+ * changes, is expanded to this form when read; {@link RecordDraft} chooses the version to write.
+ *
  * @param v version of this form, 1
  * @param ring name of the ring
  * @param sequence 0 for the first record
@@ -31,19 +35,21 @@ public record RingRecord(
   public static final int VERSION = 1;
   public static final String SWA = "swa";
 
-  /**
-   * The value of {@code previous} in record 0.
-   */
+  /** The value of {@code previous} in record 0. */
   public static final String NO_PREVIOUS = "0".repeat(64);
 
   /**
    * A node or requester.
-   * @param role {@code device}, {@code agents}, {@code coordinator}, {@code requester}, {@code heartbeat}, {@code satellite} or {@code message-server} (named {@code DEVICE-server})
-   * @param address {@code host:port} of the cluster transport; UDP for a heartbeat source or satellite; the link to its message server for a device that has one; empty for a requester
+   *
+   * @param role {@code device}, {@code agents}, {@code coordinator}, {@code requester}, {@code
+   *     heartbeat}, {@code satellite} or {@code message-server} (named {@code DEVICE-server})
+   * @param address {@code host:port} of the cluster transport; UDP for a heartbeat source or
+   *     satellite; the link to its message server for a device that has one; empty for a requester
    * @param identity SubjectPublicKeyInfo of the P-256 signature key, DER in hex
    * @param agreement SubjectPublicKeyInfo of the P-256 agreement key, DER in hex
    * @param tls the pinned TLS certificate, DER in hex
-   * @param formerTls the previous TLS certificate, DER in hex, if it is still trusted while this record spreads; otherwise empty
+   * @param formerTls the previous TLS certificate, DER in hex, if it is still trusted while this
+   *     record spreads; otherwise empty
    * @param revoked true if the party is permanently revoked
    */
   public record PartyEntry(
@@ -56,24 +62,18 @@ public record RingRecord(
       String formerTls,
       boolean revoked) {
 
-    /**
-     * Returns a revoked copy.
-     */
+    /** Returns a revoked copy. */
     PartyEntry revokedNow() {
       return new PartyEntry(name, role, address, identity, agreement, tls, "", true);
     }
 
-    /**
-     * Returns a copy with other certificates.
-     */
+    /** Returns a copy with other certificates. */
     PartyEntry renewed(String newTls, String newFormer) {
       return new PartyEntry(name, role, address, identity, agreement, newTls, newFormer, revoked);
     }
   }
 
-  /**
-   * Returns the card expiry of each unrevoked agent, in epoch seconds.
-   */
+  /** Returns the card expiry of each unrevoked agent, in epoch seconds. */
   public Map<String, Long> cards() {
     Map<String, Long> ends = new LinkedHashMap<>();
     agents.stream().filter(a -> !a.revoked()).forEach(a -> ends.put(a.name(), a.notAfter()));
@@ -82,6 +82,7 @@ public record RingRecord(
 
   /**
    * An authorizing agent (approver).
+   *
    * @param device the device at which the agent is registered
    * @param node the agents' node that hosts their card
    * @param userKey SubjectPublicKeyInfo of the card's RSA user key, DER in hex
@@ -100,16 +101,12 @@ public record RingRecord(
       keys = List.copyOf(keys);
     }
 
-    /**
-     * Returns a copy with another card expiry, in epoch seconds.
-     */
+    /** Returns a copy with another card expiry, in epoch seconds. */
     public AgentEntry until(long time) {
       return new AgentEntry(name, device, node, userKey, time, revoked, keys);
     }
 
-    /**
-     * Returns a copy with the right to approve for a key granted or removed.
-     */
+    /** Returns a copy with the right to approve for a key granted or removed. */
     AgentEntry entitled(String key, boolean may) {
       if (keys.contains(key) == may) {
         return this;
@@ -122,9 +119,13 @@ public record RingRecord(
 
   /**
    * A key with its metadata and public data.
-   * @param record compact JWS of the {@link KeyRecord}. It is signed by the admin key in record 0, by the requesting party for a key added later (the admin key signs the enclosing record), and by the key itself after a {@link KeyRevision}
+   *
+   * @param record compact JWS of the {@link KeyRecord}. It is signed by the admin key in record 0,
+   *     by the requesting party for a key added later (the admin key signs the enclosing record),
+   *     and by the key itself after a {@link KeyRevision}
    * @param families the public records of its sharings
-   * @param holders for a key added later, each device's signature of {@link KeyRecord#receipt}, in device order, 64 bytes in hex; empty in record 0, which all devices created together
+   * @param holders for a key added later, each device's signature of {@link KeyRecord#receipt}, in
+   *     device order, 64 bytes in hex; empty in record 0, which all devices created together
    * @param deleted true if the key is permanently deleted; its past signatures stay verifiable
    */
   public record KeyEntry(
@@ -134,23 +135,17 @@ public record RingRecord(
       holders = List.copyOf(holders);
     }
 
-    /**
-     * Creates an active key for record 0.
-     */
+    /** Creates an active key for record 0. */
     public KeyEntry(String record, List<PublicRecordEntry> families) {
       this(record, families, List.of(), false);
     }
 
-    /**
-     * Returns a deleted copy.
-     */
+    /** Returns a deleted copy. */
     KeyEntry deletedNow() {
       return new KeyEntry(record, families, holders, true);
     }
 
-    /**
-     * Returns true if the entries are equal apart from {@code deleted}.
-     */
+    /** Returns true if the entries are equal apart from {@code deleted}. */
     boolean isSame(KeyEntry other) {
       return record.equals(other.record)
           && families.equals(other.families)

@@ -5,10 +5,14 @@ import io.countersign.protocol.evidence.internal.Versions;
 import java.util.List;
 
 /**
- * The payload of a version 2 configuration record. It states only the changes; the preceding record's hash fixes the rest. Changes too long for one signed document span consecutive records, and only the last of these takes effect.
+ * The payload of a version 2 configuration record. It states only the changes; the preceding
+ * record's hash fixes the rest. Changes too long for one signed document span consecutive records,
+ * and only the last of these takes effect.
+ *
  * @param v version, 2
  * @param previous SHA-256 of the preceding payload, hex
- * @param issued epoch seconds; equal to the preceding record's unless this one completes its changes
+ * @param issued epoch seconds; equal to the preceding record's unless this one completes its
+ *     changes
  * @param length of the whole JSON text of the {@link RecordDelta}, which is ASCII
  * @param offset where this record's part begins in that text; 0 abandons unfinished changes
  * @param changes this record's part of that text
@@ -25,9 +29,7 @@ record RingRecordV2(
     String changes) {
   static final int VERSION = 2;
 
-  /**
-   * Maximum length of a change text. It exceeds the public data of any one ceremony.
-   */
+  /** Maximum length of a change text. It exceeds the public data of any one ceremony. */
   static final int MAX_LENGTH = Jws.MAX_CHARS;
 
   RingRecordV2 {
@@ -39,16 +41,12 @@ record RingRecordV2(
     require(changes.chars().allMatch(c -> c < 0x80), "its changes are not ASCII");
   }
 
-  /**
-   * Returns true if this is the last part, with which the changes take effect.
-   */
+  /** Returns true if this is the last part, with which the changes take effect. */
   boolean completesChanges() {
     return offset + changes.length() == length;
   }
 
-  /**
-   * Returns a full record with this one's name, sequence number, previous hash and time.
-   */
+  /** Returns a full record with this one's name, sequence number, previous hash and time. */
   RingRecord with(
       List<RingRecord.PartyEntry> parties,
       List<RingRecord.AgentEntry> agents,

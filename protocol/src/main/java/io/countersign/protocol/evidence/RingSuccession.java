@@ -4,7 +4,12 @@ import java.util.List;
 
 /**
  * The rules for what a configuration record may change (I3).
- * <p>It may permanently revoke parties and agents, renew TLS certificates, and change card expiries and guard policies. It may add keys with their approvers, revise their purposes, permanently delete them, and replace the admin key. Names, roles, addresses, identity and agreement keys, cards and all other key data are fixed. A record that would leave the ring unable to sign another is rejected, because that could never be repaired.
+ *
+ * <p>It may permanently revoke parties and agents, renew TLS certificates, and change card expiries
+ * and guard policies. It may add keys with their approvers, revise their purposes, permanently
+ * delete them, and replace the admin key. Names, roles, addresses, identity and agreement keys,
+ * cards and all other key data are fixed. A record that would leave the ring unable to sign another
+ * is rejected, because that could never be repaired.
  */
 final class RingSuccession {
   private RingSuccession() {}
@@ -66,7 +71,9 @@ final class RingSuccession {
   }
 
   /**
-   * Runs the checks that apply only before a record is signed. Stored records are exempt, so a ring whose history breaks one still opens.
+   * Runs the checks that apply only before a record is signed. Stored records are exempt, so a ring
+   * whose history breaks one still opens.
+   *
    * @throws EvidenceException {@code ring-record:change}
    */
   static void checkProposed(RingView before, RingView next) {
@@ -83,7 +90,9 @@ final class RingSuccession {
   }
 
   /**
-   * Requires that no agent gains rights to an existing key. Its approvers were fixed when it was created.
+   * Requires that no agent gains rights to an existing key. Its approvers were fixed when it was
+   * created.
+   *
    * @throws EvidenceException {@code ring-record:change}
    */
   static void checkRights(RingView before, RingView next) {
@@ -106,7 +115,8 @@ final class RingSuccession {
   }
 
   /**
-   * @throws EvidenceException {@code ring-record:sequence} if the record is not the direct successor
+   * @throws EvidenceException {@code ring-record:sequence} if the record is not the direct
+   *     successor
    */
   static void checkFollows(RingView before, RingRecord next) {
     RingRecord last = before.record;
@@ -127,7 +137,8 @@ final class RingSuccession {
   }
 
   /**
-   * @throws EvidenceException {@code ring-record:change} if the ring could not sign another record, or a device would have too few heartbeat sources or satellites
+   * @throws EvidenceException {@code ring-record:change} if the ring could not sign another record,
+   *     or a device would have too few heartbeat sources or satellites
    */
   static void checkUsable(RingView next) {
     require(has(next, Role.COORDINATOR), "it leaves no coordinator");

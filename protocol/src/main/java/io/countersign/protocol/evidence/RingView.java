@@ -13,18 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * An immutable, validated and indexed {@link RingRecord}: the state behind a {@link Ring}.
- */
+/** An immutable, validated and indexed {@link RingRecord}: the state behind a {@link Ring}. */
 final class RingView {
   final RingRecord record;
 
   /** SHA-256 of the record's payload. */
   final Octets hash;
 
-  /**
-   * Hashes of all records up to this one, indexed by sequence number.
-   */
+  /** Hashes of all records up to this one, indexed by sequence number. */
   final List<Octets> hashes;
 
   final Map<String, Ring.Party> parties = new LinkedHashMap<>();
@@ -32,14 +28,10 @@ final class RingView {
   final Map<String, Ring.Agent> agents = new LinkedHashMap<>();
   final Map<String, List<Ring.Agent>> agentsByDevice;
 
-  /**
-   * The keys by name, in record order.
-   */
+  /** The keys by name, in record order. */
   final Map<String, Ring.KeySet> keys;
 
-  /**
-   * Former admin keys.
-   */
+  /** Former admin keys. */
   final List<Ring.KeySet> replaced;
 
   final Map<String, GuardPolicy> guards;
@@ -50,7 +42,8 @@ final class RingView {
   final PendingChanges pending;
 
   /**
-   * Recently validated successors. Checking a large new key takes longer than a coordinator waits for a vote, so a retry must not start that check again.
+   * Recently validated successors. Checking a large new key takes longer than a coordinator waits
+   * for a vote, so a retry must not start that check again.
    */
   private final Memo<Octets, RingView> successors = new Memo<>(2, this::resolve);
 
@@ -86,9 +79,7 @@ final class RingView {
             before.map(last -> last.formatVersion).orElse(version));
   }
 
-  /**
-   * Returns the highest format version among the key metadata in a record.
-   */
+  /** Returns the highest format version among the key metadata in a record. */
   static int keyFormatVersion(RingRecord record) {
     return record.keys().stream()
         .map(key -> Jws.parse(key.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS))
@@ -105,6 +96,7 @@ final class RingView {
 
   /**
    * Parses and validates record 0; see {@link Ring#pinned}.
+   *
    * @param text compact JWS
    * @param pin SHA-256 of the payload
    */
@@ -128,6 +120,7 @@ final class RingView {
 
   /**
    * Validates the content of record 0, without its pin or signature.
+   *
    * @throws EvidenceException {@code ring-record}, {@code key-record}, {@code key-record:signature}
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
@@ -137,6 +130,7 @@ final class RingView {
 
   /**
    * Parses and validates the next record, which this record's admin key must have signed.
+   *
    * @param text compact JWS
    */
   RingView next(String text) {
@@ -145,9 +139,7 @@ final class RingView {
     return nextUnsigned(jws);
   }
 
-  /**
-   * Like {@link #next(String)}, without checking the signature.
-   */
+  /** Like {@link #next(String)}, without checking the signature. */
   RingView nextUnsigned(Jws jws) {
     return successors.of(jws.payload());
   }
@@ -174,7 +166,9 @@ final class RingView {
 
   /**
    * Validates the next record against {@link RingSuccession} and returns its view.
-   * @throws EvidenceException {@code ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
+   *
+   * @throws EvidenceException {@code ring-record}, {@code ring-record:sequence}, {@code
+   *     ring-record:change}
    */
   RingView next(RingRecord record, Octets hash) {
     return next(record, hash, RingRecord.VERSION);
@@ -188,9 +182,7 @@ final class RingView {
     return next;
   }
 
-  /**
-   * Returns true if the text is a JWS of this record, ignoring the signature.
-   */
+  /** Returns true if the text is a JWS of this record, ignoring the signature. */
   boolean isOf(String text) {
     try {
       return parse(text).payloadSha256().equals(hash);
@@ -259,9 +251,7 @@ final class RingView {
     return party != null && party.role() == role;
   }
 
-  /**
-   * Returns the already parsed party, if this record has an identical entry.
-   */
+  /** Returns the already parsed party, if this record has an identical entry. */
   private Optional<Ring.Party> same(RingRecord.PartyEntry entry) {
     return record.parties().contains(entry)
         ? Optional.ofNullable(parties.get(entry.name()))
@@ -338,10 +328,18 @@ final class RingView {
     Ring.Agent agent = known.orElseGet(() -> read(entry));
     check(
         hasRole(entry.device(), Role.DEVICE),
-        "agent " + entry.name() + " is registered at '" + Name.printable(entry.device()) + "', which is not a device");
+        "agent "
+            + entry.name()
+            + " is registered at '"
+            + Name.printable(entry.device())
+            + "', which is not a device");
     check(
         hasRole(entry.node(), Role.AGENTS),
-        "agent " + entry.name() + " has their card at '" + Name.printable(entry.node()) + "', which is not an agents' node");
+        "agent "
+            + entry.name()
+            + " has their card at '"
+            + Name.printable(entry.node())
+            + "', which is not an agents' node");
     for (Ring.Agent other : agents.values()) {
       check(
           !other.serial().equals(agent.serial()),

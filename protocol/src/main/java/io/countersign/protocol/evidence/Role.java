@@ -2,29 +2,22 @@ package io.countersign.protocol.evidence;
 
 import java.util.Locale;
 
-/**
- * The role of a party in the ring.
- */
+/** The role of a party in the ring. */
 public enum Role {
   DEVICE,
   AGENTS,
   COORDINATOR,
   REQUESTER,
-  /**
-   * A heartbeat source. Not a cluster member.
-   */
+  /** A heartbeat source. Not a cluster member. */
   HEARTBEAT,
-  /**
-   * A device's message server, when it runs as a separate node.
-   */
+  /** A device's message server, when it runs as a separate node. */
   MESSAGE_SERVER,
-  /**
-   * A satellite, which is a remote off switch for devices. Not a cluster member.
-   */
+  /** A satellite, which is a remote off switch for devices. Not a cluster member. */
   SATELLITE;
 
   /**
-   * Returns the name used in {@code node.conf} and the configuration record, such as {@code message-server}.
+   * Returns the name used in {@code node.conf} and the configuration record, such as {@code
+   * message-server}.
    */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -32,6 +25,7 @@ public enum Role {
 
   /**
    * Parses a {@link #label}.
+   *
    * @throws EvidenceException check {@code role} for an unknown label
    */
   public static Role ofLabel(String label) {

@@ -6,10 +6,12 @@ import java.util.List;
 
 /**
  * The satellite answers that a device needs in order to stay armed: k of m satellites.
+ *
  * @param need k: satellites that must have answered {@code on}, 1 to m
  * @param satellites names of the m satellites, parties of the ring with that role
  * @param within how long an answer stays valid, measured from sending the question, 1 s to 1 day
- * @param period the polling interval per satellite: at least 100 ms, and from a hundredth to half of {@code within}
+ * @param period the polling interval per satellite: at least 100 ms, and from a hundredth to half
+ *     of {@code within}
  * @param eraseWhenOff true if the device destroys its shares when k satellites answer {@code off}
  */
 public record SatellitePolicy(
@@ -20,6 +22,7 @@ public record SatellitePolicy(
 
   /**
    * Validates the fields.
+   *
    * @throws IllegalArgumentException naming the field that is out of bounds
    */
   public SatellitePolicy {

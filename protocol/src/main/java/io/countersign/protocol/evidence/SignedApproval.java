@@ -4,14 +4,14 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 
 /**
- * An approval with its JWS. An instance from {@link #verified} was signed for exactly that request by a registered, unexpired, unrevoked agent of that device who may approve for that key (I2). An expired card is accepted only for a {@link Renewal}.
+ * An approval with its JWS. An instance from {@link #verified} was signed for exactly that request
+ * by a registered, unexpired, unrevoked agent of that device who may approve for that key (I2). An
+ * expired card is accepted only for a {@link Renewal}.
  */
 public record SignedApproval(Jws jws, Approval approval) {
   public static final int MAX_CHARS = 4 * 1024;
 
-  /**
-   * A cache of recently parsed approvals, not verified.
-   */
+  /** A cache of recently parsed approvals, not verified. */
   private static final Memo<String, SignedApproval> READ = new Memo<>(509, SignedApproval::read);
 
   /** Signs with a card's RSA user key. */
@@ -22,21 +22,21 @@ public record SignedApproval(Jws jws, Approval approval) {
 
   /**
    * Returns the agent of a previously verified approval.
+   *
    * @throws EvidenceException {@code jws} or {@code approval} if it is malformed
    */
   public static String agentOf(String text) {
     return again(text).approval().agent();
   }
 
-  /**
-   * Returns the expiry of a previously verified approval, in epoch seconds.
-   */
+  /** Returns the expiry of a previously verified approval, in epoch seconds. */
   public static long expiryOf(String text) {
     return again(text).approval().expires();
   }
 
   /**
    * Parses a previously verified approval without verifying it again.
+   *
    * @throws EvidenceException {@code jws} or {@code approval} if it is malformed
    */
   public static SignedApproval again(String text) {
@@ -51,7 +51,12 @@ public record SignedApproval(Jws jws, Approval approval) {
 
   /**
    * Parses an approval and verifies it for one request and device.
-   * @throws EvidenceException {@code jws} or {@code approval} if it is malformed; {@code approval:device} or {@code approval:request} if it is for another; {@code approval:agent} if the signer is not registered at the device; {@code approval:signature}; {@code approval:key} if they may not approve for that key; {@code approval:revoked}, {@code approval:expired}
+   *
+   * @throws EvidenceException {@code jws} or {@code approval} if it is malformed; {@code
+   *     approval:device} or {@code approval:request} if it is for another; {@code approval:agent}
+   *     if the signer is not registered at the device; {@code approval:signature}; {@code
+   *     approval:key} if they may not approve for that key; {@code approval:revoked}, {@code
+   *     approval:expired}
    */
   public static SignedApproval verified(
       String text, SignedRequest request, Ring ring, Ring.Party device, Instant now) {
@@ -93,7 +98,7 @@ public record SignedApproval(Jws jws, Approval approval) {
     jws.verify("RS256", agent.serial(), agent::verify, "approval:signature");
     if (!agent.keys().contains(approval.key())) {
       throw new EvidenceException(
-          "approval:key", agent.name() + " may not approve for key " + approval.key()); 
+          "approval:key", agent.name() + " may not approve for key " + approval.key());
     }
     long seconds = now.getEpochSecond();
     if (ring.revokes(agent)) {

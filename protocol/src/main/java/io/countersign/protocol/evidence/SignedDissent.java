@@ -4,7 +4,9 @@ import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 
 /**
- * A refusal or withdrawal with its JWS. An instance from {@link #verified} was signed for exactly that request by a registered, unexpired, unrevoked agent of that device. An expired card is accepted only for a {@link Renewal}.
+ * A refusal or withdrawal with its JWS. An instance from {@link #verified} was signed for exactly
+ * that request by a registered, unexpired, unrevoked agent of that device. An expired card is
+ * accepted only for a {@link Renewal}.
  */
 public record SignedDissent(Jws jws, Dissent dissent) {
   public static final int MAX_CHARS = 4 * 1024;
@@ -17,7 +19,12 @@ public record SignedDissent(Jws jws, Dissent dissent) {
 
   /**
    * Parses a dissent and verifies it for one request.
-   * @throws EvidenceException {@code jws} or {@code dissent} if it is malformed; {@code dissent:request} if it is for another request; {@code dissent:agent} if the signer is not registered at that device; {@code dissent:signature}; {@code dissent:revoked}; {@code dissent:expired} if the card has expired; {@code dissent:clock} if it is dated in the future
+   *
+   * @throws EvidenceException {@code jws} or {@code dissent} if it is malformed; {@code
+   *     dissent:request} if it is for another request; {@code dissent:agent} if the signer is not
+   *     registered at that device; {@code dissent:signature}; {@code dissent:revoked}; {@code
+   *     dissent:expired} if the card has expired; {@code dissent:clock} if it is dated in the
+   *     future
    */
   public static SignedDissent verified(String text, SignedRequest request, Ring ring, Instant now) {
     Jws jws = Jws.parse(text, Dissent.TYPE, MAX_CHARS);

@@ -7,7 +7,9 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 
 /**
- * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a registered requester.
+ * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a
+ * registered requester.
+ *
  * @param jws the signed text, kept byte for byte
  * @param request the parsed payload
  * @param id SHA-256 of the payload, 32 bytes
@@ -15,24 +17,16 @@ import java.time.Instant;
 public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   public static final int MAX_CHARS = 8 * 1024;
 
-  /**
-   * The tolerated clock skew between parties.
-   */
+  /** The tolerated clock skew between parties. */
   public static final long CLOCK_SKEW_SECONDS = 120;
 
-  /**
-   * A cache of recently parsed requests, not verified.
-   */
+  /** A cache of recently parsed requests, not verified. */
   private static final Memo<String, SignedRequest> READ = new Memo<>(127, SignedRequest::read);
 
-  /**
-   * A cache of signature checks. The requester's registration is still checked on every call.
-   */
+  /** A cache of signature checks. The requester's registration is still checked on every call. */
   private static final Memo<Claim, SignedRequest> VERIFIED = new Memo<>(127, Claim::verify);
 
-  /**
-   * A request and the requester who supposedly signed it: the cache key.
-   */
+  /** A request and the requester who supposedly signed it: the cache key. */
   private record Claim(SignedRequest read, Ring.Party requester) {
     SignedRequest verify() {
       read.jws().verify("ES256", requester.serial(), requester::verify, "request:signature");
@@ -48,7 +42,10 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
 
   /**
    * Parses a request and verifies its signature.
-   * @throws EvidenceException {@code jws} or {@code request} if it is malformed; {@code request:requester} if the requester is not registered; {@code request:signature} if the signature is invalid
+   *
+   * @throws EvidenceException {@code jws} or {@code request} if it is malformed; {@code
+   *     request:requester} if the requester is not registered; {@code request:signature} if the
+   *     signature is invalid
    */
   public static SignedRequest verified(String text, Ring ring) {
     SignedRequest read = READ.of(text);
@@ -74,9 +71,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     }
   }
 
-  /**
-   * Parses a previously verified request without verifying it again.
-   */
+  /** Parses a previously verified request without verifying it again. */
   public static SigningRequest again(String text) {
     return READ.of(text).request();
   }
@@ -98,6 +93,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
 
   /**
    * Requires that the request is valid at this time. Clock skew is tolerated only at the start.
+   *
    * @throws EvidenceException {@code request:not-yet} or {@code request:expired}
    */
   public void requireValidAt(Instant now) {
@@ -123,6 +119,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
 
   /**
    * Requires that enclosed content is the request's document.
+   *
    * @throws EvidenceException {@code request:digest} if its length or hash differs
    */
   public void requireContent(byte[] content) {
@@ -130,7 +127,13 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
         || !digest(request.algorithm(), content).equals(request.dochash())) {
       throw new EvidenceException(
           "request:digest",
-          "the content (" + content.length + " bytes) is not the document of the request (" + request.size() + " bytes, digest " + request.digest() + ")");
+          "the content ("
+              + content.length
+              + " bytes) is not the document of the request ("
+              + request.size()
+              + " bytes, digest "
+              + request.digest()
+              + ")");
     }
   }
 }

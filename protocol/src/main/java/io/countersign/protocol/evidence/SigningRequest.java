@@ -4,7 +4,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 
 /**
- * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the signed JWS payload, so a request always has the same id everywhere (I6).
+ * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
+ * signed JWS payload, so a request always has the same id everywhere (I6).
+ *
  * @param v version, 1
  * @param key name of the key
  * @param purpose one of the key's purposes, stated here so that the requester's signature covers it
@@ -13,7 +15,8 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
  * @param digest hash of the document under the algorithm's hash function, lower-case hex
  * @param size of the document in bytes, or {@link #SIZE_UNKNOWN}
  * @param name the document name that approvers see, without a path
- * @param form {@code content} if the document is enclosed, {@code digest} if only its digest is sent
+ * @param form {@code content} if the document is enclosed, {@code digest} if only its digest is
+ *     sent
  * @param requester name of the requester
  * @param notBefore epoch seconds
  * @param notAfter epoch seconds; no approval, vote or signature is given later
@@ -36,14 +39,10 @@ public record SigningRequest(
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
 
-  /**
-   * Maximum validity of a request: 400 days.
-   */
+  /** Maximum validity of a request: 400 days. */
   public static final long MAX_VALIDITY_SECONDS = 400L * 24 * 3600;
 
-  /**
-   * The latest allowed timestamp, the end of the year 9999, which every reader can display.
-   */
+  /** The latest allowed timestamp, the end of the year 9999, which every reader can display. */
   public static final long LAST_SECOND = 253_402_300_799L;
 
   /** The size in a request of form {@code digest} whose requester has only the digest. */
@@ -92,9 +91,7 @@ public record SigningRequest(
     return algorithm(alg);
   }
 
-  /**
-   * Returns the document's hash, of {@code algorithm().digestLength()} bytes.
-   */
+  /** Returns the document's hash, of {@code algorithm().digestLength()} bytes. */
   public Octets dochash() {
     return Octets.ofHex(digest);
   }

@@ -1,13 +1,20 @@
 /**
  * The signed objects that anyone can verify offline, and the rules for them.
+ *
  * <ul>
- * <li>Requests and decisions: {@link SigningRequest}, {@link Approval} and {@link Dissent}, each verified by its {@code Signed...} class; {@link AgentCall}; {@link AttemptPlan}.
- * <li>Configuration: {@link RingRecord} is the signed record, {@link Ring} the validated current view, and {@link KeyRecord} a key's metadata.
- * <li>Changing it: {@link RingChange} builds the next record, {@link RecordDraft} encodes it, {@link AdminDocument} checks it before signing, and {@code RingSuccession} holds the rules.
- * <li>Content types: {@link ContentKind} and {@link Purposes}.
- * <li>Encoding: {@link Jws} and {@link Json}.
+ *   <li>Requests and decisions: {@link SigningRequest}, {@link Approval} and {@link Dissent}, each
+ *       verified by its {@code Signed...} class; {@link AgentCall}; {@link AttemptPlan}.
+ *   <li>Configuration: {@link RingRecord} is the signed record, {@link Ring} the validated current
+ *       view, and {@link KeyRecord} a key's metadata.
+ *   <li>Changing it: {@link RingChange} builds the next record, {@link RecordDraft} encodes it,
+ *       {@link AdminDocument} checks it before signing, and {@code RingSuccession} holds the rules.
+ *   <li>Content types: {@link ContentKind} and {@link Purposes}.
+ *   <li>Encoding: {@link Jws} and {@link Json}.
  * </ul>
- * <p>Each object is a compact JWS with an explicit {@code typ} and version. Signed bytes are kept as they are and never re-serialized for verification. Unknown header parameters, unknown or duplicate fields and unknown versions are rejected.
+ *
+ * <p>Each object is a compact JWS with an explicit {@code typ} and version. Signed bytes are kept
+ * as they are and never re-serialized for verification. Unknown header parameters, unknown or
+ * duplicate fields and unknown versions are rejected.
  */
 @NullMarked
 package io.countersign.protocol.evidence;

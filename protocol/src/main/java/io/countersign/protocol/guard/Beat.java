@@ -7,6 +7,7 @@ import java.time.Instant;
 
 /**
  * An authenticated heartbeat from one source to one device.
+ *
  * @param source name of the sending party
  * @param kind the authentication method
  * @param life 16 bytes that identify one incarnation of the source
@@ -18,24 +19,19 @@ import java.time.Instant;
 public record Beat(
     String source, Kind kind, Octets life, long counter, long epoch, long issued, Octets software) {
   /**
-   * The epoch of every heartbeat. Older devices compare it with the latest epoch of their keys, which is 0 in every ring that they can run in.
+   * The epoch of every heartbeat. Older devices compare it with the latest epoch of their keys,
+   * which is 0 in every ring that they can run in.
    */
   public static final long EPOCH = 0;
 
-  /**
-   * Maximum difference between the wall clock and the first heartbeat of an incarnation.
-   */
+  /** Maximum difference between the wall clock and the first heartbeat of an incarnation. */
   private static final Duration FIRST = Duration.ofSeconds(60);
 
-  /**
-   * The authentication method of a heartbeat.
-   */
+  /** The authentication method of a heartbeat. */
   public enum Kind {
     /** Encrypted to the device and signed with the source's identity key. */
     SIGNED(1),
-    /**
-     * Carries the next value of a pseudo-random sequence that both source and device derive.
-     */
+    /** Carries the next value of a pseudo-random sequence that both source and device derive. */
     SEQUENCE(2);
 
     private final int code;
@@ -44,23 +40,21 @@ public record Beat(
       this.code = code;
     }
 
-    /**
-     * Returns the kind byte of a datagram.
-     */
+    /** Returns the kind byte of a datagram. */
     public int code() {
       return code;
     }
 
-    /**
-     * Returns the name used in node.conf: {@code signed} or {@code sequence}.
-     */
+    /** Returns the name used in node.conf: {@code signed} or {@code sequence}. */
     public String label() {
       return this == SIGNED ? "signed" : "sequence";
     }
   }
 
   /**
-   * Requires {@link #isOfSameTime}. This rejects heartbeats that an attacker recorded while the device was off. If either clock is wrong, an operator must fix it first.
+   * Requires {@link #isOfSameTime}. This rejects heartbeats that an attacker recorded while the
+   * device was off. If either clock is wrong, an operator must fix it first.
+   *
    * @throws BeatRefused {@code beat:time}
    */
   void requireSameTime(Reading now) throws BeatRefused {
@@ -74,16 +68,12 @@ public record Beat(
     }
   }
 
-  /**
-   * Returns true if the heartbeat was issued within a minute of the wall clock.
-   */
+  /** Returns true if the heartbeat was issued within a minute of the wall clock. */
   boolean isOfSameTime(Reading now) {
     return age(now).abs().compareTo(FIRST) <= 0;
   }
 
-  /**
-   * Returns the age by the wall clock, negative if the source's clock is ahead.
-   */
+  /** Returns the age by the wall clock, negative if the source's clock is ahead. */
   Duration age(Reading now) {
     return Duration.between(Instant.ofEpochMilli(issued), now.wall());
   }

@@ -14,8 +14,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Authenticates incoming heartbeat datagrams for one device (I8). {@link Heartbeat} decides whether they are fresh; here, a counter that was already accepted is rejected from the header alone. A forged datagram changes no state, and an authentic but unaccepted one advances only its own incarnation's sequence. Not thread-safe.
- * <p>Secrets, until {@link #close}: the pairwise secrets, the sequence states, and the key of each source's latest incarnation. Other derived keys last for one datagram.
+ * Authenticates incoming heartbeat datagrams for one device (I8). {@link Heartbeat} decides whether
+ * they are fresh; here, a counter that was already accepted is rejected from the header alone. A
+ * forged datagram changes no state, and an authentic but unaccepted one advances only its own
+ * incarnation's sequence. Not thread-safe.
+ *
+ * <p>Secrets, until {@link #close}: the pairwise secrets, the sequence states, and the key of each
+ * source's latest incarnation. Other derived keys last for one datagram.
  */
 public final class BeatOpener implements AutoCloseable {
   private final String device;
@@ -40,6 +45,7 @@ public final class BeatOpener implements AutoCloseable {
 
   /**
    * Registers a source, replacing any earlier state for it.
+   *
    * @param pair the pairwise secret of source and device; this object takes ownership
    */
   public void add(Ring.Party source, DerivedKey pair) {
@@ -50,7 +56,9 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * Notes which heartbeats were accepted. Call it with the saved {@link Mark} and after each heartbeat.
+   * Notes which heartbeats were accepted. Call it with the saved {@link Mark} and after each
+   * heartbeat.
+   *
    * @param counters the last accepted counter of each source
    */
   public void accepted(Map<String, Long> counters) {
@@ -64,7 +72,9 @@ public final class BeatOpener implements AutoCloseable {
 
   /**
    * Authenticates and parses a heartbeat datagram.
-   * @throws BeatRefused {@code beat:form}, {@code beat:source}, {@code beat:revoked}, {@code beat:replay}, {@code beat:seal}, {@code beat:signature} or {@code beat:sequence}
+   *
+   * @throws BeatRefused {@code beat:form}, {@code beat:source}, {@code beat:revoked}, {@code
+   *     beat:replay}, {@code beat:seal}, {@code beat:signature} or {@code beat:sequence}
    */
   public Beat open(byte[] datagram) throws BeatRefused {
     SourceState peer = sender(datagram);
@@ -76,19 +86,17 @@ public final class BeatOpener implements AutoCloseable {
     if (datagram[1] == Beat.Kind.SEQUENCE.code() && datagram.length == HeartbeatFormat.SEQUENCE) {
       return sequence(peer, life, counter, datagram);
     }
-    throw new BeatRefused(
-        "beat:form", "kind " + datagram[1] + " in " + datagram.length + " bytes");
+    throw new BeatRefused("beat:form", "kind " + datagram[1] + " in " + datagram.length + " bytes");
   }
 
-  /**
-   * Returns true if a datagram claims to be a log checkpoint rather than a heartbeat.
-   */
+  /** Returns true if a datagram claims to be a log checkpoint rather than a heartbeat. */
   public static boolean isHead(byte[] datagram) {
     return datagram.length == HeartbeatFormat.HEAD && datagram[1] == HeartbeatFormat.HEAD_KIND;
   }
 
   /**
    * Decrypts a source's log checkpoint (I7). Does not verify the checkpoint's own signature.
+   *
    * @throws BeatRefused as {@link #open}, including for a replayed datagram
    */
   public HeadStatement head(byte[] datagram) throws BeatRefused {
@@ -102,12 +110,11 @@ public final class BeatOpener implements AutoCloseable {
     return CheckpointFormat.read(peer.party.name(), plain);
   }
 
-  /**
-   * Looks up the claimed sender from the unencrypted header.
-   */
+  /** Looks up the claimed sender from the unencrypted header. */
   private SourceState sender(byte[] datagram) throws BeatRefused {
     if (datagram.length < HeartbeatFormat.HEADER || datagram[0] != HeartbeatFormat.VERSION) {
-      throw new BeatRefused("beat:form", datagram.length + " bytes that are not a version 1 heartbeat");
+      throw new BeatRefused(
+          "beat:form", datagram.length + " bytes that are not a version 1 heartbeat");
     }
     String serial = HexFormat.of().formatHex(datagram, 2, 2 + HeartbeatFormat.SERIAL);
     SourceState peer = bySerial.get(serial);
@@ -140,7 +147,8 @@ public final class BeatOpener implements AutoCloseable {
     byte[] header = Arrays.copyOf(datagram, HeartbeatFormat.HEADER);
     byte[] sealed = Arrays.copyOfRange(datagram, HeartbeatFormat.HEADER, datagram.length);
     DerivedKey known = life.equals(peer.sealingLife) ? peer.sealing : null;
-    DerivedKey key = known == null ? HeartbeatFormat.sealingKey(peer.pair, life, source, device) : known;
+    DerivedKey key =
+        known == null ? HeartbeatFormat.sealingKey(peer.pair, life, source, device) : known;
     boolean kept = known != null;
     Optional<byte[]> opened;
     try {
@@ -200,7 +208,8 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * Checks the pass, at constant cost, so that only the real source can make the device walk a chain.
+   * Checks the pass, at constant cost, so that only the real source can make the device walk a
+   * chain.
    */
   private void requirePass(SourceState peer, Octets life, byte[] datagram) throws BeatRefused {
     int end = datagram.length - HeartbeatFormat.PASS;
@@ -213,7 +222,8 @@ public final class BeatOpener implements AutoCloseable {
   }
 
   /**
-   * Returns the chain state at a position, continuing from the peer's state if that is earlier in the same segment. The caller closes it.
+   * Returns the chain state at a position, continuing from the peer's state if that is earlier in
+   * the same segment. The caller closes it.
    */
   private DerivedKey chainAt(SourceState peer, Octets life, long position) {
     long segment = position - position % HmacRatchet.SEGMENT;
@@ -226,7 +236,8 @@ public final class BeatOpener implements AutoCloseable {
     }
   }
 
-  private static Beat beat(SourceState peer, Beat.Kind kind, Octets life, long counter, byte[] body) {
+  private static Beat beat(
+      SourceState peer, Beat.Kind kind, Octets life, long counter, byte[] body) {
     ByteBuffer in = ByteBuffer.wrap(body);
     long epoch = in.getLong();
     long issued = in.getLong();

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Creates the heartbeat datagrams of one incarnation of a source, each protected by keys shared only with its device. Holds those keys until {@link #close}. Not thread-safe.
+ * Creates the heartbeat datagrams of one incarnation of a source, each protected by keys shared
+ * only with its device. Holds those keys until {@link #close}. Not thread-safe.
  */
 public final class BeatSealer implements AutoCloseable {
   private final String source;
@@ -23,9 +24,7 @@ public final class BeatSealer implements AutoCloseable {
   private final UnaryOperator<byte[]> signer;
   private final Map<String, Target> targets = new HashMap<>();
 
-  /**
-   * The secret keys, counter and sequence position for one device.
-   */
+  /** The secret keys, counter and sequence position for one device. */
   private static final class Target implements AutoCloseable {
     private final List<DerivedKey> keys = new ArrayList<>();
     private final DerivedKey sealing;
@@ -52,12 +51,12 @@ public final class BeatSealer implements AutoCloseable {
       return key;
     }
 
-    /**
-     * Advances to the next position. Changes nothing if the next state cannot be computed.
-     */
+    /** Advances to the next position. Changes nothing if the next state cannot be computed. */
     private void advance() {
       DerivedKey next =
-          HmacRatchet.begins(position + 1) ? HmacRatchet.begin(sequence, position + 1) : HmacRatchet.next(chain);
+          HmacRatchet.begins(position + 1)
+              ? HmacRatchet.begin(sequence, position + 1)
+              : HmacRatchet.next(chain);
       chain.close();
       chain = next;
       position++;
@@ -73,7 +72,8 @@ public final class BeatSealer implements AutoCloseable {
   /**
    * @param source name of this source
    * @param serial of its identity key, 32 hex digits
-   * @param life the incarnation id: 16 random bytes, new for each run, so that no key and counter pair repeats whatever the clock does
+   * @param life the incarnation id: 16 random bytes, new for each run, so that no key and counter
+   *     pair repeats whatever the clock does
    * @param epoch {@link Beat#EPOCH}
    * @param software SHA-256 of the software that the devices run
    * @param signer signs with the source's identity key: 64 bytes, r || s
@@ -98,8 +98,10 @@ public final class BeatSealer implements AutoCloseable {
 
   /**
    * Registers a device.
+   *
    * @param pair the pairwise secret of source and device; always closed by this method
-   * @throws IllegalArgumentException if the device is already registered, since its counter would restart
+   * @throws IllegalArgumentException if the device is already registered, since its counter would
+   *     restart
    * @throws IllegalStateException if libcrypto's secure memory is full
    */
   public void add(String device, DerivedKey pair) {
@@ -111,23 +113,22 @@ public final class BeatSealer implements AutoCloseable {
     }
   }
 
-  /**
-   * Makes all later counters exceed this one, which an earlier incarnation may have sent.
-   */
+  /** Makes all later counters exceed this one, which an earlier incarnation may have sent. */
   public void startAbove(long counter) {
     targets.values().forEach(target -> target.counter = Math.max(target.counter, counter));
   }
 
-  /**
-   * Returns the highest counter sent to any device.
-   */
+  /** Returns the highest counter sent to any device. */
   public long highest() {
     return targets.values().stream().mapToLong(target -> target.counter).max().orElse(0);
   }
 
   /**
-   * Creates the next heartbeat for a device: 170 bytes for the signed kind, 146 for the sequence kind.
-   * @param now epoch milliseconds; also a lower bound for the counter, so that it grows across restarts
+   * Creates the next heartbeat for a device: 170 bytes for the signed kind, 146 for the sequence
+   * kind.
+   *
+   * @param now epoch milliseconds; also a lower bound for the counter, so that it grows across
+   *     restarts
    * @throws IllegalArgumentException if the device is not registered
    */
   public byte[] beat(String device, Beat.Kind kind, long now) {
@@ -136,6 +137,7 @@ public final class BeatSealer implements AutoCloseable {
 
   /**
    * Like {@link #beat(String, Beat.Kind, long)}, for a device that runs different software.
+   *
    * @param runs SHA-256 of the software that the device may run
    */
   public byte[] beat(String device, Beat.Kind kind, long now, Octets runs) {
@@ -148,7 +150,9 @@ public final class BeatSealer implements AutoCloseable {
   }
 
   /**
-   * Creates a 162-byte datagram with the source's log checkpoint (I7). It does not count as a heartbeat.
+   * Creates a 162-byte datagram with the source's log checkpoint (I7). It does not count as a
+   * heartbeat.
+   *
    * @param now epoch milliseconds
    * @throws IllegalArgumentException if the device is not registered
    */
@@ -171,7 +175,10 @@ public final class BeatSealer implements AutoCloseable {
   private byte[] signed(String device, Target target, byte[] header, byte[] body) {
     byte[] signature = signer.apply(HeartbeatFormat.signed(source, device, header, body));
     byte[] plain =
-        ByteBuffer.allocate(HeartbeatFormat.BODY + HeartbeatFormat.SIGNATURE).put(body).put(signature).array();
+        ByteBuffer.allocate(HeartbeatFormat.BODY + HeartbeatFormat.SIGNATURE)
+            .put(body)
+            .put(signature)
+            .array();
     byte[] sealed = target.sealing.seal(HeartbeatFormat.nonce(target.counter), header, plain);
     return joined(header, sealed);
   }

@@ -5,7 +5,8 @@ import io.countersign.protocol.wire.HeadStatement;
 import java.nio.ByteBuffer;
 
 /**
- * The encoding of a log checkpoint in heartbeat and satellite datagrams: n (8 bytes), hash (32) and signature (64). All zeros means no checkpoint.
+ * The encoding of a log checkpoint in heartbeat and satellite datagrams: n (8 bytes), hash (32) and
+ * signature (64). All zeros means no checkpoint.
  */
 final class CheckpointFormat {
   private static final int HASH = 32;

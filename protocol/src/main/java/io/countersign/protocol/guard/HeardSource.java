@@ -4,30 +4,34 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 
 /**
- * The clock offset and last heartbeat time of a source heard since the device started (I5). Immutable.
- * <p>The first heartbeat of an incarnation fixes the offset between the source's clock and the device's boot clock. It must be within a minute of the wall clock, and any lag beyond a quarter of {@code disarm-after} counts as delay rather than offset. Later heartbeats are timed with that offset, which moves by at most {@link #DRIFT} each.
+ * The clock offset and last heartbeat time of a source heard since the device started (I5).
+ * Immutable.
+ *
+ * <p>The first heartbeat of an incarnation fixes the offset between the source's clock and the
+ * device's boot clock. It must be within a minute of the wall clock, and any lag beyond a quarter
+ * of {@code disarm-after} counts as delay rather than offset. Later heartbeats are timed with that
+ * offset, which moves by at most {@link #DRIFT} each.
+ *
  * @param offset source clock minus boot clock, as if the first heartbeat had arrived instantly
  * @param delay extra age added to its heartbeats
  * @param at when it issued its last heartbeat, by the boot clock
  */
 record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
-  /**
-   * Maximum deviation of a heartbeat from the expected source time.
-   */
+  /** Maximum deviation of a heartbeat from the expected source time. */
   private static final Duration TOLERANCE = Duration.ofSeconds(5);
 
   /**
-   * Divisor of {@code disarm-after}: the largest lag attributed to the source's clock, and so the most that an attacker gains by delaying all heartbeats.
+   * Divisor of {@code disarm-after}: the largest lag attributed to the source's clock, and so the
+   * most that an attacker gains by delaying all heartbeats.
    */
   private static final int BEHIND = 4;
 
-  /**
-   * Maximum correction of the offset per heartbeat.
-   */
+  /** Maximum correction of the offset per heartbeat. */
   private static final Duration DRIFT = Duration.ofMillis(1);
 
   /**
    * Returns the state after the first heartbeat of an incarnation.
+   *
    * @throws BeatRefused {@code beat:time}
    */
   static HeardSource first(Beat beat, Reading now, Duration disarmAfter) throws BeatRefused {
@@ -36,6 +40,7 @@ record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
 
   /**
    * Returns the state after a further heartbeat.
+   *
    * @throws BeatRefused {@code beat:time}
    */
   HeardSource next(Beat beat, Reading now, Duration disarmAfter) throws BeatRefused {
@@ -64,7 +69,8 @@ record HeardSource(Octets life, Duration offset, Duration delay, Duration at) {
   }
 
   /**
-   * Fixes the source's clock offset and dates the heartbeat at its issue time. A slow clock and a delayed heartbeat look alike, so only a small lag is attributed to the clock.
+   * Fixes the source's clock offset and dates the heartbeat at its issue time. A slow clock and a
+   * delayed heartbeat look alike, so only a small lag is attributed to the clock.
    */
   private static HeardSource first(Beat beat, Reading now, Duration disarmAfter, Duration least)
       throws BeatRefused {

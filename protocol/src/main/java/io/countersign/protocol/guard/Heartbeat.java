@@ -31,31 +31,23 @@ import org.jspecify.annotations.Nullable;
  * process or a suspended machine.
  */
 public final class Heartbeat {
-  /**
-   * Maximum running time counted for the gap between two inputs.
-   */
+  /** Maximum running time counted for the gap between two inputs. */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 
-  /**
-   * Maximum divergence of the boot and wall clocks between two inputs.
-   */
+  /** Maximum divergence of the boot and wall clocks between two inputs. */
   private static final Duration SKEW = Duration.ofSeconds(2);
 
   private final HeartbeatPolicy policy;
   private final Octets software;
 
-  /**
-   * The device's state: only an armed device signs.
-   */
+  /** The device's state: only an armed device signs. */
   public enum Phase {
     DISARMED,
     ARMED,
     ERASED
   }
 
-  /**
-   * An action that the caller must carry out.
-   */
+  /** An action that the caller must carry out. */
   public enum Change {
     ARM,
     DISARM,
@@ -64,6 +56,7 @@ public final class Heartbeat {
 
   /**
    * The complete, immutable state of the machine.
+   *
    * @param carried silence accumulated before {@code base}
    * @param base the time from which silence adds to {@code carried}, until k sources are heard
    * @param last the time of the last input
@@ -93,9 +86,7 @@ public final class Heartbeat {
     }
   }
 
-  /**
-   * The state after an input, and the resulting action.
-   */
+  /** The state after an input, and the resulting action. */
   public record Outcome(State state, Optional<Change> change) {}
 
   /**
@@ -119,15 +110,14 @@ public final class Heartbeat {
     return policy;
   }
 
-  /**
-   * Returns a machine with another policy. Convert the state with {@link #handedOver} first.
-   */
+  /** Returns a machine with another policy. Convert the state with {@link #handedOver} first. */
   public Heartbeat under(HeartbeatPolicy other) {
     return new Heartbeat(other, software);
   }
 
   /**
-   * Converts the state for a change of policy. The silence so far carries over, and newly required sources count as silent only from now.
+   * Converts the state for a change of policy. The silence so far carries over, and newly required
+   * sources count as silent only from now.
    */
   public State handedOver(State state, Reading now) {
     return new State(
@@ -156,9 +146,7 @@ public final class Heartbeat {
         new TimeOff(excused, Map.of()));
   }
 
-  /**
-   * Returns the time between two process runs. Uptime is ignored across boots or hosts.
-   */
+  /** Returns the time between two process runs. Uptime is ignored across boots or hosts. */
   private static Duration between(Reading earlier, Reading now) {
     Duration byWall = Reading.notNegative(Duration.between(earlier.wall(), now.wall()));
     return now.bootId().equals(earlier.bootId()) ? longer(byWall, now.since(earlier)) : byWall;
@@ -175,9 +163,7 @@ public final class Heartbeat {
     return false;
   }
 
-  /**
-   * Returns the state to save for the device's next start.
-   */
+  /** Returns the state to save for the device's next start. */
   public Mark mark(State state, Reading now) {
     Duration running = runningSilence(state, now);
     return new Mark(
@@ -191,15 +177,14 @@ public final class Heartbeat {
   }
 
   /**
-   * Returns the state of a device that was erased for a reason other than silence, such as an alarm.
+   * Returns the state of a device that was erased for a reason other than silence, such as an
+   * alarm.
    */
   public State erased(State state) {
     return state.in(Phase.ERASED);
   }
 
-  /**
-   * Returns how long too few sources have been heard, including downtime.
-   */
+  /** Returns how long too few sources have been heard, including downtime. */
   public Duration silence(State state, Reading now) {
     Duration sinceBegin = state.carried().plus(now.since(state.base()));
     return latest(state)
@@ -208,26 +193,20 @@ public final class Heartbeat {
         .orElse(sinceBegin);
   }
 
-  /**
-   * Returns the part of the {@link #silence} that counts towards erasing.
-   */
+  /** Returns the part of the {@link #silence} that counts towards erasing. */
   public Duration runningSilence(State state, Reading now) {
     Duration paused = Reading.notNegative(now.since(state.last()).minus(LONGEST_STEP));
     return Reading.notNegative(silence(state, now).minus(state.away().excused()).minus(paused));
   }
 
-  /**
-   * Returns the boot-clock time until which the device is armed, or empty if it is not armed.
-   */
+  /** Returns the boot-clock time until which the device is armed, or empty if it is not armed. */
   public Optional<Duration> armedUntil(State state) {
     return state.phase() == Phase.ARMED
         ? latest(state).map(at -> at.plus(policy.disarmAfter()))
         : Optional.empty();
   }
 
-  /**
-   * Advances time, and disarms or erases if a limit is reached.
-   */
+  /** Advances time, and disarms or erases if a limit is reached. */
   public Outcome tick(State state, Reading now) {
     if (state.phase() == Phase.ERASED) {
       return new Outcome(state, Optional.empty());
@@ -244,8 +223,11 @@ public final class Heartbeat {
   }
 
   /**
-   * Handles an authenticated heartbeat. Limits are checked first, so a late heartbeat never rescues a device that is already past one.
-   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code beat:time}; the state is unchanged
+   * Handles an authenticated heartbeat. Limits are checked first, so a late heartbeat never rescues
+   * a device that is already past one.
+   *
+   * @throws BeatRefused {@code beat:unasked}, {@code beat:software}, {@code beat:replay} or {@code
+   *     beat:time}; the state is unchanged
    */
   public Outcome beat(State state, Beat beat, Reading now) throws BeatRefused {
     Outcome ticked = tick(state, now);
@@ -274,7 +256,9 @@ public final class Heartbeat {
   }
 
   /**
-   * Handles an authentic heartbeat that was refused with {@code beat:software}. It never arms the device, but shows that the source is alive, so a device upgraded before its sources were told is not erased.
+   * Handles an authentic heartbeat that was refused with {@code beat:software}. It never arms the
+   * device, but shows that the source is alive, so a device upgraded before its sources were told
+   * is not erased.
    */
   public State heardForOtherSoftware(State state, Beat beat, Reading now) {
     if (!beat.isOfSameTime(now)) {
@@ -291,7 +275,8 @@ public final class Heartbeat {
   }
 
   /**
-   * Sets the running silence to its previous value or the time since k sources were alive, whichever is less.
+   * Sets the running silence to its previous value or the time since k sources were alive,
+   * whichever is less.
    */
   private State shortened(State state, Duration before, Reading now) {
     Map<String, Duration> issued = issued(state);
@@ -342,7 +327,8 @@ public final class Heartbeat {
   }
 
   /**
-   * Advances the time of the last input. Forgets all sources if the boot and wall clocks diverged, as after a pause or a clock change.
+   * Advances the time of the last input. Forgets all sources if the boot and wall clocks diverged,
+   * as after a pause or a clock change.
    */
   private State advanced(State state, Reading now) {
     Duration boot = now.boot().minus(state.last().boot());
@@ -357,25 +343,19 @@ public final class Heartbeat {
         state.phase(), silence(state, now), now, now, Map.of(), state.counters(), away);
   }
 
-  /**
-   * Returns true if k sources issued heartbeats within {@code disarm-after}.
-   */
+  /** Returns true if k sources issued heartbeats within {@code disarm-after}. */
   private boolean isFresh(State state, Reading now) {
     return latest(state)
         .filter(at -> now.boot().minus(at).compareTo(policy.disarmAfter()) < 0)
         .isPresent();
   }
 
-  /**
-   * Returns the issue time of the k-th most recent source's last heartbeat.
-   */
+  /** Returns the issue time of the k-th most recent source's last heartbeat. */
   private Optional<Duration> latest(State state) {
     return kthLatest(issued(state));
   }
 
-  /**
-   * Returns the issue time of each source's last accepted heartbeat, in a mutable map.
-   */
+  /** Returns the issue time of each source's last accepted heartbeat, in a mutable map. */
   private static Map<String, Duration> issued(State state) {
     Map<String, Duration> issued = new HashMap<>();
     state.heard().forEach((source, heard) -> issued.put(source, heard.at()));

@@ -34,8 +34,8 @@ import java.util.HexFormat;
  *   "countersign/beat-pass"      pass = first 16 bytes of the HMAC of the preceding bytes
  * </pre>
  *
- * <p>The chain restarts every {@link HmacRatchet#SEGMENT} positions, so a device can catch up after a
- * long absence. The pass has constant cost and is checked before a chain is walked.
+ * <p>The chain restarts every {@link HmacRatchet#SEGMENT} positions, so a device can catch up after
+ * a long absence. The pass has constant cost and is checked before a chain is walked.
  */
 final class HeartbeatFormat {
   static final int VERSION = 1;
@@ -74,7 +74,8 @@ final class HeartbeatFormat {
   }
 
   /**
-   * Returns the bytes that the source signs. They include both names, so no other device accepts them.
+   * Returns the bytes that the source signs. They include both names, so no other device accepts
+   * them.
    */
   static byte[] signed(String source, String device, byte[] header, byte[] body) {
     return new Enc()
@@ -102,9 +103,7 @@ final class HeartbeatFormat {
     return key("countersign/beat-pass", pair, life, source, device);
   }
 
-  /**
-   * Computes the pass, a truncated HMAC of all preceding bytes of the datagram.
-   */
+  /** Computes the pass, a truncated HMAC of all preceding bytes of the datagram. */
   static byte[] pass(DerivedKey key, byte[] before) {
     return Arrays.copyOf(key.hmac(before), PASS);
   }

@@ -5,6 +5,7 @@ import java.util.Map;
 
 /**
  * The heartbeat state that a device persists, so that a restart does not reset its timers (I5).
+ *
  * @param at when it was written
  * @param silence how long the device had run without hearing enough sources; counts towards erasing
  * @param counters the last accepted counter of each source
@@ -28,23 +29,20 @@ public record Mark(
     }
   }
 
-  /**
-   * Creates a mark without a hold or downtime.
-   */
+  /** Creates a mark without a hold or downtime. */
   public static Mark of(Reading at, Duration silence, Map<String, Long> counters, boolean erased) {
     return new Mark(at, silence, counters, erased, Duration.ZERO, Duration.ZERO, false);
   }
 
-  /**
-   * Returns a copy with the given hold. A negative duration means none.
-   */
+  /** Returns a copy with the given hold. A negative duration means none. */
   public Mark heldFor(Duration time) {
     Duration left = time.isNegative() ? Duration.ZERO : time;
     return new Mark(at, silence, counters, erased, left, off, rebooted);
   }
 
   /**
-   * Returns the remaining hold. Across boots it subtracts the lesser of uptime and wall-clock time, so neither a wrong date nor another host's uptime ends a hold.
+   * Returns the remaining hold. Across boots it subtracts the lesser of uptime and wall-clock time,
+   * so neither a wrong date nor another host's uptime ends a hold.
    */
   public Duration heldAt(Reading now) {
     Duration ran = now.ranSince(at);

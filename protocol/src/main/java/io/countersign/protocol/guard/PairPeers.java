@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The peers with which a device or satellite shares a pairwise secret, indexed by name and by identity key serial. Holds the secrets until {@link #close}. Not thread-safe.
+ * The peers with which a device or satellite shares a pairwise secret, indexed by name and by
+ * identity key serial. Holds the secrets until {@link #close}. Not thread-safe.
+ *
  * @param <P> the state kept per peer
  */
 final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
   private final Map<String, P> byName = new HashMap<>();
   private final Map<String, P> bySerial = new HashMap<>();
 
-  /**
-   * A party and the secret shared with it.
-   */
+  /** A party and the secret shared with it. */
   interface Peer {
     Ring.Party party();
 
@@ -25,6 +25,7 @@ final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
 
   /**
    * Registers a peer and takes ownership of its secret, closing it on failure.
+   *
    * @throws IllegalArgumentException if the peer is already registered
    */
   void add(P peer) {

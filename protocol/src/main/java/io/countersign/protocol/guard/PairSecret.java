@@ -6,7 +6,8 @@ import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 
 /**
- * Derives the 32-byte pairwise secret of a device and a heartbeat source or satellite from their P-256 agreement keys and the ring's name.
+ * Derives the 32-byte pairwise secret of a device and a heartbeat source or satellite from their
+ * P-256 agreement keys and the ring's name.
  */
 public final class PairSecret {
   private static final byte[] NO_SALT = new byte[32];
@@ -15,6 +16,7 @@ public final class PairSecret {
 
   /**
    * Derives the secret. The caller must close it or pass on ownership.
+   *
    * @param own this party's agreement key
    * @param peer SubjectPublicKeyInfo of the peer's agreement key, from the configuration record
    * @throws IllegalArgumentException if the peer's key is not a P-256 key

@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The device side of the satellite protocol: creates polls (questions) and authenticates that answers come from a registered satellite, for this device and ring (I8). The caller checks that the nonce is outstanding. Holds the pairwise secrets until {@link #close}. Not thread-safe.
+ * The device side of the satellite protocol: creates polls (questions) and authenticates that
+ * answers come from a registered satellite, for this device and ring (I8). The caller checks that
+ * the nonce is outstanding. Holds the pairwise secrets until {@link #close}. Not thread-safe.
  */
 public final class SatelliteAsker implements AutoCloseable {
   private static final byte[] NO_NONCE = new byte[SatelliteFormat.GCM_NONCE];
@@ -46,6 +48,7 @@ public final class SatelliteAsker implements AutoCloseable {
 
   /**
    * Registers a satellite.
+   *
    * @param pair the pairwise secret; this object takes ownership, and closes it on failure
    * @throws IllegalArgumentException if the satellite is already registered
    */
@@ -53,17 +56,17 @@ public final class SatelliteAsker implements AutoCloseable {
     peers.add(new Peer(satellite, pair));
   }
 
-  /**
-   * Returns true if a datagram claims to be a satellite's answer rather than a heartbeat.
-   */
+  /** Returns true if a datagram claims to be a satellite's answer rather than a heartbeat. */
   public static boolean isAnswer(byte[] datagram) {
     return datagram.length >= 2 && datagram[1] == SatelliteFormat.ANSWER_KIND;
   }
 
   /**
    * Creates a 240-byte question.
+   *
    * @param nonce 16 fresh random bytes
-   * @throws IllegalArgumentException if the satellite is not registered or the nonce has another length
+   * @throws IllegalArgumentException if the satellite is not registered or the nonce has another
+   *     length
    */
   public byte[] ask(String satellite, Octets nonce) {
     if (nonce.length() != SatelliteFormat.NONCE) {
@@ -83,7 +86,9 @@ public final class SatelliteAsker implements AutoCloseable {
 
   /**
    * Authenticates and parses an answer.
-   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:revoked}, {@code satellite:seal} or {@code satellite:signature}
+   *
+   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code
+   *     satellite:revoked}, {@code satellite:seal} or {@code satellite:signature}
    */
   public SatelliteAnswer open(byte[] datagram) throws BeatRefused {
     if (datagram.length != SatelliteFormat.ANSWER
@@ -100,7 +105,8 @@ public final class SatelliteAsker implements AutoCloseable {
     Octets nonce = SatelliteFormat.nonce(datagram);
     int sealed = SatelliteFormat.HEADER + SatelliteFormat.GCM_NONCE;
     Optional<byte[]> opened;
-    try (DerivedKey key = SatelliteFormat.answerKey(peer.pair(), nonce, satellite, device, record)) {
+    try (DerivedKey key =
+        SatelliteFormat.answerKey(peer.pair(), nonce, satellite, device, record)) {
       opened =
           key.open(
               Arrays.copyOfRange(datagram, SatelliteFormat.HEADER, sealed),
@@ -120,7 +126,8 @@ public final class SatelliteAsker implements AutoCloseable {
       throw new BeatRefused("satellite:signature", "is not signed by " + satellite);
     }
     if (word[0] != 0 && word[0] != 1) {
-      throw new BeatRefused("satellite:form", "the on/off flag from " + satellite + " is " + word[0]);
+      throw new BeatRefused(
+          "satellite:form", "the on/off flag from " + satellite + " is " + word[0]);
     }
     return new SatelliteAnswer(
         satellite,

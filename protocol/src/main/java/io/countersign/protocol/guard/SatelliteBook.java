@@ -28,14 +28,10 @@ import java.util.Set;
  * </pre>
  */
 public final class SatelliteBook {
-  /**
-   * Log entry kind: an order that still lacks a quorum.
-   */
+  /** Log entry kind: an order that still lacks a quorum. */
   public static final String ORDERED = "satellite-order";
 
-  /**
-   * Log entry kind: a device was switched on or off.
-   */
+  /** Log entry kind: a device was switched on or off. */
   public static final String SWITCHED = "satellite-switched";
 
   private static final long SKEW_SECONDS = 60;
@@ -45,30 +41,20 @@ public final class SatelliteBook {
   private final Ring ring;
   private final SatelliteOperators operators;
 
-  /**
-   * A device's switch position, with the ids of the orders that set it.
-   */
+  /** A device's switch position, with the ids of the orders that set it. */
   record Standing(boolean on, long number, Set<Octets> orders) {
     static final Standing NEW = new Standing(true, 0, Set.of());
   }
 
-  /**
-   * One operator's pending order for a device.
-   */
+  /** One operator's pending order for a device. */
   record Vote(String device, String operator, boolean on, long number, long expires, Octets id) {}
 
-  /**
-   * The switch positions and pending orders of all devices. Immutable.
-   */
+  /** The switch positions and pending orders of all devices. Immutable. */
   public record State(Map<String, Standing> standings, Map<String, Vote> votes) {
-    /**
-     * The initial state, in which every device is on.
-     */
+    /** The initial state, in which every device is on. */
     public static final State NEW = new State(Map.of(), Map.of());
 
-    /**
-     * Copies the maps without validating them.
-     */
+    /** Copies the maps without validating them. */
     public State {
       standings = Map.copyOf(standings);
       votes = Map.copyOf(votes);
@@ -78,16 +64,12 @@ public final class SatelliteBook {
       return standings.getOrDefault(device, Standing.NEW);
     }
 
-    /**
-     * Returns true if this satellite permits the device to operate.
-     */
+    /** Returns true if this satellite permits the device to operate. */
     public boolean isOn(String device) {
       return of(device).on();
     }
 
-    /**
-     * Returns the number of the order currently applied to the device, or 0 if there is none.
-     */
+    /** Returns the number of the order currently applied to the device, or 0 if there is none. */
     public long number(String device) {
       return of(device).number();
     }
@@ -95,6 +77,7 @@ public final class SatelliteBook {
 
   /**
    * The result of an order.
+   *
    * @param record a log entry that must be durable before the state is used or the receipt is sent
    */
   public record Outcome(State state, SatelliteReceipt receipt, Optional<LogEntry> record) {}
@@ -105,9 +88,7 @@ public final class SatelliteBook {
     this.operators = operators;
   }
 
-  /**
-   * Handles an authenticated order.
-   */
+  /** Handles an authenticated order. */
   public Outcome take(State state, SignedSatelliteOrder signed, Instant now) {
     SatelliteOrder order = signed.order();
     if (order.asks()) {
@@ -152,7 +133,9 @@ public final class SatelliteBook {
   }
 
   /**
-   * Returns true if too few cards are valid for a quorum. Only then may expired cards switch a device on; otherwise a ring that was off until its cards expired could never sign their renewal.
+   * Returns true if too few cards are valid for a quorum. Only then may expired cards switch a
+   * device on; otherwise a ring that was off until its cards expired could never sign their
+   * renewal.
    */
   private boolean tooFewValidOperators(Instant now) {
     long valid =
@@ -223,7 +206,8 @@ public final class SatelliteBook {
   }
 
   /**
-   * Applies a switch and drops pending orders up to its number. Older orders are rejected from now on.
+   * Applies a switch and drops pending orders up to its number. Older orders are rejected from now
+   * on.
    */
   private static State with(State state, String device, Standing standing) {
     Map<String, Standing> standings = new HashMap<>(state.standings());
@@ -235,9 +219,7 @@ public final class SatelliteBook {
     return new State(standings, votes);
   }
 
-  /**
-   * Returns true if the vote is from a current, unrevoked operator.
-   */
+  /** Returns true if the vote is from a current, unrevoked operator. */
   private boolean counts(Vote vote) {
     return operators.names().contains(vote.operator())
         && ring.agent(vote.operator()).filter(agent -> !ring.revokes(agent)).isPresent();
@@ -275,6 +257,7 @@ public final class SatelliteBook {
 
   /**
    * Returns the state after replaying an entry of the satellite's log. Other kinds change nothing.
+   *
    * @throws IllegalArgumentException if a field is missing
    */
   public static State replayed(State state, LogRecord record) {

@@ -21,9 +21,9 @@ import java.util.HexFormat;
  * </pre>
  *
  * <p>A question is longer than its answer, so a satellite cannot amplify traffic. The kind byte
- * distinguishes both from heartbeats. Each question and its answer have their own keys:
- * HKDF({@link PairSecret}, salt = nonce, info = Enc(label, satellite, device, hash of record 0)),
- * with the label "countersign/satellite-question" or "countersign/satellite-answer".
+ * distinguishes both from heartbeats. Each question and its answer have their own keys: HKDF({@link
+ * PairSecret}, salt = nonce, info = Enc(label, satellite, device, hash of record 0)), with the
+ * label "countersign/satellite-question" or "countersign/satellite-answer".
  */
 final class SatelliteFormat {
   static final int VERSION = 2;
@@ -61,17 +61,13 @@ final class SatelliteFormat {
     return Octets.of(nonce);
   }
 
-  /**
-   * Derives the key for one question. The caller closes it.
-   */
+  /** Derives the key for one question. The caller closes it. */
   static DerivedKey questionKey(
       DerivedKey pair, Octets nonce, String satellite, String device, Octets record) {
     return key("countersign/satellite-question", pair, nonce, satellite, device, record);
   }
 
-  /**
-   * Derives the key for the answers to one question. The caller closes it.
-   */
+  /** Derives the key for the answers to one question. The caller closes it. */
   static DerivedKey answerKey(
       DerivedKey pair, Octets nonce, String satellite, String device, Octets record) {
     return key("countersign/satellite-answer", pair, nonce, satellite, device, record);
@@ -93,9 +89,7 @@ final class SatelliteFormat {
     return ByteBuffer.allocate(WORD).put((byte) (on ? 1 : 0)).putLong(number).array();
   }
 
-  /**
-   * Returns the bytes that the satellite signs, bound to one question, device and ring.
-   */
+  /** Returns the bytes that the satellite signs, bound to one question, device and ring. */
   static byte[] signed(String satellite, String device, Octets record, Octets nonce, byte[] word) {
     return new Enc()
         .text("countersign/satellite-word")

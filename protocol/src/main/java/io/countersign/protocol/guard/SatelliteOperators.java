@@ -6,12 +6,14 @@ import java.util.List;
 
 /**
  * The operators who may switch devices on or off at a satellite, and their quorum.
+ *
  * @param names agents in the ring's configuration record
  * @param needed how many must give the same order, from 1 to their number
  */
 public record SatelliteOperators(List<String> names, int needed) {
   /**
    * Validates the fields.
+   *
    * @throws IllegalArgumentException naming the field that is out of bounds
    */
   public SatelliteOperators {

@@ -4,12 +4,15 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 
 /**
- * A command to one satellite to switch one device on or off, or to report its state: the payload of a {@link SignedSatelliteOrder}. It names the satellite, so it cannot be replayed to another.
+ * A command to one satellite to switch one device on or off, or to report its state: the payload of
+ * a {@link SignedSatelliteOrder}. It names the satellite, so it cannot be replayed to another.
+ *
  * @param v version, 1
  * @param ring name of the ring
  * @param satellite name of the satellite
  * @param device name of the device
- * @param wish {@code on} or {@code off}, signed with an agent's card; or the read-only {@code ask}, signed by a requester
+ * @param wish {@code on} or {@code off}, signed with an agent's card; or the read-only {@code ask},
+ *     signed by a requester
  * @param by name of the agent or requester
  * @param number higher than in any earlier order for this device; normally epoch milliseconds
  * @param issued epoch seconds
@@ -35,6 +38,7 @@ public record SatelliteOrder(
 
   /**
    * Validates the fields.
+   *
    * @throws EvidenceException check {@code order}
    */
   public SatelliteOrder {
@@ -52,16 +56,12 @@ public record SatelliteOrder(
         "validity must be positive and at most " + LONGEST_SECONDS + " s");
   }
 
-  /**
-   * Returns true if this is a read-only query.
-   */
+  /** Returns true if this is a read-only query. */
   public boolean asks() {
     return wish.equals(ASK);
   }
 
-  /**
-   * Returns true if this orders the device on. Meaningless for a query.
-   */
+  /** Returns true if this orders the device on. Meaningless for a query. */
   public boolean on() {
     return wish.equals(ON);
   }

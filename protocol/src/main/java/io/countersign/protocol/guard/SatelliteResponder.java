@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The satellite side of the satellite protocol: authenticates devices' polls (questions) and creates answers (I8). It rejects questions from unregistered devices, and replays of a device's last {@link #REMEMBERED} questions. Holds the pairwise secrets until {@link #close}. Not thread-safe.
+ * The satellite side of the satellite protocol: authenticates devices' polls (questions) and
+ * creates answers (I8). It rejects questions from unregistered devices, and replays of a device's
+ * last {@link #REMEMBERED} questions. Holds the pairwise secrets until {@link #close}. Not
+ * thread-safe.
  */
 public final class SatelliteResponder implements AutoCloseable {
-  /**
-   * Number of nonces kept per device to detect replays.
-   */
+  /** Number of nonces kept per device to detect replays. */
   static final int REMEMBERED = 1024;
 
   private static final byte[] NO_NONCE = new byte[SatelliteFormat.GCM_NONCE];
@@ -31,9 +32,7 @@ public final class SatelliteResponder implements AutoCloseable {
 
   private record Peer(Ring.Party party, DerivedKey pair, Set<Octets> asked)
       implements PairPeers.Peer {
-    /**
-     * Records a nonce, evicting the oldest if full. Returns false if it was already known.
-     */
+    /** Records a nonce, evicting the oldest if full. Returns false if it was already known. */
     private boolean isNew(Octets nonce) {
       if (!asked.add(nonce)) {
         return false;
@@ -66,6 +65,7 @@ public final class SatelliteResponder implements AutoCloseable {
 
   /**
    * Registers a device.
+   *
    * @param pair the pairwise secret; this object takes ownership, and closes it on failure
    * @throws IllegalArgumentException if the device is already registered
    */
@@ -73,16 +73,16 @@ public final class SatelliteResponder implements AutoCloseable {
     peers.add(new Peer(device, pair, new LinkedHashSet<>()));
   }
 
-  /**
-   * Returns true if a datagram claims to be a question rather than an order, which is text.
-   */
+  /** Returns true if a datagram claims to be a question rather than an order, which is text. */
   public static boolean isQuestion(byte[] datagram) {
     return datagram.length >= 2 && datagram[1] == SatelliteFormat.QUESTION_KIND;
   }
 
   /**
    * Authenticates and parses a question. A rejected question gets no answer.
-   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:seal} or {@code satellite:replay}
+   *
+   * @throws BeatRefused {@code satellite:form}, {@code satellite:source}, {@code satellite:seal} or
+   *     {@code satellite:replay}
    */
   public SatelliteQuestion open(byte[] datagram) throws BeatRefused {
     if (datagram.length != SatelliteFormat.QUESTION
@@ -110,6 +110,7 @@ public final class SatelliteResponder implements AutoCloseable {
 
   /**
    * Creates an answer of 239 bytes, shorter than the question.
+   *
    * @param number of the switch order currently applied; 0 if there is none
    * @param head the satellite's log checkpoint
    * @throws IllegalArgumentException if the device is not registered

@@ -11,16 +11,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A satellite order with its JWS. An instance from {@link #authentic} was signed by the agent or requester that it names, for that satellite and ring. {@link SatelliteBook} checks authorization and freshness.
+ * A satellite order with its JWS. An instance from {@link #authentic} was signed by the agent or
+ * requester that it names, for that satellite and ring. {@link SatelliteBook} checks authorization
+ * and freshness.
  */
 public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
   /**
-   * Size of an order datagram in bytes, padded with spaces. It exceeds every reply and fits the minimum IPv6 MTU.
+   * Size of an order datagram in bytes, padded with spaces. It exceeds every reply and fits the
+   * minimum IPv6 MTU.
    */
   public static final int OCTETS = 1232;
 
   /**
    * Signs an on or off order with a card's RSA user key.
+   *
    * @param serial of that key
    */
   public static SignedSatelliteOrder byCard(SatelliteOrder order, String serial, Jws.Signer card) {
@@ -30,6 +34,7 @@ public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
 
   /**
    * Signs a query with a requester's identity key.
+   *
    * @param serial of that key
    */
   public static SignedSatelliteOrder byRequester(
@@ -40,8 +45,11 @@ public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
 
   /**
    * Parses an order datagram and verifies its signature.
+   *
    * @param datagram {@link #OCTETS} bytes
-   * @throws EvidenceException {@code jws} or {@code order} if it is malformed; {@code order:ring}, {@code order:satellite} or {@code order:device} if it is misaddressed; {@code order:signer} or {@code order:signature} if no member of this ring signed it
+   * @throws EvidenceException {@code jws} or {@code order} if it is malformed; {@code order:ring},
+   *     {@code order:satellite} or {@code order:device} if it is misaddressed; {@code order:signer}
+   *     or {@code order:signature} if no member of this ring signed it
    */
   public static SignedSatelliteOrder authentic(byte[] datagram, Ring ring, String satellite) {
     if (datagram.length != OCTETS) {
@@ -82,22 +90,25 @@ public record SignedSatelliteOrder(Jws jws, SatelliteOrder order) {
         "the ring has nobody named " + Name.printable(order.by()) + " who may sign");
   }
 
-  /**
-   * Returns the order's id, which its receipt cites: the SHA-256 of the whole JWS.
-   */
+  /** Returns the order's id, which its receipt cites: the SHA-256 of the whole JWS. */
   public Octets id() {
     return jws.textSha256();
   }
 
   /**
    * Returns the padded datagram.
+   *
    * @throws IllegalArgumentException if the signature is too long to fit
    */
   public byte[] datagram() {
     byte[] text = jws.text().getBytes(StandardCharsets.US_ASCII);
     if (text.length > OCTETS) {
       throw new IllegalArgumentException(
-          "the order has " + text.length + " bytes, at most " + OCTETS + " fit a datagram: use a card with a key of 4096 bits at most");
+          "the order has "
+              + text.length
+              + " bytes, at most "
+              + OCTETS
+              + " fit a datagram: use a card with a key of 4096 bits at most");
     }
     byte[] padded = Arrays.copyOf(text, OCTETS);
     Arrays.fill(padded, text.length, OCTETS, (byte) ' ');

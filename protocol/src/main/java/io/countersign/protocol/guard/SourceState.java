@@ -6,7 +6,8 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys, counters and sequence state that a {@link BeatOpener} keeps for one source. Holds secrets; not thread-safe.
+ * The keys, counters and sequence state that a {@link BeatOpener} keeps for one source. Holds
+ * secrets; not thread-safe.
  */
 final class SourceState implements AutoCloseable {
   final Ring.Party party;
@@ -17,16 +18,12 @@ final class SourceState implements AutoCloseable {
   long last = Long.MIN_VALUE;
   long lastHead = Long.MIN_VALUE;
 
-  /**
-   * The AES-GCM key of the most recently authenticated incarnation.
-   */
+  /** The AES-GCM key of the most recently authenticated incarnation. */
   @Nullable DerivedKey sealing;
 
   Octets sealingLife = Octets.EMPTY;
 
-  /**
-   * The sequence state of a new incarnation, until one of its heartbeats is accepted.
-   */
+  /** The sequence state of a new incarnation, until one of its heartbeats is accepted. */
   private @Nullable PendingSequence pending;
 
   SourceState(Ring.Party party, DerivedKey pair) {
@@ -35,7 +32,8 @@ final class SourceState implements AutoCloseable {
   }
 
   /**
-   * Takes ownership of the state for the next position. Another incarnation's state stays pending until its heartbeat is accepted, so an old heartbeat cannot displace the current sequence.
+   * Takes ownership of the state for the next position. Another incarnation's state stays pending
+   * until its heartbeat is accepted, so an old heartbeat cannot displace the current sequence.
    */
   void expect(Octets incarnation, long counter, long next, DerivedKey state) {
     if (chain == null || incarnation.equals(life)) {
@@ -64,9 +62,7 @@ final class SourceState implements AutoCloseable {
     }
   }
 
-  /**
-   * Takes ownership of the key of an incarnation that has sent an authentic datagram.
-   */
+  /** Takes ownership of the key of an incarnation that has sent an authentic datagram. */
   void sealedUnder(Octets incarnation, DerivedKey key) {
     closeSealingKey();
     sealingLife = incarnation;
@@ -102,6 +98,7 @@ final class SourceState implements AutoCloseable {
 
   /**
    * The secret sequence state of an incarnation with no accepted heartbeat yet.
+   *
    * @param counter of the heartbeat from which it was derived
    * @param position the next expected position
    */

@@ -11,9 +11,7 @@ import java.util.Optional;
  * An in-memory batch of log lines that continue the hash chain, ended by a seal. Not thread-safe.
  */
 final class Batch {
-  /**
-   * Bytes reserved for one snapshot entry and a seal.
-   */
+  /** Bytes reserved for one snapshot entry and a seal. */
   private static final int MEMORY_OCTETS = LogLimits.LINE_OCTETS + 1024;
 
   final List<byte[]> lines = new ArrayList<>();

@@ -4,12 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks a log's structure line by line: syntax, numbering, hash links, genesis first, and a seal after at most {@link LogLimits#BATCH_RECORDS} entries. Does not verify signatures.
+ * Checks a log's structure line by line: syntax, numbering, hash links, genesis first, and a seal
+ * after at most {@link LogLimits#BATCH_RECORDS} entries. Does not verify signatures.
  */
 final class ChainValidator {
-  /**
-   * The reason reported for a broken hash link.
-   */
+  /** The reason reported for a broken hash link. */
   static final String WRONG_LINK =
       "prev is not the hash of the line before: this line or that one was altered";
 
@@ -31,6 +30,7 @@ final class ChainValidator {
 
   /**
    * Checks the next line and returns its entry.
+   *
    * @throws MalformedLine if the line is invalid at this position; this object is then unusable
    */
   LogRecord accept(byte[] line) throws MalformedLine {
@@ -66,25 +66,19 @@ final class ChainValidator {
     return record;
   }
 
-  /**
-   * Removes and returns the entries since the last seal.
-   */
+  /** Removes and returns the entries since the last seal. */
   List<LogRecord> takeBatch() {
     List<LogRecord> taken = List.copyOf(batch);
     batch.clear();
     return taken;
   }
 
-  /**
-   * Returns the number of the next line.
-   */
+  /** Returns the number of the next line. */
   long next() {
     return n + 1;
   }
 
-  /**
-   * Returns the last seal, or n = 0 if there is none yet.
-   */
+  /** Returns the last seal, or n = 0 if there is none yet. */
   LogHead head() {
     return head;
   }

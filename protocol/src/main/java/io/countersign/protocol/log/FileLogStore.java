@@ -25,7 +25,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log store that keeps segments as files ({@code log-000001.jsonl}, ...) in one directory. Each batch costs one write and one fdatasync, and the directory is synced when a file is created. Holds the directory's lock unless opened read-only.
+ * A log store that keeps segments as files ({@code log-000001.jsonl}, ...) in one directory. Each
+ * batch costs one write and one fdatasync, and the directory is synced when a file is created.
+ * Holds the directory's lock unless opened read-only.
  */
 public final class FileLogStore implements LogStore {
   private static final Pattern SEGMENT = Pattern.compile("log-([0-9]{6})\\.jsonl");
@@ -42,16 +44,12 @@ public final class FileLogStore implements LogStore {
     this.lock = lock;
   }
 
-  /**
-   * Returns true if the directory holds at least one segment.
-   */
+  /** Returns true if the directory holds at least one segment. */
   public static boolean exists(Path folder) throws IOException {
     return Files.isDirectory(folder) && !new FileLogStore(folder, null).segments().isEmpty();
   }
 
-  /**
-   * Creates the directory with mode 0700 if it is missing. Its parent must exist.
-   */
+  /** Creates the directory with mode 0700 if it is missing. Its parent must exist. */
   public static void createFolder(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       Files.createDirectory(folder, DurableFiles.PRIVATE_DIRECTORY);
@@ -61,6 +59,7 @@ public final class FileLogStore implements LogStore {
 
   /**
    * Locks a directory and opens it for writing.
+   *
    * @throws LogDamaged if the directory is missing or is a symbolic link
    * @throws LogInUse if another process holds the lock
    */
@@ -69,9 +68,7 @@ public final class FileLogStore implements LogStore {
     return new FileLogStore(folder, FolderLock.acquire(folder.resolve("log.lock")));
   }
 
-  /**
-   * Opens a directory read-only, without the lock, so its node may be running. Writes throw.
-   */
+  /** Opens a directory read-only, without the lock, so its node may be running. Writes throw. */
   static FileLogStore readOnly(Path folder) throws IOException {
     requireFolder(folder);
     return new FileLogStore(folder, null);

@@ -15,7 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exclusive lock on a directory: an operating-system lock on a small file, released however the process ends. The file holds the process id, for error messages only.
+ * An exclusive lock on a directory: an operating-system lock on a small file, released however the
+ * process ends. The file holds the process id, for error messages only.
  */
 public final class FolderLock implements Closeable {
   private static final int PID_OCTETS = 20;
@@ -28,6 +29,7 @@ public final class FolderLock implements Closeable {
 
   /**
    * Acquires the lock without waiting.
+   *
    * @param file the lock file, created if missing
    * @throws LogInUse if the lock is held, by this process or another; the message names the process
    * @throws IOException if the file is a symbolic link or cannot be opened
@@ -77,9 +79,7 @@ public final class FolderLock implements Closeable {
     return text.matches("[0-9]+") ? text : "(unknown)";
   }
 
-  /**
-   * Releases the lock.
-   */
+  /** Releases the lock. */
   @Override
   public void close() throws IOException {
     channel.close();

@@ -14,8 +14,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Group commit for a {@link NodeLog}: a single writer thread puts everything submitted during one sync into the next batch. Submissions keep their order and are never split.
- * <p>When a commit fails, all waiting submissions fail with it, because they may depend on the failed one. Completions run on the writer thread and must be short, such as telling an actor.
+ * Group commit for a {@link NodeLog}: a single writer thread puts everything submitted during one
+ * sync into the next batch. Submissions keep their order and are never split.
+ *
+ * <p>When a commit fails, all waiting submissions fail with it, because they may depend on the
+ * failed one. Completions run on the writer thread and must be short, such as telling an actor.
  */
 public final class GroupCommitter implements Closeable {
   private final NodeLog log;
@@ -39,6 +42,7 @@ public final class GroupCommitter implements Closeable {
 
   /**
    * Starts the writer thread. Closing the committer closes the log.
+   *
    * @param maxWaiting maximum number of waiting submissions, at least 1; further ones are rejected
    */
   public static GroupCommitter start(NodeLog log, int maxWaiting) {
@@ -51,15 +55,19 @@ public final class GroupCommitter implements Closeable {
 
   /**
    * Submits entries to be written atomically.
-   * @param entries 1 to {@link LogLimits#BATCH_RECORDS}, in total well below {@link LogLimits#BATCH_OCTETS}
-   * @return completes when they are durable; fails with {@link LogUnwritable} if they were not committed, or with {@link IllegalStateException} if the queue is full or the log is closed
+   *
+   * @param entries 1 to {@link LogLimits#BATCH_RECORDS}, in total well below {@link
+   *     LogLimits#BATCH_OCTETS}
+   * @return completes when they are durable; fails with {@link LogUnwritable} if they were not
+   *     committed, or with {@link IllegalStateException} if the queue is full or the log is closed
    */
   public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries) {
     return submit(entries, Runnable::run);
   }
 
   /**
-   * Like {@link #submit(List)}, for callers that share an executor. The writer is woken through that executor, so submissions from tasks already queued there join the same batch.
+   * Like {@link #submit(List)}, for callers that share an executor. The writer is woken through
+   * that executor, so submissions from tasks already queued there join the same batch.
    */
   public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries, Executor behind) {
     Submission submission = new Submission(List.copyOf(entries), new CompletableFuture<>());
@@ -68,7 +76,9 @@ public final class GroupCommitter implements Closeable {
       if (closed || queue.size() >= maxWaiting) {
         submission.done.completeExceptionally(
             new IllegalStateException(
-                closed ? "the log is closed" : maxWaiting + " submissions are already waiting for the log"));
+                closed
+                    ? "the log is closed"
+                    : maxWaiting + " submissions are already waiting for the log"));
       } else {
         queue.add(submission);
       }
@@ -91,9 +101,7 @@ public final class GroupCommitter implements Closeable {
     writer.ifPresent(other -> other.execute(this::commitWaiting));
   }
 
-  /**
-   * Waits until all submissions are written, then closes the log.
-   */
+  /** Waits until all submissions are written, then closes the log. */
   @Override
   public void close() throws IOException {
     stop();
@@ -112,9 +120,7 @@ public final class GroupCommitter implements Closeable {
     log.close();
   }
 
-  /**
-   * Commits one waiting batch. Runs on the store's own executor after each submission.
-   */
+  /** Commits one waiting batch. Runs on the store's own executor after each submission. */
   private void commitWaiting() {
     if (isAnyWaiting()) {
       commit(next());
@@ -139,7 +145,10 @@ public final class GroupCommitter implements Closeable {
       }
     } finally {
       stop();
-      fail(batch, new IllegalStateException("the log's writer thread stopped because of an internal error"));
+      fail(
+          batch,
+          new IllegalStateException(
+              "the log's writer thread stopped because of an internal error"));
       fail(waiting(), new IllegalStateException("the log is closed"));
     }
   }
@@ -180,8 +189,7 @@ public final class GroupCommitter implements Closeable {
         Submission first = queue.element();
         records += first.entries.size();
         bytes += bytes(first);
-        boolean fits =
-            records <= LogLimits.BATCH_RECORDS && bytes <= LogLimits.BATCH_OCTETS - 1024;
+        boolean fits = records <= LogLimits.BATCH_RECORDS && bytes <= LogLimits.BATCH_OCTETS - 1024;
         if (!batch.isEmpty() && !fits) {
           break;
         }

@@ -9,7 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A log snapshot that keeps only the latest entry of each topic. All of it is held in memory, so it suits few topics and short entries.
+ * A log snapshot that keeps only the latest entry of each topic. All of it is held in memory, so it
+ * suits few topics and short entries.
  */
 public final class LatestRecords implements LogMemory {
   private final Function<LogRecord, Optional<String>> topic;
@@ -38,9 +39,7 @@ public final class LatestRecords implements LogMemory {
     return Optional.of(stream());
   }
 
-  /**
-   * Returns the kept entries in log order.
-   */
+  /** Returns the kept entries in log order. */
   public Stream<LogRecord> stream() {
     return List.copyOf(latest.values()).stream();
   }

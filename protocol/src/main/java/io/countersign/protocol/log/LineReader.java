@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads lines of bounded length and tracks their byte offsets. Holds one line in memory.
- */
+/** Reads lines of bounded length and tracks their byte offsets. Holds one line in memory. */
 final class LineReader {
   private final InputStream in;
   private final byte[] buffer = new byte[64 * 1024];
@@ -17,7 +15,8 @@ final class LineReader {
   private long number;
 
   /**
-   * A line with its number (from 1) and byte range. It is {@code terminated} if a line feed follows.
+   * A line with its number (from 1) and byte range. It is {@code terminated} if a line feed
+   * follows.
    */
   static final class Line {
     final byte[] octets;
@@ -40,7 +39,8 @@ final class LineReader {
   }
 
   /**
-   * Returns the next line, or null at the end. A line longer than {@link LogLimits#LINE_OCTETS} is cut one byte past that limit and returned as unterminated.
+   * Returns the next line, or null at the end. A line longer than {@link LogLimits#LINE_OCTETS} is
+   * cut one byte past that limit and returned as unterminated.
    */
   @Nullable Line next() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream(512);

@@ -1,7 +1,8 @@
 package io.countersign.protocol.log;
 
 /**
- * Thrown if sealed log content is altered, missing or belongs to another node. The node must not start until an operator has dealt with it.
+ * Thrown if sealed log content is altered, missing or belongs to another node. The node must not
+ * start until an operator has dealt with it.
  */
 public final class LogDamaged extends LogException {
   private static final long serialVersionUID = 1L;
@@ -19,9 +20,7 @@ public final class LogDamaged extends LogException {
     this.reason = reason;
   }
 
-  /**
-   * Creates the exception with the standard advice for operators.
-   */
+  /** Creates the exception with the standard advice for operators. */
   static LogDamaged at(String file, long line, String reason) {
     return new LogDamaged(
         file,
@@ -32,23 +31,17 @@ public final class LogDamaged extends LogException {
             + " and enrol it again");
   }
 
-  /**
-   * Returns the damaged file or directory.
-   */
+  /** Returns the damaged file or directory. */
   public String file() {
     return file;
   }
 
-  /**
-   * Returns the number of the first bad line, from 1, or 0 if the whole file is affected.
-   */
+  /** Returns the number of the first bad line, from 1, or 0 if the whole file is affected. */
   public long line() {
     return line;
   }
 
-  /**
-   * Returns a description of the damage.
-   */
+  /** Returns a description of the damage. */
   public String reason() {
     return reason;
   }

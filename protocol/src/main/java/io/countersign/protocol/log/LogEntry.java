@@ -9,10 +9,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * An audit log entry before it is written. Auditors read logs, so it must hold no secret (I1). Encode big numbers as hex or base64url strings. Immutable.
- * @param kind the event type, {@code [a-z][a-z0-9-]{0,31}}; "genesis", "seal" and "memory" are reserved
+ * An audit log entry before it is written. Auditors read logs, so it must hold no secret (I1).
+ * Encode big numbers as hex or base64url strings. Immutable.
+ *
+ * @param kind the event type, {@code [a-z][a-z0-9-]{0,31}}; "genesis", "seal" and "memory" are
+ *     reserved
  * @param request id of the related request, 1 to 64 lower-case hex digits
- * @param body up to {@link LogLimits#FIELDS} fields. Keys match {@code [A-Za-z][A-Za-z0-9_]{0,39}}, and "seal" is reserved. Values are String, Long (Integer is widened), Boolean or a list of strings
+ * @param body up to {@link LogLimits#FIELDS} fields. Keys match {@code [A-Za-z][A-Za-z0-9_]{0,39}},
+ *     and "seal" is reserved. Values are String, Long (Integer is widened), Boolean or a list of
+ *     strings
  */
 public record LogEntry(String kind, Optional<String> request, Map<String, Object> body) {
   private static final Set<String> OWN_KINDS =
@@ -22,7 +27,8 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
   private static final Pattern KEY = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,39}");
 
   /**
-   * @throws IllegalArgumentException if a field is out of bounds; the message names the field, not its value
+   * @throws IllegalArgumentException if a field is out of bounds; the message names the field, not
+   *     its value
    */
   public LogEntry {
     checkKind(kind);
@@ -36,16 +42,12 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
     }
   }
 
-  /**
-   * Creates an entry about one request.
-   */
+  /** Creates an entry about one request. */
   public static LogEntry of(String kind, String request, Map<String, Object> body) {
     return new LogEntry(kind, Optional.of(request), body);
   }
 
-  /**
-   * Creates an entry that is not about a request.
-   */
+  /** Creates an entry that is not about a request. */
   public static LogEntry of(String kind, Map<String, Object> body) {
     return new LogEntry(kind, Optional.empty(), body);
   }
@@ -63,9 +65,7 @@ public record LogEntry(String kind, Optional<String> request, Map<String, Object
     }
   }
 
-  /**
-   * Validates a body and returns an unmodifiable copy, sorted by key as it will be written.
-   */
+  /** Validates a body and returns an unmodifiable copy, sorted by key as it will be written. */
   static Map<String, Object> checkedBody(Map<String, Object> body) {
     if (body.size() > LogLimits.FIELDS) {
       throw new IllegalArgumentException(

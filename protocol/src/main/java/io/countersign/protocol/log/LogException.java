@@ -4,7 +4,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a log is unusable, in which case its node must not act (I7). The subclass tells the remedy: restore the log, stop the other process, or wait for the disk.
+ * Thrown if a log is unusable, in which case its node must not act (I7). The subclass tells the
+ * remedy: restore the log, stop the other process, or wait for the disk.
  */
 public abstract sealed class LogException extends IOException
     permits LogDamaged, LogInUse, LogUnwritable {

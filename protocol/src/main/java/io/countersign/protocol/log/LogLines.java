@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Encodes and parses log lines. The encoding is canonical: a line is accepted only if re-encoding it gives the same bytes.
+ * Encodes and parses log lines. The encoding is canonical: a line is accepted only if re-encoding
+ * it gives the same bytes.
  */
 final class LogLines {
 
@@ -37,9 +38,7 @@ final class LogLines {
 
   private LogLines() {}
 
-  /**
-   * Encodes an entry, without the line feed.
-   */
+  /** Encodes an entry, without the line feed. */
   static byte[] render(LogRecord record) {
     StringBuilder out = new StringBuilder(256);
     out.append("{\"n\":").append(record.n());
@@ -69,9 +68,7 @@ final class LogLines {
     return out.length();
   }
 
-  /**
-   * Returns an upper bound of the encoded size, assuming that every character is escaped.
-   */
+  /** Returns an upper bound of the encoded size, assuming that every character is escaped. */
   private static long atMost(Object value) {
     long octets = 3;
     if (value instanceof List<?> list) {
@@ -85,6 +82,7 @@ final class LogLines {
 
   /**
    * Parses a line, given without its line feed.
+   *
    * @throws MalformedLine unless it is a canonically encoded entry within {@link LogLimits}
    */
   static LogRecord parse(byte[] line) throws MalformedLine {
@@ -100,9 +98,7 @@ final class LogLines {
     return record;
   }
 
-  /**
-   * Returns true if the bytes start with a complete JSON object and more bytes follow.
-   */
+  /** Returns true if the bytes start with a complete JSON object and more bytes follow. */
   static boolean isObjectThenMore(byte[] octets) {
     try (JsonParser in = JSON.createParser(octets)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
@@ -214,9 +210,7 @@ final class LogLines {
     out.append(']');
   }
 
-  /**
-   * Returns the length of the prefix that needs no escaping, usually the whole text.
-   */
+  /** Returns the length of the prefix that needs no escaping, usually the whole text. */
   private static int plainLength(String text) {
     char[] all = text.toCharArray();
     for (int i = 0; i < all.length; i++) {
@@ -229,7 +223,8 @@ final class LogLines {
   }
 
   /**
-   * Appends a JSON string. All but printable ASCII is escaped, so logs are safe to show on a terminal.
+   * Appends a JSON string. All but printable ASCII is escaped, so logs are safe to show on a
+   * terminal.
    */
   private static void quoted(StringBuilder out, String text) {
     out.append('"');

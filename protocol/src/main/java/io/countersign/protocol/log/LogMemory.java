@@ -5,19 +5,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A snapshot of the state that a node needs from its log at startup. It is written at the start of each segment and replay begins there, so startup time does not grow with the log.
+ * A snapshot of the state that a node needs from its log at startup. It is written at the start of
+ * each segment and replay begins there, so startup time does not grow with the log.
+ *
  * <p>Registered with {@link NodeLog#remember} and called on the log's writer thread.
  */
 public interface LogMemory {
-  /**
-   * Updates the snapshot with an entry that has just become durable.
-   */
+  /** Updates the snapshot with an entry that has just become durable. */
   void accept(LogRecord record);
 
   /**
-   * Returns entries whose replay restores everything that the log so far would restore. They are copied from the log or created with {@link LogRecord#of}, and no line may exceed {@link LogLimits#TEXT_CHARS}. The stream is written lazily.
+   * Returns entries whose replay restores everything that the log so far would restore. They are
+   * copied from the log or created with {@link LogRecord#of}, and no line may exceed {@link
+   * LogLimits#TEXT_CHARS}. The stream is written lazily.
+   *
    * @param now the time of the snapshot
-   * @return empty if no snapshot is possible now; the next startup then replays from an earlier segment
+   * @return empty if no snapshot is possible now; the next startup then replays from an earlier
+   *     segment
    */
   Optional<Stream<LogRecord>> records(Instant now);
 }

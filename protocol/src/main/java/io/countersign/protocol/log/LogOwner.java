@@ -1,12 +1,15 @@
 package io.countersign.protocol.log;
 
 /**
- * The node that owns a log, with the signer and verifier for its identity key. The signer does not expose the key.
+ * The node that owns a log, with the signer and verifier for its identity key. The signer does not
+ * expose the key.
  */
 public record LogOwner(NodeIdentity identity, LogSigner signer, LogVerifier verifier) {
 
   /**
-   * Signs and verifies a probe, so that a log is never extended with a key other than the one that verifies it.
+   * Signs and verifies a probe, so that a log is never extended with a key other than the one that
+   * verifies it.
+   *
    * @throws IllegalStateException if the signer and the verifier do not match
    */
   void requireOneKey() {

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * An audit log entry as written, with its number and hash link. Immutable; holds no secret.
+ *
  * @param n the entry number, from 1
  * @param at the node's wall-clock time of writing, to the millisecond; informational only
  * @param prev SHA-256 of the previous line, 64 lower-case hex digits
@@ -25,31 +26,27 @@ public record LogRecord(
   static final String GENESIS = "genesis";
   static final String SEAL = "seal";
 
-  /**
-   * Entry kind for a segment's snapshot: one per saved entry, then one as an end marker.
-   */
+  /** Entry kind for a segment's snapshot: one per saved entry, then one as an end marker. */
   static final String MEMORY = "memory";
 
   private static final String LINE = "line";
   private static final String FIRST = "first";
 
-  /**
-   * Creates an entry that is not linked into any log, for use in a {@link LogMemory}.
-   */
+  /** Creates an entry that is not linked into any log, for use in a {@link LogMemory}. */
   public static LogRecord of(Instant at, LogEntry entry) {
     return new LogRecord(1, at, Seals.NO_LINE_BEFORE, entry.kind(), entry.request(), entry.body());
   }
 
-  /**
-   * Returns the body of the {@link #MEMORY} entry that saves this entry.
-   */
+  /** Returns the body of the {@link #MEMORY} entry that saves this entry. */
   Map<String, Object> remembered() {
     return Map.of(LINE, line());
   }
 
   /**
    * Returns the body of a snapshot's end marker.
-   * @param first number of the snapshot's first entry. It exposes moved segment boundaries, which an attacker could arrange without the sealing key
+   *
+   * @param first number of the snapshot's first entry. It exposes moved segment boundaries, which
+   *     an attacker could arrange without the sealing key
    */
   static Map<String, Object> snapshotEndBody(long first) {
     return Map.of(FIRST, first);
@@ -57,6 +54,7 @@ public record LogRecord(
 
   /**
    * Parses a single log line without checking its hash link.
+   *
    * @param line without its line feed
    * @throws IllegalArgumentException if it is not a canonically encoded entry
    */
@@ -68,9 +66,7 @@ public record LogRecord(
     }
   }
 
-  /**
-   * Returns the line as it appears in the log, without the line feed.
-   */
+  /** Returns the line as it appears in the log, without the line feed. */
   public String line() {
     return new String(LogLines.render(this), StandardCharsets.US_ASCII);
   }
@@ -87,15 +83,14 @@ public record LogRecord(
     return kind.equals(MEMORY);
   }
 
-  /**
-   * Returns true if this is the end marker of the snapshot that starts at entry {@code first}.
-   */
+  /** Returns true if this is the end marker of the snapshot that starts at entry {@code first}. */
   boolean isEndOfSnapshot(long first) {
     return isSnapshot() && Long.valueOf(first).equals(body.get(FIRST));
   }
 
   /**
    * Returns the entry saved in this snapshot entry.
+   *
    * @throws MalformedLine if it holds none
    */
   LogRecord savedEntry() throws MalformedLine {
@@ -105,15 +100,14 @@ public record LogRecord(
     throw new MalformedLine("a snapshot entry without a saved line");
   }
 
-  /**
-   * Returns true if the body has this field.
-   */
+  /** Returns true if the body has this field. */
   public boolean has(String key) {
     return body.containsKey(key);
   }
 
   /**
    * Returns a string field.
+   *
    * @throws IllegalArgumentException if the field is missing or has another type
    */
   public String text(String key) {
@@ -125,6 +119,7 @@ public record LogRecord(
 
   /**
    * Returns an integer field.
+   *
    * @throws IllegalArgumentException if the field is missing or has another type
    */
   public long number(String key) {
@@ -136,6 +131,7 @@ public record LogRecord(
 
   /**
    * Returns a boolean field.
+   *
    * @throws IllegalArgumentException if the field is missing or has another type
    */
   public boolean flag(String key) {
@@ -147,6 +143,7 @@ public record LogRecord(
 
   /**
    * Returns a list field, unmodifiable.
+   *
    * @throws IllegalArgumentException if the field is missing or has another type
    */
   public List<String> texts(String key) {

@@ -6,13 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming scan of a log store that holds at most one batch in memory and stops at the first flaw. The caller decides whether an unsealed end is damage or an interrupted write.
+ * A streaming scan of a log store that holds at most one batch in memory and stops at the first
+ * flaw. The caller decides whether an unsealed end is damage or an interrupted write.
  */
 final class LogScan {
 
-  /**
-   * Receives each sealed batch. Throwing marks the batch's seal as the flaw.
-   */
+  /** Receives each sealed batch. Throwing marks the batch's seal as the flaw. */
   @FunctionalInterface
   interface Visitor {
     void batch(List<LogRecord> records, LogRecord seal, LogHead head) throws MalformedLine;
@@ -20,6 +19,7 @@ final class LogScan {
 
   /**
    * The location and cause of a flaw. Line 0 means the whole segment.
+   *
    * @param record the entry number expected at that location
    */
   record Flaw(int segment, long line, long offset, long record, String reason) {}
@@ -44,9 +44,7 @@ final class LogScan {
     this.head = chain.head();
   }
 
-  /**
-   * Scans the whole log, from genesis.
-   */
+  /** Scans the whole log, from genesis. */
   static LogScan over(LogStore store, NodeIdentity identity, Visitor visitor) throws IOException {
     return over(store, identity, ReplayStart.FIRST, visitor);
   }
@@ -113,16 +111,12 @@ final class LogScan {
     }
   }
 
-  /**
-   * Returns the first flaw, or null.
-   */
+  /** Returns the first flaw, or null. */
   @Nullable Flaw flaw() {
     return flaw;
   }
 
-  /**
-   * Returns the last seal that the visitor accepted, or n = 0 if there is none.
-   */
+  /** Returns the last seal that the visitor accepted, or n = 0 if there is none. */
   LogHead head() {
     return head;
   }
@@ -131,44 +125,32 @@ final class LogScan {
     return lastSeal;
   }
 
-  /**
-   * Returns the line number of the last seal within its segment.
-   */
+  /** Returns the line number of the last seal within its segment. */
   long sealLine() {
     return sealLine;
   }
 
-  /**
-   * Returns the segment in which the scan ended, or 0 for an empty store.
-   */
+  /** Returns the segment in which the scan ended, or 0 for an empty store. */
   int segment() {
     return segment;
   }
 
-  /**
-   * Returns the segment of the last seal, or 0 if there is none.
-   */
+  /** Returns the segment of the last seal, or 0 if there is none. */
   int sealSegment() {
     return sealSegment;
   }
 
-  /**
-   * Returns the length of the sealed part of {@link #segment()}, in bytes.
-   */
+  /** Returns the length of the sealed part of {@link #segment()}, in bytes. */
   long sealedLength() {
     return sealSegment == segment ? sealEnd : 0;
   }
 
-  /**
-   * Returns the offset of the last sealed batch in {@link #segment()}.
-   */
+  /** Returns the offset of the last sealed batch in {@link #segment()}. */
   long lastBatchStart() {
     return sealSegment == segment ? batchStart : 0;
   }
 
-  /**
-   * Returns the length of the accepted lines in {@link #segment()}, in bytes.
-   */
+  /** Returns the length of the accepted lines in {@link #segment()}, in bytes. */
   long acceptedLength() {
     return end;
   }

@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Verifies every line and every seal of a log, and locates the first bad entry. It is read-only and takes no lock, so it works on a running node's log as well as on an auditor's copy.
+ * Verifies every line and every seal of a log, and locates the first bad entry. It is read-only and
+ * takes no lock, so it works on a running node's log as well as on an auditor's copy.
  */
 public final class LogVerification {
 
-  /**
-   * The result of a verification.
-   */
+  /** The result of a verification. */
   public sealed interface Result permits Sound, Damaged {}
 
   /**
    * Result for a log that is intact up to its head.
+   *
    * @param head the last seal; compare it with the heads that other nodes recorded
    * @param records number of entries, excluding seals
    * @param seals number of seals, all validly signed
@@ -27,6 +27,7 @@ public final class LogVerification {
 
   /**
    * Result for a damaged log, with the location of the first damage.
+   *
    * @param file path of the segment
    * @param line from 1; 0 if the whole segment is affected
    * @param record number of the first bad or missing entry; 0 if the log could not be read that far
@@ -37,17 +38,14 @@ public final class LogVerification {
       implements Result {}
 
   /**
-   * Receives entries in order, batch by batch, after each batch's seal is verified. For a damaged log it receives the batches before the damage.
+   * Receives entries in order, batch by batch, after each batch's seal is verified. For a damaged
+   * log it receives the batches before the damage.
    */
   public interface Visitor {
-    /**
-     * Receives an entry, including genesis but excluding seals.
-     */
+    /** Receives an entry, including genesis but excluding seals. */
     void record(LogRecord record);
 
-    /**
-     * Receives the seal of the preceding entries.
-     */
+    /** Receives the seal of the preceding entries. */
     void seal(LogHead head);
   }
 
@@ -64,6 +62,7 @@ public final class LogVerification {
 
   /**
    * Verifies the log in a directory.
+   *
    * @param identity the expected owner, from the ring's configuration record
    * @param verifier that node's public key
    */
@@ -74,6 +73,7 @@ public final class LogVerification {
 
   /**
    * Verifies the log in a directory and passes its entries to a visitor. Holds one batch in memory.
+   *
    * @param identity the expected owner, from the ring's configuration record
    * @param verifier that node's public key
    */
@@ -88,6 +88,7 @@ public final class LogVerification {
 
   /**
    * Returns the unverified owner named in a log's first line, or empty if that line is unreadable.
+   *
    * @throws LogDamaged if the directory is missing, or it or its first segment is a symbolic link
    */
   public static Optional<NodeIdentity> claimed(Path folder) throws IOException {
@@ -140,7 +141,8 @@ public final class LogVerification {
   }
 
   /**
-   * Locates the damage. A broken link means that one of two lines was altered; if the second is validly sealed, it was the first.
+   * Locates the damage. A broken link means that one of two lines was altered; if the second is
+   * validly sealed, it was the first.
    */
   private static Damaged damaged(
       LogStore store,
@@ -164,7 +166,8 @@ public final class LogVerification {
         sameSegment ? flaw.line() - 1 : lines(store, segment),
         flaw.record() - 1,
         lastGood,
-        "the line was altered: the next line, which is validly sealed, has a different hash for it");
+        "the line was altered: the next line, which is validly sealed, has a different hash for"
+            + " it");
   }
 
   private static boolean isSealedAsItStands(

@@ -4,8 +4,10 @@ import java.util.regex.Pattern;
 
 /**
  * The name and key serial that identify a log's owner. Immutable; holds no secret.
+ *
  * @param name the node's name in the ring, {@code [a-z0-9-]{1,32}}
- * @param serial first 16 bytes of the SHA-256 of the node's SubjectPublicKeyInfo, 32 lower-case hex digits
+ * @param serial first 16 bytes of the SHA-256 of the node's SubjectPublicKeyInfo, 32 lower-case hex
+ *     digits
  */
 public record NodeIdentity(String name, String serial) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");

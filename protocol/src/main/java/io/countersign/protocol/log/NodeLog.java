@@ -18,14 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's hash-chained, signed audit log, which is also its write-ahead log (I7). {@link #commit} returns only once its entries are durable, so every action follows the order commit, act, answer.
- * <p>If a commit fails, its actions must not be taken. The next commit first removes any remains. If the process ends before that, the batch may be found after the restart, and then counts.
- * <p>Commits block on the disk and belong on one dedicated thread. Never interrupt it: that closes the file, and the log stays unwritable until reopened. The signing key stays behind {@link LogSigner}.
+ * A node's hash-chained, signed audit log, which is also its write-ahead log (I7). {@link #commit}
+ * returns only once its entries are durable, so every action follows the order commit, act, answer.
+ *
+ * <p>If a commit fails, its actions must not be taken. The next commit first removes any remains.
+ * If the process ends before that, the batch may be found after the restart, and then counts.
+ *
+ * <p>Commits block on the disk and belong on one dedicated thread. Never interrupt it: that closes
+ * the file, and the log stays unwritable until reopened. The signing key stays behind {@link
+ * LogSigner}.
  */
 public final class NodeLog implements Closeable {
-  /**
-   * Backward clock adjustments smaller than this are routine and are ignored.
-   */
+  /** Backward clock adjustments smaller than this are routine and are ignored. */
   private static final Duration CLOCK_STEP = Duration.ofMinutes(1);
 
   private final LogStore store;
@@ -41,14 +45,10 @@ public final class NodeLog implements Closeable {
   private boolean needsRewind;
   private @Nullable LogMemory memory;
 
-  /**
-   * The latest wall-clock time seen since the log was opened.
-   */
+  /** The latest wall-clock time seen since the log was opened. */
   private Instant latest;
 
-  /**
-   * Length of the snapshot at the start of the tail segment, in bytes.
-   */
+  /** Length of the snapshot at the start of the tail segment, in bytes. */
   private long remembered;
 
   private NodeLog(
@@ -71,15 +71,15 @@ public final class NodeLog implements Closeable {
     this.latest = recovered.at();
   }
 
-  /**
-   * Returns true if the directory holds a log, even a damaged one.
-   */
+  /** Returns true if the directory holds a log, even a damaged one. */
   public static boolean exists(Path folder) throws IOException {
     return FileLogStore.exists(folder);
   }
 
   /**
-   * Creates the log of a new node. This is separate from {@link #open} so that a node that lost its log cannot start an empty one and forget its votes.
+   * Creates the log of a new node. This is separate from {@link #open} so that a node that lost its
+   * log cannot start an empty one and forget its votes.
+   *
    * @param folder created with mode 0700 if missing; its parent must exist
    * @throws FileAlreadyExistsException if a log exists already
    */
@@ -90,6 +90,7 @@ public final class NodeLog implements Closeable {
 
   /**
    * Creates a log in a store. Closes the store on failure.
+   *
    * @param segmentOctets size in bytes at which a new segment is started, at least 1
    */
   public static NodeLog create(LogStore store, LogOwner owner, Clock clock, long segmentOctets)
@@ -128,9 +129,13 @@ public final class NodeLog implements Closeable {
   }
 
   /**
-   * Opens an existing log, verifying and replaying it from the last snapshot ({@link LogMemory}), or from the start if there is none.
-   * @param replay receives the snapshot's entries, then all later ones except genesis and seals, in order. It is called during verification: if this method throws, discard what was replayed
-   * @throws LogDamaged if the log is missing, altered or another node's, or has a {@link Rollback} that no operator has accepted; the node must not act
+   * Opens an existing log, verifying and replaying it from the last snapshot ({@link LogMemory}),
+   * or from the start if there is none.
+   *
+   * @param replay receives the snapshot's entries, then all later ones except genesis and seals, in
+   *     order. It is called during verification: if this method throws, discard what was replayed
+   * @throws LogDamaged if the log is missing, altered or another node's, or has a {@link Rollback}
+   *     that no operator has accepted; the node must not act
    * @throws LogInUse if another process holds the log
    */
   public static NodeLog open(Path folder, LogOwner owner, Clock clock, Consumer<LogRecord> replay)
@@ -138,9 +143,7 @@ public final class NodeLog implements Closeable {
     return open(FileLogStore.open(folder), owner, clock, LogLimits.SEGMENT_OCTETS, replay);
   }
 
-  /**
-   * Opens the log in a store. Closes the store on failure.
-   */
+  /** Opens the log in a store. Closes the store on failure. */
   public static NodeLog open(
       LogStore store, LogOwner owner, Clock clock, long segmentOctets, Consumer<LogRecord> replay)
       throws IOException {
@@ -163,9 +166,7 @@ public final class NodeLog implements Closeable {
         });
   }
 
-  /**
-   * Opens the log even if a rollback is pending. Closes the store on failure.
-   */
+  /** Opens the log even if a rollback is pending. Closes the store on failure. */
   static NodeLog openForRepair(LogStore store, LogOwner owner, Clock clock) throws IOException {
     return orClose(
         store,
@@ -176,59 +177,57 @@ public final class NodeLog implements Closeable {
         });
   }
 
-  /**
-   * Returns the rollback that was pending when the log was opened.
-   */
+  /** Returns the rollback that was pending when the log was opened. */
   Optional<Rollback> rollback() {
     return rollback;
   }
 
   /**
-   * Returns true if this head is certainly not a seal of this log. Returns false for heads older than the recent seals or than an accepted rollback. Thread-safe; does no I/O.
+   * Returns true if this head is certainly not a seal of this log. Returns false for heads older
+   * than the recent seals or than an accepted rollback. Thread-safe; does no I/O.
    */
   public boolean lacks(LogHead other) {
     return seals.lacks(other);
   }
 
   /**
-   * Durably logs a rollback, so that the log does not open again until an operator accepts it. The node must stop acting even if this fails. Thread-safe; blocks on the disk.
+   * Durably logs a rollback, so that the log does not open again until an operator accepts it. The
+   * node must stop acting even if this fails. Thread-safe; blocks on the disk.
    */
   public synchronized void halt(Rollback found) throws LogUnwritable {
     memory = null; // A later snapshot would let the next startup skip this entry.
     commit(List.of(found.entry()));
   }
 
-  /**
-   * Returns the remains of an interrupted write that opening moved aside, if any.
-   */
+  /** Returns the remains of an interrupted write that opening moved aside, if any. */
   public Optional<TornEnd> torn() {
     return torn;
   }
 
   /**
-   * Registers the snapshot to write at the start of each new segment. A failed write unregisters it.
-   * @param all must already reflect the replayed entries; it receives every entry committed from now on
+   * Registers the snapshot to write at the start of each new segment. A failed write unregisters
+   * it.
+   *
+   * @param all must already reflect the replayed entries; it receives every entry committed from
+   *     now on
    */
   public synchronized void remember(LogMemory all) {
     memory = all;
   }
 
-  /**
-   * See {@link LogStore#writer}.
-   */
+  /** See {@link LogStore#writer}. */
   Optional<Executor> writer() {
     return store.writer();
   }
 
-  /**
-   * Returns the last durable seal. Thread-safe; does no I/O.
-   */
+  /** Returns the last durable seal. Thread-safe; does no I/O. */
   public LogHead head() {
     return head;
   }
 
   /**
    * Durably appends the entries as one sealed batch, with one write and one sync.
+   *
    * @param entries 1 to {@link LogLimits#BATCH_RECORDS}
    * @return the entries as written, in the same order
    * @throws LogUnwritable if durability is not certain; none of the batch is committed
@@ -265,7 +264,9 @@ public final class NodeLog implements Closeable {
   }
 
   /**
-   * Writes the snapshot. If that fails midway, the next startup replays from an earlier segment. Writes nothing if the clock ran ahead since opening, because state may then have expired too early.
+   * Writes the snapshot. If that fails midway, the next startup replays from an earlier segment.
+   * Writes nothing if the clock ran ahead since opening, because state may then have expired too
+   * early.
    */
   private void writeSnapshot(Instant at) throws LogUnwritable {
     if (memory == null || at.isBefore(latest.minus(CLOCK_STEP))) {
@@ -277,7 +278,8 @@ public final class NodeLog implements Closeable {
     }
     Stream<Map<String, Object>> bodies =
         Stream.concat(
-            known.get().map(LogRecord::remembered), Stream.of(LogRecord.snapshotEndBody(head.n() + 1)));
+            known.get().map(LogRecord::remembered),
+            Stream.of(LogRecord.snapshotEndBody(head.n() + 1)));
     Batch batch = new Batch(head, at);
     try {
       for (Iterator<Map<String, Object>> all = bodies.iterator(); all.hasNext(); ) {
@@ -330,9 +332,7 @@ public final class NodeLog implements Closeable {
     void run() throws IOException;
   }
 
-  /**
-   * Removes the remains of an earlier failure, then runs the write.
-   */
+  /** Removes the remains of an earlier failure, then runs the write. */
   private void orUnwritable(Writing writing) throws LogUnwritable {
     try {
       if (needsRewind) {
@@ -345,13 +345,17 @@ public final class NodeLog implements Closeable {
       memory = null; // The node's state may now include actions that were never logged.
       throw new LogUnwritable(
           store.name(segment)
-              + " cannot be written, so this node does not act: " + e + ". Free space or repair the disk; the node resumes automatically",
+              + " cannot be written, so this node does not act: "
+              + e
+              + ". Free space or repair the disk; the node resumes automatically",
           e);
     }
   }
 
   /**
-   * Removes the remains of a failed write at once. Truncating needs no space, whereas recovery at startup copies them aside, which fails on a full disk. If this fails too, the next write retries.
+   * Removes the remains of a failed write at once. Truncating needs no space, whereas recovery at
+   * startup copies them aside, which fails on a full disk. If this fails too, the next write
+   * retries.
    */
   private void tryRewind() {
     try {
@@ -364,9 +368,7 @@ public final class NodeLog implements Closeable {
     }
   }
 
-  /**
-   * Closes the files and releases the directory's lock.
-   */
+  /** Closes the files and releases the directory's lock. */
   @Override
   public synchronized void close() throws IOException {
     store.close();

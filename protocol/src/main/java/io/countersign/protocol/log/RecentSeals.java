@@ -9,9 +9,7 @@ import java.util.HexFormat;
  * node itself wrote. Thread: safe for concurrent use.
  */
 final class RecentSeals {
-  /**
-   * When the index reaches this size, its older half is dropped.
-   */
+  /** When the index reaches this size, its older half is dropped. */
   static final int CAPACITY = 65_536;
 
   private static final int PREFIX_DIGITS = 16;
@@ -35,9 +33,7 @@ final class RecentSeals {
     size++;
   }
 
-  /**
-   * Empties the index, so that no head before the next seal is reported as missing.
-   */
+  /** Empties the index, so that no head before the next seal is reported as missing. */
   synchronized void clear() {
     size = 0;
   }

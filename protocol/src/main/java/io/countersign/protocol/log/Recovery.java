@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Startup recovery of a log: verifies the hash chain from its {@link ReplayStart}, replays the entries and moves an interrupted write aside. Only the last seal's signature is verified, since it covers all earlier lines. If it is wrong, {@link LogVerification} locates the first bad line.
+ * Startup recovery of a log: verifies the hash chain from its {@link ReplayStart}, replays the
+ * entries and moves an interrupted write aside. Only the last seal's signature is verified, since
+ * it covers all earlier lines. If it is wrong, {@link LogVerification} locates the first bad line.
  */
 final class Recovery {
   private final LogStore store;
@@ -24,6 +26,7 @@ final class Recovery {
 
   /**
    * The state of a log after recovery.
+   *
    * @param remembered length of the snapshot at the start of the tail, in bytes
    * @param at the time of recovery
    * @param rollback a logged rollback that is not yet accepted
@@ -56,7 +59,8 @@ final class Recovery {
   }
 
   /**
-   * Forwards entries to the reader. Unpacks the snapshot at which replay starts, and skips later snapshots, which add nothing.
+   * Forwards entries to the reader. Unpacks the snapshot at which replay starts, and skips later
+   * snapshots, which add nothing.
    */
   private static final class Replay implements LogScan.Visitor {
     private final Consumer<LogRecord> reader;
@@ -107,7 +111,8 @@ final class Recovery {
     }
 
     /**
-     * Requires that the snapshot ended. It was complete when first read, so a failure means that the files are changing.
+     * Requires that the snapshot ended. It was complete when first read, so a failure means that
+     * the files are changing.
      */
     void requireWhole(String segment) throws LogDamaged {
       if (inSnapshot) {
@@ -124,7 +129,8 @@ final class Recovery {
     return hasNoSealedBatch(store, scan, owner);
   }
 
-  private static boolean hasNoSealedBatch(LogStore store, LogScan scan, LogOwner owner) throws IOException {
+  private static boolean hasNoSealedBatch(LogStore store, LogScan scan, LogOwner owner)
+      throws IOException {
     return scan.sealSegment() == 0
         && scan.segment() <= 1
         && damageAtEnd(store, scan, owner.identity(), owner.verifier()).isEmpty();
@@ -164,9 +170,7 @@ final class Recovery {
     return Optional.of(new TornEnd(store.setAside(segment, length, clock.instant()), segment));
   }
 
-  /**
-   * Returns the damage after the last seal, or empty if there is at most an interrupted write.
-   */
+  /** Returns the damage after the last seal, or empty if there is at most an interrupted write. */
   static Optional<String> damageAtEnd(
       LogStore store, LogScan scan, NodeIdentity identity, LogVerifier verifier)
       throws IOException {

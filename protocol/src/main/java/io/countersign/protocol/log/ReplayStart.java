@@ -8,7 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The point where replay starts: the last segment that begins with a complete, validly sealed snapshot ({@link LogMemory}), or else the first segment. That seal covers all earlier lines. Unusable snapshots are skipped here; replay reports any damage in them.
+ * The point where replay starts: the last segment that begins with a complete, validly sealed
+ * snapshot ({@link LogMemory}), or else the first segment. That seal covers all earlier lines.
+ * Unusable snapshots are skipped here; replay reports any damage in them.
+ *
  * @param segment the segment number, from 1
  * @param before the head that the segment's first line links to
  * @param remembered length of the snapshot, in bytes
@@ -18,7 +21,9 @@ record ReplayStart(int segment, LogHead before, long remembered) {
 
   /**
    * Finds the starting point in a store.
-   * @param now snapshots dated later are skipped: a clock that ran ahead may have dropped state that has not really expired
+   *
+   * @param now snapshots dated later are skipped: a clock that ran ahead may have dropped state
+   *     that has not really expired
    */
   static ReplayStart of(LogStore store, LogOwner owner, Instant now) throws IOException {
     List<Integer> segments = store.segments();
@@ -31,9 +36,7 @@ record ReplayStart(int segment, LogHead before, long remembered) {
     return FIRST;
   }
 
-  /**
-   * Returns true if replay starts with a snapshot.
-   */
+  /** Returns true if replay starts with a snapshot. */
   boolean isSnapshot() {
     return remembered > 0;
   }

@@ -30,9 +30,7 @@ public record Rollback(LogHead missing, String signature, String shownBy, long f
   /** A placeholder takes 150 bytes, so this many take 15 GB. */
   private static final long MAX_LOST = 100_000_000;
 
-  /**
-   * Parses an entry of kind {@link #FOUND}. Returns empty for other kinds.
-   */
+  /** Parses an entry of kind {@link #FOUND}. Returns empty for other kinds. */
   public static Optional<Rollback> of(LogRecord record) {
     if (!record.kind().equals(FOUND)) {
       return Optional.empty();
@@ -47,6 +45,7 @@ public record Rollback(LogHead missing, String signature, String shownBy, long f
 
   /**
    * Returns the rollback that keeps a stopped node's log from opening, if any.
+   *
    * @param store closed afterwards
    */
   public static Optional<Rollback> pending(LogStore store, LogOwner owner, Clock clock)
@@ -98,9 +97,7 @@ public record Rollback(LogHead missing, String signature, String shownBy, long f
     }
   }
 
-  /**
-   * Returns the cause of the halt, in one sentence.
-   */
+  /** Returns the cause of the halt, in one sentence. */
   public String cause(String node) {
     return ("%s signed that its log had entry %s, and this log (%s entries) does not contain that"
             + " entry, as %s showed: the folder was rolled back to an older copy, or a copy of it"
@@ -108,9 +105,7 @@ public record Rollback(LogHead missing, String signature, String shownBy, long f
         .formatted(node, missing.n(), foundAt, shownBy);
   }
 
-  /**
-   * Returns the operator's choices, in one sentence.
-   */
+  /** Returns the operator's choices, in one sentence. */
   public static String remedy() {
     return "The node stays halted: put back its newest folder, or accept the loss with"
         + " 'countersign node accept-rollback'";

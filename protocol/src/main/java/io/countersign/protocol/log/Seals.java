@@ -7,24 +7,18 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/**
- * Seal signatures and line hashes of log format 1, as specified in the package documentation.
- */
+/** Seal signatures and line hashes of log format 1, as specified in the package documentation. */
 final class Seals {
   static final int SIGNATURE_OCTETS = 64;
 
-  /**
-   * The key of a seal's only field. No other entry may use it.
-   */
+  /** The key of a seal's only field. No other entry may use it. */
   static final String SIGNATURE = "seal";
 
   static final String NO_LINE_BEFORE = "0".repeat(64);
 
   private Seals() {}
 
-  /**
-   * Returns the bytes that a seal signs: {@code Enc("countersign/log", serial, n, prev, at)}.
-   */
+  /** Returns the bytes that a seal signs: {@code Enc("countersign/log", serial, n, prev, at)}. */
   static byte[] message(NodeIdentity identity, LogRecord seal) {
     return enc(
         "countersign/log".getBytes(StandardCharsets.US_ASCII),
@@ -34,9 +28,7 @@ final class Seals {
         octets(seal.at().toEpochMilli()));
   }
 
-  /**
-   * Returns a test message for a key. It can never be mistaken for a seal.
-   */
+  /** Returns a test message for a key. It can never be mistaken for a seal. */
   static byte[] probe(NodeIdentity identity) {
     return enc(
         "countersign/log-probe".getBytes(StandardCharsets.US_ASCII),
@@ -65,9 +57,7 @@ final class Seals {
     }
   }
 
-  /**
-   * Returns true if the text is a signature in canonical base64url, with unused bits zero.
-   */
+  /** Returns true if the text is a signature in canonical base64url, with unused bits zero. */
   private static boolean isSignature(String text) {
     if (text.length() != 86 || !text.chars().allMatch(Seals::isBase64Url)) {
       return false;

@@ -9,13 +9,15 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A log timestamp with its canonical text. The last one is cached, because the entries of a batch share it. Thread-safe.
+ * A log timestamp with its canonical text. The last one is cached, because the entries of a batch
+ * share it. Thread-safe.
  */
 record Timestamp(Instant at, String text) {
   private static final DateTimeFormatter FORM =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
-  private static final AtomicReference<Timestamp> LAST = new AtomicReference<>(formatted(Instant.EPOCH));
+  private static final AtomicReference<Timestamp> LAST =
+      new AtomicReference<>(formatted(Instant.EPOCH));
 
   static Timestamp of(Instant time) {
     Instant at = time.truncatedTo(ChronoUnit.MILLIS);
@@ -28,6 +30,7 @@ record Timestamp(Instant at, String text) {
 
   /**
    * Parses a timestamp, canonical or not.
+   *
    * @throws java.time.DateTimeException if the text is not a timestamp
    */
   static Instant parse(String text) {

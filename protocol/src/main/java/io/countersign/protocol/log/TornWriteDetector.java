@@ -5,7 +5,10 @@ import java.util.function.Predicate;
 
 /**
  * Classifies the bytes after the last valid seal as an interrupted write or as damage.
- * <p>A process crash leaves a prefix of the last batch. A power failure may also leave whole sectors of zeros in it. Anything else, such as a complete but invalid line, may have been acknowledged and is damage. This also detects a changed byte in the last acknowledged batch.
+ *
+ * <p>A process crash leaves a prefix of the last batch. A power failure may also leave whole
+ * sectors of zeros in it. Anything else, such as a complete but invalid line, may have been
+ * acknowledged and is damage. This also detects a changed byte in the last acknowledged batch.
  */
 final class TornWriteDetector {
   private static final int SECTOR = 512;
@@ -24,6 +27,7 @@ final class TornWriteDetector {
 
   /**
    * Returns true if an interrupted write explains the bytes.
+   *
    * @param flaw index at which the first rejected line starts; the length if there is none
    * @param isSeal tests whether a line is a validly signed seal, ignoring its hash link
    */
@@ -40,9 +44,7 @@ final class TornWriteDetector {
         && !LogLines.isObjectThenMore(Arrays.copyOfRange(bytes, flaw, feed));
   }
 
-  /**
-   * Returns the index after the next line feed, or the length if there is none.
-   */
+  /** Returns the index after the next line feed, or the length if there is none. */
   private int lineEnd(int from) {
     int at = from;
     while (at < bytes.length && bytes[at] != '\n') {
@@ -71,7 +73,8 @@ final class TornWriteDetector {
   }
 
   /**
-   * Returns true if a valid seal has data after it. Only one batch is written at a time, so that seal's batch was acknowledged.
+   * Returns true if a valid seal has data after it. Only one batch is written at a time, so that
+   * seal's batch was acknowledged.
    */
   private boolean sealBeforeTheLastLine(int from, Predicate<byte[]> isSeal) {
     int at = from;

@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Checks that a quorum of a device's agents approved a request (I2).
- */
+/** Checks that a quorum of a device's agents approved a request (I2). */
 final class ApprovalCheck {
   private static final Set<String> LAPSED = Set.of("approval:revoked", "approval:expired");
 
@@ -32,8 +30,12 @@ final class ApprovalCheck {
   }
 
   /**
-   * Returns the names of the valid approvers. Revoked and expired approvals are skipped, as a device does; any other defect means tampering.
-   * @throws EvidenceException {@code quorum} if too few remain, or {@code approval:revoked} or {@code approval:expired} if that is the cause; {@code approval:twice} for a duplicate; or as {@link SignedApproval#verified}
+   * Returns the names of the valid approvers. Revoked and expired approvals are skipped, as a
+   * device does; any other defect means tampering.
+   *
+   * @throws EvidenceException {@code quorum} if too few remain, or {@code approval:revoked} or
+   *     {@code approval:expired} if that is the cause; {@code approval:twice} for a duplicate; or
+   *     as {@link SignedApproval#verified}
    */
   List<String> approved(Ring.Party device, List<String> approvals) {
     List<String> names = new ArrayList<>();

@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Verifies the devices' contributions to one attempt: it derives the session header, checks each device's vote and signed partial signature or hop, and combines them into the signature.
+ * Verifies the devices' contributions to one attempt: it derives the session header, checks each
+ * device's vote and signed partial signature or hop, and combines them into the signature.
  */
 final class AttemptCheck {
   private final Ring ring;
@@ -41,7 +42,8 @@ final class AttemptCheck {
   private final EncodedMessage message;
 
   /**
-   * @throws EvidenceException {@code header:signers} if the key has no such device, {@code header:mode} if it has no sharing for the mode
+   * @throws EvidenceException {@code header:signers} if the key has no such device, {@code
+   *     header:mode} if it has no sharing for the mode
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if the header is invalid
    */
   AttemptCheck(Ring ring, Ring.KeySet key, SignedRequest request, EvidenceFile file) {
@@ -52,7 +54,9 @@ final class AttemptCheck {
     this.record =
         key.sharing(mode)
             .orElseThrow(
-                () -> new EvidenceException("header:mode", key.name() + " has no shares for that mode"));
+                () ->
+                    new EvidenceException(
+                        "header:mode", key.name() + " has no shares for that mode"));
     List<Integer> indices = signers.stream().map(Signer::device).sorted().toList();
     if (indices.stream().anyMatch(index -> index < 1 || index > key.n())) {
       throw new EvidenceException(
@@ -66,9 +70,7 @@ final class AttemptCheck {
     this.message = record.encode(header);
   }
 
-  /**
-   * Returns the devices in signing order.
-   */
+  /** Returns the devices in signing order. */
   List<Ring.Party> devices() {
     return signers.stream().map(this::party).toList();
   }
@@ -89,8 +91,12 @@ final class AttemptCheck {
 
   /**
    * Combines and verifies the signature.
-   * @throws EvidenceException {@code evidence:missing}; {@code partial:signature} or {@code hop:signature} if a value was altered; {@code partial:wrong} or {@code hop:wrong} naming a device proven wrong; {@code partial:unproven} if a value is wrong and no proof shows which
-   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code partial:length}, {@code proof:length}
+   *
+   * @throws EvidenceException {@code evidence:missing}; {@code partial:signature} or {@code
+   *     hop:signature} if a value was altered; {@code partial:wrong} or {@code hop:wrong} naming a
+   *     device proven wrong; {@code partial:unproven} if a value is wrong and no proof shows which
+   * @throws io.countersign.protocol.thresholdrsa.CheckFailed {@code partial:length}, {@code
+   *     proof:length}
    */
   Signature signature() {
     return header.mode() == SigningMode.PARALLEL ? combined() : finished();
@@ -123,7 +129,8 @@ final class AttemptCheck {
   }
 
   /**
-   * Assigns blame by elimination. These proofs are unsigned, so an invalid one proves nothing, but a valid one clears its device. If only one device remains, its signed value is wrong.
+   * Assigns blame by elimination. These proofs are unsigned, so an invalid one proves nothing, but
+   * a valid one clears its device. If only one device remains, its signed value is wrong.
    */
   private EvidenceException byElimination(Blame blame) {
     List<Culprit> left = new ArrayList<>(blame.culprits());
@@ -197,7 +204,8 @@ final class AttemptCheck {
   }
 
   /**
-   * Returns the signer's party. The configuration record ensures that it has the identity key named in the key metadata.
+   * Returns the signer's party. The configuration record ensures that it has the identity key named
+   * in the key metadata.
    */
   private Ring.Party party(Signer signer) {
     return ring.party(key.device(signer.device()).name()).orElseThrow();

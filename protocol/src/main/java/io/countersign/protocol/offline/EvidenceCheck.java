@@ -16,17 +16,23 @@ import java.util.Optional;
 
 /**
  * Verifies an evidence file offline. The checks run in this order and stop at the first failure:
+ *
  * <ol>
- * <li>Configuration record 0 matches the pin, and each later record follows from it (I3).
- * <li>A requester of that ring signed the request.
- * <li>The signature, if given, is a standard RSA signature of the document, and the document is the one requested.
- * <li>The coordinator logged the release (I7) under exactly the last of these records. The remaining checks apply as of that time.
- * <li>The request was valid, neither requester nor devices were revoked, and the key allows the purpose, algorithm and mode.
- * <li>Each signing device had approvals from a quorum of its agents (I2).
- * <li>Each device voted for the session header, which is derived again here.
- * <li>The devices signed their partial signatures, which combine to exactly this signature.
+ *   <li>Configuration record 0 matches the pin, and each later record follows from it (I3).
+ *   <li>A requester of that ring signed the request.
+ *   <li>The signature, if given, is a standard RSA signature of the document, and the document is
+ *       the one requested.
+ *   <li>The coordinator logged the release (I7) under exactly the last of these records. The
+ *       remaining checks apply as of that time.
+ *   <li>The request was valid, neither requester nor devices were revoked, and the key allows the
+ *       purpose, algorithm and mode.
+ *   <li>Each signing device had approvals from a quorum of its agents (I2).
+ *   <li>Each device voted for the session header, which is derived again here.
+ *   <li>The devices signed their partial signatures, which combine to exactly this signature.
  * </ol>
- * <p>Has no side effects. A failure throws {@link EvidenceException} or {@link io.countersign.protocol.thresholdrsa.CheckFailed} with the name of the check.
+ *
+ * <p>Has no side effects. A failure throws {@link EvidenceException} or {@link
+ * io.countersign.protocol.thresholdrsa.CheckFailed} with the name of the check.
  */
 public final class EvidenceCheck {
   private final EvidenceFile file;
@@ -45,7 +51,9 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Returns the unverified fingerprint of the file's ring: the SHA-256 of the payload of record 0. Compare it with a trusted value.
+   * Returns the unverified fingerprint of the file's ring: the SHA-256 of the payload of record 0.
+   * Compare it with a trusted value.
+   *
    * @throws EvidenceException {@code evidence:missing}, {@code jws}
    */
   public static Octets claimedRing(EvidenceFile file) {
@@ -54,6 +62,7 @@ public final class EvidenceCheck {
 
   /**
    * Verifies a signature and its evidence.
+   *
    * @param pin the ring's trusted fingerprint: SHA-256 of the payload of record 0
    */
   public static Findings verify(EvidenceFile file, Octets pin, Subject document, Octets signature) {
@@ -61,7 +70,8 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Combines the signature from the file's partial signatures, with the same checks as {@link #verify}.
+   * Combines the signature from the file's partial signatures, with the same checks as {@link
+   * #verify}.
    */
   public static Findings combine(EvidenceFile file, Octets pin, Subject document) {
     return combine(file, ring(file.records(), pin), document);
@@ -129,7 +139,8 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Requires exactly the configuration under which the signature was released. A later one may revoke a party that was trusted then, and an earlier one may trust a revoked party.
+   * Requires exactly the configuration under which the signature was released. A later one may
+   * revoke a party that was trusted then, and an earlier one may trust a revoked party.
    */
   private void requireRecordOf(Release release) {
     if (ring.sequence() < release.ringRecord()) {
@@ -155,7 +166,8 @@ public final class EvidenceCheck {
     String mode = file.signingMode().label();
     if (!asked.mode().equals(mode) && !asked.mode().equals(SigningRequest.MODE_ANY)) {
       throw new EvidenceException(
-          "header:mode", "mode " + asked.mode() + " was requested, but it was signed in mode " + mode);
+          "header:mode",
+          "mode " + asked.mode() + " was requested, but it was signed in mode " + mode);
     }
     if (!key.record().algorithms().getOrDefault(mode, List.of()).contains(asked.alg())) {
       throw new EvidenceException(

@@ -12,7 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The evidence for one signature: proof of how it was authorized and made, and enough to recombine it. It is one canonically encoded JSON object that holds all signed items byte for byte. An instance is unverified until {@link EvidenceCheck} accepts it.
+ * The evidence for one signature: proof of how it was authorized and made, and enough to recombine
+ * it. It is one canonically encoded JSON object that holds all signed items byte for byte. An
+ * instance is unverified until {@link EvidenceCheck} accepts it.
+ *
  * @param type {@link #TYPE}
  * @param v version, 1
  * @param records the ring's configuration records, from 0 to the one current at signing
@@ -36,23 +39,18 @@ public record EvidenceFile(
   public static final String TYPE = "countersign-evidence";
   public static final int VERSION = 1;
 
-  /**
-   * Maximum file size. A file holds all configuration records, of about 100 KB each.
-   */
+  /** Maximum file size. A file holds all configuration records, of about 100 KB each. */
   public static final int MAX_OCTETS = 64 * 1024 * 1024;
 
-  /**
-   * Check code for a malformed file.
-   */
+  /** Check code for a malformed file. */
   static final String FORM = "evidence";
 
-  /**
-   * Check code for missing evidence.
-   */
+  /** Check code for missing evidence. */
   static final String MISSING = "evidence:missing";
 
   /**
    * One device's contribution and the approvals behind it.
+   *
    * @param device index in the key
    * @param approvals the JWS approvals of its quorum
    * @param vote identity signature over {@code Enc("countersign/vote", H, i)}
@@ -90,10 +88,13 @@ public record EvidenceFile(
 
   /**
    * Parses an evidence file.
-   * @throws EvidenceException {@code evidence} if it is malformed, {@code evidence:missing} if it lacks a field, {@code evidence:spelling} if it is not canonically encoded
+   *
+   * @throws EvidenceException {@code evidence} if it is malformed, {@code evidence:missing} if it
+   *     lacks a field, {@code evidence:spelling} if it is not canonically encoded
    */
   public static EvidenceFile parse(byte[] octets) {
-    Json.version(FORM, octets, VERSION); // First, so that a later version is not reported as missing fields.
+    Json.version(
+        FORM, octets, VERSION); // First, so that a later version is not reported as missing fields.
     EvidenceFile file;
     try {
       file = Json.read(FORM, octets, EvidenceFile.class);
@@ -103,14 +104,13 @@ public record EvidenceFile(
     }
     if (Json.spelled(file, octets) != octets.length - 1 || octets[octets.length - 1] != '\n') {
       throw new EvidenceException(
-          "evidence:spelling", "the file was edited or reformatted: use it exactly as you received it");
+          "evidence:spelling",
+          "the file was edited or reformatted: use it exactly as you received it");
     }
     return file;
   }
 
-  /**
-   * Returns the file's content.
-   */
+  /** Returns the file's content. */
   public byte[] octets() {
     byte[] json = Json.write(this);
     byte[] line = Arrays.copyOf(json, json.length + 1);
@@ -136,9 +136,7 @@ public record EvidenceFile(
     }
   }
 
-  /**
-   * Reports the first missing field, if there is one.
-   */
+  /** Reports the first missing field, if there is one. */
   private static void requireFields(byte[] octets) {
     try {
       JsonNode file = Json.reader(JsonNode.class).readTree(octets);

@@ -8,6 +8,7 @@ import java.util.List;
 
 /**
  * The verified facts in an evidence file.
+ *
  * @param ring name of the ring
  * @param genesis the ring's fingerprint: SHA-256 of the payload of record 0
  * @param ringRecord number of the configuration record current at signing
@@ -34,9 +35,7 @@ public record Findings(
     devices = List.copyOf(devices);
   }
 
-  /**
-   * A signing device and the agents who approved the request for it.
-   */
+  /** A signing device and the agents who approved the request for it. */
   public record Device(String name, List<String> approved) {
     public Device {
       approved = List.copyOf(approved);

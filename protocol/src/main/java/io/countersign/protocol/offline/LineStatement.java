@@ -9,7 +9,10 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.LogRecord;
 
 /**
- * A coordinator's signed statement that a line is in its audit log (I7). An auditor can later look for the line, and its absence proves misbehaviour. The log's seals would prove the same, but only by disclosing other requests' lines in the batch.
+ * A coordinator's signed statement that a line is in its audit log (I7). An auditor can later look
+ * for the line, and its absence proves misbehaviour. The log's seals would prove the same, but only
+ * by disclosing other requests' lines in the batch.
+ *
  * @param v version, 1
  * @param node name of the coordinator
  * @param line exactly as in the log, without the line feed
@@ -29,6 +32,7 @@ public record LineStatement(int v, String node, String line) {
 
   /**
    * Signs a statement about a line, which must already be durable.
+   *
    * @param serial of the coordinator's identity key
    */
   public static String sign(String node, String line, String serial, Jws.Signer identity) {
@@ -38,7 +42,9 @@ public record LineStatement(int v, String node, String line) {
 
   /**
    * Parses and verifies a statement.
-   * @throws EvidenceException {@code jws} or {@code log} if it is malformed; {@code log:signature} if no coordinator of the ring signed it; {@code log:revoked} if the signer is revoked
+   *
+   * @throws EvidenceException {@code jws} or {@code log} if it is malformed; {@code log:signature}
+   *     if no coordinator of the ring signed it; {@code log:revoked} if the signer is revoked
    */
   static LineStatement verified(String text, Ring ring) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
@@ -50,7 +56,9 @@ public record LineStatement(int v, String node, String line) {
                 () ->
                     new EvidenceException(
                         "log:signature",
-                        "'" + Name.printable(statement.node()) + "' is not a coordinator of the ring"));
+                        "'"
+                            + Name.printable(statement.node())
+                            + "' is not a coordinator of the ring"));
     jws.verify("ES256", coordinator.serial(), coordinator::verify, "log:signature");
     if (coordinator.revoked()) {
       throw new EvidenceException(
@@ -59,9 +67,7 @@ public record LineStatement(int v, String node, String line) {
     return statement;
   }
 
-  /**
-   * Parses the line.
-   */
+  /** Parses the line. */
   LogRecord record() {
     try {
       return LogRecord.ofLine(line);

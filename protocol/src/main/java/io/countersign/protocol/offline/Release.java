@@ -13,6 +13,7 @@ import java.util.Map;
 
 /**
  * The log entry, of kind {@link #KIND}, that a coordinator writes before it releases a signature.
+ *
  * @param coordinator name of the coordinator
  * @param at the time, by its clock
  * @param request id of the request, 64 hex digits
@@ -29,14 +30,10 @@ public record Release(
     List<String> devices,
     String signature,
     long ringRecord) {
-  /**
-   * The log entry's kind.
-   */
+  /** The log entry's kind. */
   public static final String KIND = "signature-released";
 
-  /**
-   * Returns the log entry's body.
-   */
+  /** Returns the log entry's body. */
   public static Map<String, Object> body(
       int attempt, List<String> devices, Octets signature, long ringRecord) {
     Map<String, Object> body = new HashMap<>();
@@ -49,7 +46,9 @@ public record Release(
 
   /**
    * Verifies a coordinator's {@link LineStatement} and parses the release in it.
-   * @throws EvidenceException {@code log:signature}, {@code log:revoked}, or {@code log} if the line is not a release
+   *
+   * @throws EvidenceException {@code log:signature}, {@code log:revoked}, or {@code log} if the
+   *     line is not a release
    */
   static Release verified(String statement, Ring ring) {
     LineStatement signed = LineStatement.verified(statement, ring);
@@ -74,7 +73,9 @@ public record Release(
 
   /**
    * Requires that this release matches the request, attempt and signers.
-   * @throws EvidenceException {@code log:request} for another request or attempt, {@code log:devices} for other devices or another order
+   *
+   * @throws EvidenceException {@code log:request} for another request or attempt, {@code
+   *     log:devices} for other devices or another order
    */
   void requireOf(SignedRequest asked, int number, List<String> signers) {
     if (!request.equals(asked.id().hex()) || attempt != number) {
@@ -90,7 +91,9 @@ public record Release(
   }
 
   /**
-   * Returns the signing time to use for validity checks. Devices check validity just before the coordinator logs, and by other clocks, so a release within the clock skew after expiry counts as on time.
+   * Returns the signing time to use for validity checks. Devices check validity just before the
+   * coordinator logs, and by other clocks, so a release within the clock skew after expiry counts
+   * as on time.
    */
   Instant judged(SigningRequest asked) {
     long late = at.getEpochSecond() - asked.notAfter();

@@ -12,12 +12,14 @@ import java.util.function.Function;
 
 /**
  * The document being verified, given by its size and digests.
+ *
  * @param size in bytes
  * @param digest returns its hash under an algorithm's hash function
  */
 public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
   /**
    * Requires that this is the request's document.
+   *
    * @throws EvidenceException {@code request:digest}
    */
   void requireOf(SigningRequest request) {
@@ -32,7 +34,9 @@ public record Subject(long size, Function<SignatureAlgorithm, Octets> digest) {
 
   /**
    * Requires a valid standard RSA signature of this document.
-   * @throws EvidenceException {@code signature} if it is invalid, {@code signature:key} if another key made it, {@code signature:algorithm} if it uses another algorithm than requested
+   *
+   * @throws EvidenceException {@code signature} if it is invalid, {@code signature:key} if another
+   *     key made it, {@code signature:algorithm} if it uses another algorithm than requested
    */
   void requireSigned(Ring ring, Ring.KeySet key, SignatureAlgorithm algorithm, Octets signature) {
     Optional<SignatureAlgorithm> found = algorithm(key, signature);

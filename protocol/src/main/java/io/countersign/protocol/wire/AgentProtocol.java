@@ -7,12 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages between a coordinator and an agents' node, which hosts approvers' cards. Requests are idempotent.
+ * Messages between a coordinator and an agents' node, which hosts approvers' cards. Requests are
+ * idempotent.
  */
 public sealed interface AgentProtocol extends WireMessage {
 
   /**
    * Asks one agent to approve one request for one device.
+   *
    * @param agent name of the agent
    * @param device name of the device at which the agent is registered
    * @param signedRequest the requester's JWS
@@ -28,6 +30,7 @@ public sealed interface AgentProtocol extends WireMessage {
 
   /**
    * An agent's approval.
+   *
    * @param approval the JWS signed by the agent's card
    */
   record Approved(Octets request, String agent, String device, String approval)
@@ -35,6 +38,7 @@ public sealed interface AgentProtocol extends WireMessage {
 
   /**
    * Reports that the agent refused, or that the node cannot ask the agent.
+   *
    * @param lasting true if the refusal is final, false if a retry may succeed
    */
   record Declined(Octets request, String agent, String device, boolean lasting, Refusal refusal)
@@ -42,6 +46,7 @@ public sealed interface AgentProtocol extends WireMessage {
 
   /**
    * Passes other nodes' log heads to the node and asks for its own.
+   *
    * @param heads the latest known heads, up to {@link HeadStatement#MOST}
    */
   record AgentHeads(List<HeadStatement> heads) implements AgentProtocol {
@@ -50,24 +55,23 @@ public sealed interface AgentProtocol extends WireMessage {
     }
   }
 
-  /**
-   * A recent head of the node's log, for other nodes to record.
-   */
+  /** A recent head of the node's log, for other nodes to record. */
   record AgentHeadTold(HeadStatement head) implements AgentProtocol {}
 
   /**
-   * Delivers the next configuration record. The node trusts the admin key's signature, not the sender.
+   * Delivers the next configuration record. The node trusts the admin key's signature, not the
+   * sender.
+   *
    * @param record compact JWS
    */
   record AgentNextRecord(String record) implements AgentProtocol {}
 
-  /**
-   * Asks for the node's status.
-   */
+  /** Asks for the node's status. */
   record AgentProbe(long id) implements AgentProtocol {}
 
   /**
-   * The reply to a probe, instead of {@link AgentState}, while the node is halted because it cannot write its log (I7). It resumes automatically.
+   * The reply to a probe, instead of {@link AgentState}, while the node is halted because it cannot
+   * write its log (I7). It resumes automatically.
    */
   record AgentHalted(long id, String node, String reason) implements AgentProtocol {
     public AgentHalted {
@@ -78,23 +82,19 @@ public sealed interface AgentProtocol extends WireMessage {
 
   /**
    * The status of an agents' node.
-   * @param agents {@code name policy} for each unlocked card, and {@code name ask} for each agent who decides in person, for whom the node never answers
+   *
+   * @param agents {@code name policy} for each unlocked card, and {@code name ask} for each agent
+   *     who decides in person, for whom the node never answers
    */
   record AgentState(long id, String node, List<String> agents, long ring, long residentBytes)
       implements AgentProtocol {
-    /**
-     * The policy name for an agent who decides in person.
-     */
+    /** The policy name for an agent who decides in person. */
     public static final String ASK = "ask";
 
-    /**
-     * Maximum length of a string, in characters. Longer ones are truncated.
-     */
+    /** Maximum length of a string, in characters. Longer ones are truncated. */
     public static final int MAX_TEXT = 128;
 
-    /**
-     * Maximum number of agents listed. Further ones are dropped.
-     */
+    /** Maximum number of agents listed. Further ones are dropped. */
     public static final int MAX_AGENTS = 256;
 
     public AgentState {

@@ -4,8 +4,13 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * The name of one incarnation of a sender, which also announces the latest configuration format that the sender reads.
- * <p>Every build accepts up to 15 digits, '-' and 16 hex digits, and only compares names. The first release writes its start time in milliseconds (13 digits); later builds put the format version in the two spare leading digits. The announcement is thus signed, passes through message servers, and needs no new message that an older node would reject.
+ * The name of one incarnation of a sender, which also announces the latest configuration format
+ * that the sender reads.
+ *
+ * <p>Every build accepts up to 15 digits, '-' and 16 hex digits, and only compares names. The first
+ * release writes its start time in milliseconds (13 digits); later builds put the format version in
+ * the two spare leading digits. The announcement is thus signed, passes through message servers,
+ * and needs no new message that an older node would reject.
  */
 final class ChannelName {
   private static final int VERSION_DIGITS = 2;
@@ -23,9 +28,7 @@ final class ChannelName {
     return digits + "-" + HexFormat.of().toHexDigits(random);
   }
 
-  /**
-   * Returns the format version that a name announces, or 1 if it announces none.
-   */
+  /** Returns the format version that a name announces, or 1 if it announces none. */
   static int formatVersion(String name) {
     return name.matches("[0-9]{" + (VERSION_DIGITS + TIME_DIGITS) + "}-.*")
         ? Math.max(1, Integer.parseInt(name.substring(0, VERSION_DIGITS)))

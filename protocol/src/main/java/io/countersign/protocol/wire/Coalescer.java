@@ -13,14 +13,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rate limiter for logging refusals, so that bad input cannot fill the disk (I8). It allows {@link #BURST} entries per kind and check in each {@link #WINDOW}, and logs only a count of the rest. Not thread-safe.
+ * A rate limiter for logging refusals, so that bad input cannot fill the disk (I8). It allows
+ * {@link #BURST} entries per kind and check in each {@link #WINDOW}, and logs only a count of the
+ * rest. Not thread-safe.
  */
 public final class Coalescer {
   public static final Duration WINDOW = Duration.ofSeconds(60);
   public static final int BURST = 8;
 
   /**
-   * Maximum number of kind and check pairs tracked at once. Further ones share one counter per kind.
+   * Maximum number of kind and check pairs tracked at once. Further ones share one counter per
+   * kind.
    */
   static final int WINDOWS_MAX = 1024;
 
@@ -48,9 +51,7 @@ public final class Coalescer {
     this.clock = clock;
   }
 
-  /**
-   * Returns the entry to log, or empty if the rate limit is reached.
-   */
+  /** Returns the entry to log, or empty if the rate limit is reached. */
   public Optional<LogEntry> note(
       String kind, String check, @Nullable Octets request, String detail) {
     return note(kind, Map.of(CHECK, check), request, detail);
@@ -58,6 +59,7 @@ public final class Coalescer {
 
   /**
    * Like {@link #note(String, String, Octets, String)}, grouping by more fields than the check.
+   *
    * @param alike entry fields, including {@code check}; entries with equal values share one limit
    */
   public Optional<LogEntry> note(
@@ -84,9 +86,7 @@ public final class Coalescer {
         full ? kind : key, k -> new Window(kind, counted, clock.millis() + WINDOW.toMillis()));
   }
 
-  /**
-   * Closes expired windows and returns a count entry for each one that suppressed something.
-   */
+  /** Closes expired windows and returns a count entry for each one that suppressed something. */
   public List<LogEntry> flush() {
     List<LogEntry> counts = new ArrayList<>();
     windows

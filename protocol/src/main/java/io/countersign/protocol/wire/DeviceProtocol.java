@@ -8,25 +8,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages between a coordinator and a signing device.
- * <p>An attempt starts with {@link Prepare} / {@link Voted} at every signer. Then comes {@link SignPartially} / {@link PartiallySigned} at all signers at once (parallel mode), or {@link SignHop} / {@link HopSigned} at each in turn (serial mode). Only if the resulting signature is invalid does the coordinator send {@link Prove} or {@link ProveHop}, answered by {@link Proved}. Every request is idempotent and may be answered with {@link Refused}.
- * <p>{@code request} is always the 32-byte request id, and {@code header} the 32-byte hash H of the session header.
+ *
+ * <p>An attempt starts with {@link Prepare} / {@link Voted} at every signer. Then comes {@link
+ * SignPartially} / {@link PartiallySigned} at all signers at once (parallel mode), or {@link
+ * SignHop} / {@link HopSigned} at each in turn (serial mode). Only if the resulting signature is
+ * invalid does the coordinator send {@link Prove} or {@link ProveHop}, answered by {@link Proved}.
+ * Every request is idempotent and may be answered with {@link Refused}.
+ *
+ * <p>{@code request} is always the 32-byte request id, and {@code header} the 32-byte hash H of the
+ * session header.
  */
 public sealed interface DeviceProtocol extends WireMessage {
 
-  /**
-   * A device's contribution to one attempt: a vote, partial signature, hop or proof.
-   */
+  /** A device's contribution to one attempt: a vote, partial signature, hop or proof. */
   interface Act {
-    /**
-     * Returns the 32-byte request id.
-     */
+    /** Returns the 32-byte request id. */
     Octets request();
 
     int attempt();
   }
 
   /**
-   * The parameters of one signing attempt. The device derives the rest of the session header itself.
+   * The parameters of one signing attempt. The device derives the rest of the session header
+   * itself.
+   *
    * @param attempt counts from 1 per request
    * @param mode {@code parallel} or {@code serial}
    * @param keyId 32-byte id of the sharing's public record
@@ -42,6 +47,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * Asks a device to check a request and vote for the attempt.
+   *
    * @param signedRequest the requester's JWS
    * @param content the document, if the request's form is {@code content}
    * @param header H as the coordinator computed it; the device recomputes and compares it
@@ -62,20 +68,17 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * A device's irrevocable vote to sign this document with this key and algorithm.
+   *
    * @param device index in the key
    * @param signature identity signature over {@code Enc("countersign/vote", H, i)}
    */
   record Voted(Octets request, int attempt, Octets header, int device, Octets signature)
       implements DeviceProtocol, Act {}
 
-  /**
-   * One signer's vote, as forwarded to the other signers.
-   */
+  /** One signer's vote, as forwarded to the other signers. */
   record Vote(int device, Octets signature) {}
 
-  /**
-   * Asks for a partial signature. Carries the votes of all t signers.
-   */
+  /** Asks for a partial signature. Carries the votes of all t signers. */
   record SignPartially(Octets request, int attempt, Octets header, List<Vote> votes)
       implements DeviceProtocol {
     public SignPartially {
@@ -85,6 +88,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * A device's partial signature.
+   *
    * @param y the partial signature, as long as the modulus
    * @param signature identity signature over {@code Enc("countersign/partial", H, i, y)}
    */
@@ -94,16 +98,16 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * One device's step (hop) in serial signing.
+   *
    * @param device index in the key
    * @param y the hop's output, as long as the modulus
    * @param proof the proof of correctness, c || z; empty if none is required
-   * @param signature identity signature over {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)}
+   * @param signature identity signature over {@code Enc("countersign/hop", H, q, i, y_in, y_q, c,
+   *     z)}
    */
   record Hop(int device, Octets y, Octets proof, Octets signature) {}
 
-  /**
-   * Asks for the next hop. Carries the votes of all t signers and all earlier hops in order.
-   */
+  /** Asks for the next hop. Carries the votes of all t signers and all earlier hops in order. */
   record SignHop(Octets request, int attempt, Octets header, List<Vote> votes, List<Hop> earlier)
       implements DeviceProtocol {
     public SignHop {
@@ -116,12 +120,14 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
-   * Asks for a proof that the device's partial signature is correct. Sent only after combining failed.
+   * Asks for a proof that the device's partial signature is correct. Sent only after combining
+   * failed.
    */
   record Prove(Octets request, int attempt, Octets header) implements DeviceProtocol {}
 
   /**
-   * Asks for the proof of the next-to-last hop, which is first sent without one. Carries the earlier hops again.
+   * Asks for the proof of the next-to-last hop, which is first sent without one. Carries the
+   * earlier hops again.
    */
   record ProveHop(Octets request, int attempt, Octets header, List<Hop> earlier)
       implements DeviceProtocol {
@@ -132,6 +138,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * A device's proof of correctness.
+   *
    * @param proof challenge and response, c || z
    */
   record Proved(Octets request, int attempt, Octets header, int device, Octets proof)
@@ -139,6 +146,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * A device's refusal of a message about this request and attempt.
+   *
    * @param device name of the refusing device
    */
   record Refused(Octets request, int attempt, String device, Refusal refusal)
@@ -146,6 +154,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * Passes other nodes' log heads to the device and asks for its own.
+   *
    * @param heads the latest known heads, up to {@link HeadStatement#MOST}
    */
   record Heads(List<HeadStatement> heads) implements DeviceProtocol {
@@ -154,30 +163,28 @@ public sealed interface DeviceProtocol extends WireMessage {
     }
   }
 
-  /**
-   * A recent head of the device's log, for other nodes to record.
-   */
+  /** A recent head of the device's log, for other nodes to record. */
   record HeadTold(HeadStatement head) implements DeviceProtocol {}
 
   /**
-   * Delivers the next configuration record. The device trusts the admin key's signature, not the sender. There is no reply; {@link DeviceState} shows which record the device has applied.
+   * Delivers the next configuration record. The device trusts the admin key's signature, not the
+   * sender. There is no reply; {@link DeviceState} shows which record the device has applied.
+   *
    * @param record compact JWS
    */
   record NextRecord(String record) implements DeviceProtocol {}
 
-  /**
-   * Asks for the device's status.
-   */
+  /** Asks for the device's status. */
   record Probe(long id) implements DeviceProtocol {}
 
   /**
-   * The reply to a probe, instead of {@link DeviceState}, while the device is halted because it cannot write its log (I7). It resumes automatically.
+   * The reply to a probe, instead of {@link DeviceState}, while the device is halted because it
+   * cannot write its log (I7). It resumes automatically.
+   *
    * @param reason such as {@code its log cannot be written (No space left on device)}
    */
   record Halted(long id, String device, String reason) implements DeviceProtocol {
-    /**
-     * Maximum length of the reason, in characters. Longer ones are truncated.
-     */
+    /** Maximum length of the reason, in characters. Longer ones are truncated. */
     public static final int MAX_REASON = 256;
 
     public Halted {
@@ -188,6 +195,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * A sender that a device has locked out.
+   *
    * @param sender the sender's name
    * @param times number of lock-outs so far; each lasts twice as long as the previous one
    * @param leftMillis remaining duration
@@ -200,6 +208,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * The number of alarms of one kind that a device has raised.
+   *
    * @param event the alarm's name, such as {@code missing-beats}
    * @param severity {@code notice}, {@code warning} or {@code critical}
    * @param count occurrences since the process started
@@ -213,6 +222,7 @@ public sealed interface DeviceProtocol extends WireMessage {
 
   /**
    * The status of a device.
+   *
    * @param keys {@code name/family} of each share that is usable now
    * @param engine name of the exponentiation engine in use
    * @param eraseGuarantee false is shown as "no erase guarantee"
@@ -223,7 +233,8 @@ public sealed interface DeviceProtocol extends WireMessage {
    * @param inFlight computations running or queued
    * @param capacity computations it accepts before it answers Busy
    * @param residentBytes resident memory of the process
-   * @param silentMillis time since its guard last heard enough heartbeat sources; -1 without a guard
+   * @param silentMillis time since its guard last heard enough heartbeat sources; -1 without a
+   *     guard
    * @param lockedOut the senders it has locked out
    * @param alarms alarms raised since the process started
    */
@@ -244,24 +255,16 @@ public sealed interface DeviceProtocol extends WireMessage {
       List<LockedOut> lockedOut,
       List<AlarmCount> alarms)
       implements DeviceProtocol {
-    /**
-     * Maximum length of a string, in characters. Longer ones are truncated.
-     */
+    /** Maximum length of a string, in characters. Longer ones are truncated. */
     public static final int MAX_TEXT = 64;
 
-    /**
-     * Maximum number of keys listed. Further ones are dropped.
-     */
+    /** Maximum number of keys listed. Further ones are dropped. */
     public static final int MAX_KEYS = 256;
 
-    /**
-     * Maximum number of alarm kinds listed.
-     */
+    /** Maximum number of alarm kinds listed. */
     public static final int MAX_ALARMS = 32;
 
-    /**
-     * Maximum number of locked-out senders listed.
-     */
+    /** Maximum number of locked-out senders listed. */
     public static final int MAX_LOCKED_OUT = 64;
 
     public DeviceState {
@@ -272,9 +275,7 @@ public sealed interface DeviceProtocol extends WireMessage {
       engine = Refusal.shown(engine, MAX_TEXT);
     }
 
-    /**
-     * Returns a copy with no keys, for a device whose shares must not be used.
-     */
+    /** Returns a copy with no keys, for a device whose shares must not be used. */
     public DeviceState withoutKeys() {
       return new DeviceState(
           id,
@@ -294,9 +295,7 @@ public sealed interface DeviceProtocol extends WireMessage {
           alarms);
     }
 
-    /**
-     * Returns a copy with the given locked-out senders.
-     */
+    /** Returns a copy with the given locked-out senders. */
     public DeviceState lockingOut(List<LockedOut> senders) {
       return new DeviceState(
           id,

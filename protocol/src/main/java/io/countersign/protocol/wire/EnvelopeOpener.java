@@ -14,15 +14,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Authenticates and decrypts incoming envelopes. Before parsing any payload it checks, in order: size, syntax, recipient, sender, the {@link Opening}'s signature, freshness and ordering, and the authentication tag (I8). One instance per party; not thread-safe.
- * <p>A message that fails one of these checks changes no state. Session keys are cached for each sender's current and previous opening, and only after a message under them proved authentic. A forged opening costs one signature verification; a genuine one replayed with altered bytes costs at most two more key agreements.
- * <p>Replay state does not survive a restart, so messages issued before this object was created are rejected. A message of the last {@link EnvelopeSealer#LIFETIME} can still be read twice if its sender's clock is ahead by more than the restart took. That is harmless, because actions are logged and repeats are answered from the log (I6).
+ * Authenticates and decrypts incoming envelopes. Before parsing any payload it checks, in order:
+ * size, syntax, recipient, sender, the {@link Opening}'s signature, freshness and ordering, and the
+ * authentication tag (I8). One instance per party; not thread-safe.
+ *
+ * <p>A message that fails one of these checks changes no state. Session keys are cached for each
+ * sender's current and previous opening, and only after a message under them proved authentic. A
+ * forged opening costs one signature verification; a genuine one replayed with altered bytes costs
+ * at most two more key agreements.
+ *
+ * <p>Replay state does not survive a restart, so messages issued before this object was created are
+ * rejected. A message of the last {@link EnvelopeSealer#LIFETIME} can still be read twice if its
+ * sender's clock is ahead by more than the restart took. That is harmless, because actions are
+ * logged and repeats are answered from the log (I6).
+ *
  * <p>Secrets: session keys, erased by {@link #close}.
  */
 public final class EnvelopeOpener implements AutoCloseable {
-  /**
-   * Number of sessions cached per sender.
-   */
+  /** Number of sessions cached per sender. */
   static final int SESSIONS_MAX = 2;
 
   private final String self;
@@ -31,9 +40,7 @@ public final class EnvelopeOpener implements AutoCloseable {
   private final AgreementKey agreement;
   private final Clock clock;
 
-  /**
-   * Creation time in epoch milliseconds. Moves back if the clock is later set back.
-   */
+  /** Creation time in epoch milliseconds. Moves back if the clock is later set back. */
   private long began;
 
   private final Map<String, Position> positions = new HashMap<>();
@@ -42,25 +49,23 @@ public final class EnvelopeOpener implements AutoCloseable {
 
   /**
    * The replay-protection state for one sender.
+   *
    * @param issued the latest issue time of any accepted message, on any channel
    * @param channel the channel of the last accepted message
    * @param sequence the highest accepted sequence number on that channel
    */
   private record Position(long issued, String channel, long sequence) {}
 
-  /**
-   * A verified opening and its session key.
-   */
+  /** A verified opening and its session key. */
   private record Session(
       Octets octets, Octets signature, Octets salt, Opening opening, SessionKey key) {}
 
-  /**
-   * A decrypted message and its authenticated sender.
-   */
+  /** A decrypted message and its authenticated sender. */
   public record Opened(String from, WireMessage message) {}
 
   /**
    * Creates an opener that rejects messages issued before now.
+   *
    * @param ring the ring's current configuration
    * @param admitted the roles from which this party accepts messages
    * @param agreement this party's agreement key; the caller keeps ownership
@@ -77,7 +82,11 @@ public final class EnvelopeOpener implements AutoCloseable {
 
   /**
    * Authenticates and decrypts an envelope.
-   * @throws WireException {@code envelope:size}, {@code envelope:form}, {@code envelope:version}, {@code envelope:to}, {@code envelope:from}, {@code envelope:revoked}, {@code envelope:epoch}, {@code envelope:signature}, {@code envelope:expired}, {@code envelope:replay}, {@code envelope:seal}, {@code wire:type}, {@code wire:payload}
+   *
+   * @throws WireException {@code envelope:size}, {@code envelope:form}, {@code envelope:version},
+   *     {@code envelope:to}, {@code envelope:from}, {@code envelope:revoked}, {@code
+   *     envelope:epoch}, {@code envelope:signature}, {@code envelope:expired}, {@code
+   *     envelope:replay}, {@code envelope:seal}, {@code wire:type}, {@code wire:payload}
    */
   public Opened open(SealedEnvelope sealed) {
     requireSize(sealed);
@@ -135,9 +144,7 @@ public final class EnvelopeOpener implements AutoCloseable {
     return opening;
   }
 
-  /**
-   * Looks up the sender. Runs for every message, so a revocation also ends existing sessions.
-   */
+  /** Looks up the sender. Runs for every message, so a revocation also ends existing sessions. */
   private Ring.Party listed(Opening opening) {
     Ring.Party from =
         ring.party(opening.from())
@@ -159,7 +166,8 @@ public final class EnvelopeOpener implements AutoCloseable {
   private static Opening sameSignature(Session known, SealedEnvelope sealed) {
     if (!known.signature().equals(sealed.signature())) {
       throw new WireException(
-          "envelope:signature", "not the signature that " + known.opening().from() + " made for this session");
+          "envelope:signature",
+          "not the signature that " + known.opening().from() + " made for this session");
     }
     return known.opening();
   }
@@ -200,8 +208,15 @@ public final class EnvelopeOpener implements AutoCloseable {
   }
 
   /**
-   * Returns true if the message is not a replay: on the current channel its sequence number must be higher, and on any other channel its issue time must be later than all accepted so far. The comparison is strict, so a sender that restarts within a millisecond loses that millisecond's messages.
-   * <p>Incarnations are ordered by issue time, not start time. Start times are not checked against any clock, so an incarnation that started hours ahead would lock out its successors, whereas an issue time is at most {@link EnvelopeSealer#LIFETIME} ahead. From an earlier incarnation, only an undelivered and unexpired message can still be accepted.
+   * Returns true if the message is not a replay: on the current channel its sequence number must be
+   * higher, and on any other channel its issue time must be later than all accepted so far. The
+   * comparison is strict, so a sender that restarts within a millisecond loses that millisecond's
+   * messages.
+   *
+   * <p>Incarnations are ordered by issue time, not start time. Start times are not checked against
+   * any clock, so an incarnation that started hours ahead would lock out its successors, whereas an
+   * issue time is at most {@link EnvelopeSealer#LIFETIME} ahead. From an earlier incarnation, only
+   * an undelivered and unexpired message can still be accepted.
    */
   private static boolean follows(Opening opening, SealedEnvelope envelope, Position seen) {
     return seen.channel().equals(opening.channel())
@@ -254,7 +269,11 @@ public final class EnvelopeOpener implements AutoCloseable {
             () ->
                 new WireException(
                     "envelope:seal",
-                    "message " + sealed.sequence() + " from " + session.opening().from() + " failed authentication"));
+                    "message "
+                        + sealed.sequence()
+                        + " from "
+                        + session.opening().from()
+                        + " failed authentication"));
   }
 
   private void keep(Session session) {
@@ -281,16 +300,12 @@ public final class EnvelopeOpener implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the number of cached session keys.
-   */
+  /** Returns the number of cached session keys. */
   int sessions() {
     return sessions.size();
   }
 
-  /**
-   * Erases the session keys. Idempotent; a later message derives its key again.
-   */
+  /** Erases the session keys. Idempotent; a later message derives its key again. */
   @Override
   public void close() {
     sessions.values().forEach(session -> session.key().close());

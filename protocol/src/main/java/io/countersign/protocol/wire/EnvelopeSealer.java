@@ -14,25 +14,31 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts and authenticates a party's outgoing messages under per-recipient session keys. It numbers the messages, so use one instance per process and party, on one thread, and send in sealing order.
- * <p>The first message to a recipient generates an ephemeral key pair, an {@link Opening} signed by the identity key, and a {@link SessionKey} from both parties' keys. Later messages cost one AES-GCM operation. After {@link #KEY_MESSAGES} messages or {@link #KEY_LIFE} the channel is rekeyed with a new opening. Sequence numbers continue, so ordering does not depend on a clock.
- * <p>Only the recipient can read a message. Only the sender can create one, since that takes both its identity key and its agreement key. Stealing the sender's keys reveals no past messages, because the ephemeral key is erased at once. Stealing the <em>recipient's</em> agreement key reveals the messages sent to it, and allows forging messages under an existing opening until that expires, but not forging an opening.
+ * Encrypts and authenticates a party's outgoing messages under per-recipient session keys. It
+ * numbers the messages, so use one instance per process and party, on one thread, and send in
+ * sealing order.
+ *
+ * <p>The first message to a recipient generates an ephemeral key pair, an {@link Opening} signed by
+ * the identity key, and a {@link SessionKey} from both parties' keys. Later messages cost one
+ * AES-GCM operation. After {@link #KEY_MESSAGES} messages or {@link #KEY_LIFE} the channel is
+ * rekeyed with a new opening. Sequence numbers continue, so ordering does not depend on a clock.
+ *
+ * <p>Only the recipient can read a message. Only the sender can create one, since that takes both
+ * its identity key and its agreement key. Stealing the sender's keys reveals no past messages,
+ * because the ephemeral key is erased at once. Stealing the <em>recipient's</em> agreement key
+ * reveals the messages sent to it, and allows forging messages under an existing opening until that
+ * expires, but not forging an opening.
+ *
  * <p>Secrets: session keys, erased by {@link #close}.
  */
 public final class EnvelopeSealer implements AutoCloseable {
-  /**
-   * Lifetime of a message. Clock skew plus transport delay must stay below it.
-   */
+  /** Lifetime of a message. Clock skew plus transport delay must stay below it. */
   public static final Duration LIFETIME = Duration.ofSeconds(60);
 
-  /**
-   * Maximum lifetime of a session key.
-   */
+  /** Maximum lifetime of a session key. */
   public static final Duration KEY_LIFE = Duration.ofHours(1);
 
-  /**
-   * Maximum number of messages under one session key.
-   */
+  /** Maximum number of messages under one session key. */
   public static final long KEY_MESSAGES = 1L << 20;
 
   private final String self;
@@ -46,23 +52,17 @@ public final class EnvelopeSealer implements AutoCloseable {
   private final Map<String, Outbound> byRecipient = new HashMap<>();
   private boolean closed;
 
-  /**
-   * Signs with the party's identity key, returning 64 bytes, r || s.
-   */
+  /** Signs with the party's identity key, returning 64 bytes, r || s. */
   @FunctionalInterface
   public interface Signer {
     byte[] sign(byte[] octets);
   }
 
-  /**
-   * An opening and its session key.
-   */
+  /** An opening and its session key. */
   private record Session(
       Octets opening, Octets signature, Octets salt, SessionKey key, long issued, long last) {}
 
-  /**
-   * The sequence number and current session for one recipient.
-   */
+  /** The sequence number and current session for one recipient. */
   private static final class Outbound {
     private long sequence;
     private @Nullable Session session;
@@ -114,6 +114,7 @@ public final class EnvelopeSealer implements AutoCloseable {
 
   /**
    * Encrypts a message for one recipient.
+   *
    * @throws IllegalArgumentException if the ring has no such recipient
    * @throws IllegalStateException if this sealer is closed
    */

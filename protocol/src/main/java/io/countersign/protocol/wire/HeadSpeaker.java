@@ -7,7 +7,8 @@ import io.countersign.protocol.log.NodeIdentity;
 import java.time.Duration;
 
 /**
- * Signs checkpoints of a node's own log head. It signs each head once and at most once a second, and returns the last checkpoint in between. Not thread-safe; the key stays behind the signer.
+ * Signs checkpoints of a node's own log head. It signs each head once and at most once a second,
+ * and returns the last checkpoint in between. Not thread-safe; the key stays behind the signer.
  */
 public final class HeadSpeaker {
   private static final Duration LEAST = Duration.ofSeconds(1);
@@ -22,15 +23,14 @@ public final class HeadSpeaker {
     this.signer = signer;
   }
 
-  /**
-   * Creates an instance for the node with this identity key.
-   */
+  /** Creates an instance for the node with this identity key. */
   public static HeadSpeaker of(String node, IdentitySigner identity) {
     return new HeadSpeaker(new NodeIdentity(node, identity.publicKey().serial()), identity::sign);
   }
 
   /**
    * Returns the checkpoint to announce now.
+   *
    * @param head the last durable seal
    * @param monotonic a monotonic clock reading
    */

@@ -37,19 +37,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; holds one checkpoint per node and no secrets.
  */
 public final class HeadWitness {
-  /**
-   * Log entry kind: another node's head.
-   */
+  /** Log entry kind: another node's head. */
   public static final String WITNESS = "witness";
 
-  /**
-   * Log entry kind: another node's checkpoints contradict each other.
-   */
+  /** Log entry kind: another node's checkpoints contradict each other. */
   public static final String FORK_SEEN = "fork-seen";
 
-  /**
-   * The initial state, with no known heads.
-   */
+  /** The initial state, with no known heads. */
   public static final HeadWitness NONE = new HeadWitness(Map.of());
 
   private final Map<String, Known> nodes;
@@ -65,6 +59,7 @@ public final class HeadWitness {
 
   /**
    * An entry to write to the log.
+   *
    * @param alarm true for {@code fork-seen}, which needs an operator's attention
    * @param text a one-sentence description
    */
@@ -72,6 +67,7 @@ public final class HeadWitness {
 
   /**
    * The result of processing checkpoints.
+   *
    * @param wrong describes the first malformed or forged checkpoint; empty if there was none
    */
   public record Taken(HeadWitness witness, List<Finding> findings, Optional<String> wrong) {
@@ -85,7 +81,8 @@ public final class HeadWitness {
   }
 
   /**
-   * Returns the state after replaying an entry of this node's log. Only {@link #WITNESS} entries count.
+   * Returns the state after replaying an entry of this node's log. Only {@link #WITNESS} entries
+   * count.
    */
   public HeadWitness replayed(LogRecord record) {
     if (!record.kind().equals(WITNESS)) {
@@ -96,7 +93,8 @@ public final class HeadWitness {
   }
 
   /**
-   * Returns the unverified checkpoints in a {@link #WITNESS} or {@link #FORK_SEEN} entry, and none for other kinds or malformed entries.
+   * Returns the unverified checkpoints in a {@link #WITNESS} or {@link #FORK_SEEN} entry, and none
+   * for other kinds or malformed entries.
    */
   public static List<HeadStatement> statements(LogRecord record) {
     try {
@@ -115,16 +113,21 @@ public final class HeadWitness {
   }
 
   /**
-   * Processes checkpoints relayed by a coordinator. Stops at the first invalid one, since an honest coordinator relays none.
+   * Processes checkpoints relayed by a coordinator. Stops at the first invalid one, since an honest
+   * coordinator relays none.
+   *
    * @param self name of this node, whose own checkpoint is ignored
    * @param every minimum interval between entries of one kind about one node; positive
    */
-  public Taken take(List<HeadStatement> received, Ring ring, String self, Instant now, Duration every) {
+  public Taken take(
+      List<HeadStatement> received, Ring ring, String self, Instant now, Duration every) {
     return take(received, ring, self, now, every, every);
   }
 
   /**
-   * Like {@link #take(List, Ring, String, Instant, Duration)}, with an interval for each kind of entry.
+   * Like {@link #take(List, Ring, String, Instant, Duration)}, with an interval for each kind of
+   * entry.
+   *
    * @param every the interval for {@link #WITNESS} entries
    * @param forkEvery the interval for {@link #FORK_SEEN} entries
    */
@@ -142,7 +145,8 @@ public final class HeadWitness {
       if (!node.equals(self)) {
         Optional<Ring.Party> party = ring.party(node).filter(HeadWitness::keepsALog);
         if (party.isEmpty() || !statement.formed()) {
-          String wrong = "a malformed log head, or one of an unknown node: '" + Name.printable(node) + "'";
+          String wrong =
+              "a malformed log head, or one of an unknown node: '" + Name.printable(node) + "'";
           return new Taken(witness, findings, Optional.of(wrong));
         }
         if (witness.isNews(statement, now, every, forkEvery)) {
@@ -157,9 +161,7 @@ public final class HeadWitness {
     return new Taken(witness, findings, Optional.empty());
   }
 
-  /**
-   * Returns the highest recorded checkpoint of each node.
-   */
+  /** Returns the highest recorded checkpoint of each node. */
   public Collection<HeadStatement> latest() {
     return nodes.values().stream().map(known -> known.last).toList();
   }
@@ -172,20 +174,19 @@ public final class HeadWitness {
     return nodes.getOrDefault(node, new Known(HeadStatement.NONE, null, null, null));
   }
 
-  /**
-   * Returns true if the checkpoint would be logged now.
-   */
+  /** Returns true if the checkpoint would be logged now. */
   private boolean isNews(HeadStatement received, Instant now, Duration every, Duration forkEvery) {
     Known known = known(received.node());
     long last = known.last.n();
     Instant before =
-        received.n() > last ? known.witnessed : received.n() == last ? known.proven : known.suspected;
-    return !received.sameHead(known.last) && isDue(before, now, received.n() > last ? every : forkEvery);
+        received.n() > last
+            ? known.witnessed
+            : received.n() == last ? known.proven : known.suspected;
+    return !received.sameHead(known.last)
+        && isDue(before, now, received.n() > last ? every : forkEvery);
   }
 
-  /**
-   * Returns the state after a new, verified checkpoint, and adds its finding.
-   */
+  /** Returns the state after a new, verified checkpoint, and adds its finding. */
   private HeadWitness with(HeadStatement received, Instant now, List<Finding> findings) {
     Known known = known(received.node());
     HeadStatement last = known.last;
@@ -208,9 +209,7 @@ public final class HeadWitness {
     return new HeadWitness(more);
   }
 
-  /**
-   * Returns true if the interval has passed or the clock has moved backwards.
-   */
+  /** Returns true if the interval has passed or the clock has moved backwards. */
   private static boolean isDue(@Nullable Instant before, Instant now, Duration every) {
     return before == null || now.isBefore(before) || !now.isBefore(before.plus(every));
   }

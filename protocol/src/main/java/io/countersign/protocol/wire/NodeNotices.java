@@ -4,13 +4,15 @@ import io.countersign.protocol.log.LogRecord;
 import java.util.Optional;
 
 /**
- * Snapshot topics for the log entries that all node roles share. Only the latest entry of each topic is needed after a restart.
+ * Snapshot topics for the log entries that all node roles share. Only the latest entry of each
+ * topic is needed after a restart.
  */
 public final class NodeNotices {
   private NodeNotices() {}
 
   /**
-   * Returns an entry's topic, if it has one: the current configuration record, or one node's log head.
+   * Returns an entry's topic, if it has one: the current configuration record, or one node's log
+   * head.
    */
   public static Optional<String> topic(LogRecord record) {
     return switch (record.kind()) {

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects that a node's own log was rolled back (I6, I7). Coordinators relay the highest checkpoint that the node signed, and the log must contain it. A coordinator can hide a rollback by withholding that checkpoint, but cannot fake one, because a node signs only durable heads.
+ * Detects that a node's own log was rolled back (I6, I7). Coordinators relay the highest checkpoint
+ * that the node signed, and the log must contain it. A coordinator can hide a rollback by
+ * withholding that checkpoint, but cannot fake one, because a node signs only durable heads.
  */
 public final class OwnHead {
   private OwnHead() {}
@@ -18,11 +20,12 @@ public final class OwnHead {
    * Checks the log against the head that a coordinator passed back, and records a rollback in it.
    *
    * @param from name of that coordinator
-   * @param received heads of all nodes; an honest coordinator passes on one of this node, so at most
-   *     one signature is verified
+   * @param received heads of all nodes; an honest coordinator passes on one of this node, so at
+   *     most one signature is verified
    * @throws RolledBack if this node signed a head that its log does not contain
    */
-  public static void require(String from, List<HeadStatement> received, Ring.Party self, NodeLog log) {
+  public static void require(
+      String from, List<HeadStatement> received, Ring.Party self, NodeLog log) {
     Optional<HeadStatement> lost =
         received.stream()
             .filter(head -> head.node().equals(self.name()))
@@ -48,8 +51,11 @@ public final class OwnHead {
   }
 
   /**
-   * Checks only the last seal, and logs nothing. Nodes use {@link #require(String, List, Ring.Party, NodeLog)}, which also detects a fork that has grown past the lost head.
-   * @param received relayed heads of all nodes; only the first of this node is checked, so at most one signature is verified
+   * Checks only the last seal, and logs nothing. Nodes use {@link #require(String, List,
+   * Ring.Party, NodeLog)}, which also detects a fork that has grown past the lost head.
+   *
+   * @param received relayed heads of all nodes; only the first of this node is checked, so at most
+   *     one signature is verified
    * @param own the log's head, read after {@code told} was received
    * @throws RolledBack if this node signed a later head, or a different one with the same number
    */

@@ -12,8 +12,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Rollback protection for the ring's configuration (I3): tracks the latest configuration record that the node's log says it applied.
- * <p>A node whose record files were rolled back or replaced, and which would trust a revoked party again, does not start. Nor does one whose {@code node.conf} pins a different ring than at its first start: an attacker who can edit that file still cannot forge the log. Not thread-safe.
+ * Rollback protection for the ring's configuration (I3): tracks the latest configuration record
+ * that the node's log says it applied.
+ *
+ * <p>A node whose record files were rolled back or replaced, and which would trust a revoked party
+ * again, does not start. Nor does one whose {@code node.conf} pins a different ring than at its
+ * first start: an attacker who can edit that file still cannot forge the log. Not thread-safe.
  */
 public final class RecordMark implements Consumer<LogRecord> {
   private static final long NONE = -1;
@@ -30,8 +34,11 @@ public final class RecordMark implements Consumer<LogRecord> {
   }
 
   /**
-   * Checks the node's configuration records against its log. Logs those that the log lacks, because they were copied in as files or the node crashed between storing and logging them.
-   * @throws IllegalArgumentException if the log names a later record than the node has, or a different one with the same number
+   * Checks the node's configuration records against its log. Logs those that the log lacks, because
+   * they were copied in as files or the node crashed between storing and logging them.
+   *
+   * @throws IllegalArgumentException if the log names a later record than the node has, or a
+   *     different one with the same number
    * @throws LogUnwritable if the missing ones cannot be logged
    */
   public void agree(Ring ring, NodeLog log) throws LogUnwritable {

@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the ring's next configuration record at a node (I3), one at a time and in this order: verify, store on disk, log (I7), make current. It trusts only the admin key's signature, not the sender. Not thread-safe; only the disk write runs on the executor.
+ * Applies the ring's next configuration record at a node (I3), one at a time and in this order:
+ * verify, store on disk, log (I7), make current. It trusts only the admin key's signature, not the
+ * sender. Not thread-safe; only the disk write runs on the executor.
  */
 public final class RecordTaker {
-  /**
-   * Log entry kind: this node applied a configuration record.
-   */
+  /** Log entry kind: this node applied a configuration record. */
   public static final String KIND = "node-record-taken";
 
   private static final Logger LOG = LoggerFactory.getLogger(RecordTaker.class);
@@ -31,19 +31,19 @@ public final class RecordTaker {
   private final Executor disk;
   private boolean busy;
 
-  /**
-   * A node's storage for the configuration records after record 0.
-   */
+  /** A node's storage for the configuration records after record 0. */
   @FunctionalInterface
   public interface Keeper {
     /**
      * Stores and syncs a record.
+     *
      * @throws IOException naming the file
      */
     void keep(Ring.Next next) throws IOException;
 
     /**
      * Returns a stored record, or record 0 if its file is known.
+     *
      * @param sequence from 0
      * @throws IOException naming the file
      */
@@ -62,7 +62,9 @@ public final class RecordTaker {
   }
 
   /**
-   * Verifies a received record and starts storing it. When the stage completes, the caller calls {@link #kept}, logs {@link #entry} and calls {@link #obey}, or {@link #giveUp} on failure.
+   * Verifies a received record and starts storing it. When the stage completes, the caller calls
+   * {@link #kept}, logs {@link #entry} and calls {@link #obey}, or {@link #giveUp} on failure.
+   *
    * @return empty if another record is in progress, or this one is not next in sequence
    * @throws EvidenceException as {@link Ring#next}, except for a record out of sequence
    */
@@ -84,6 +86,7 @@ public final class RecordTaker {
 
   /**
    * Like {@link #begin(String)}, for a record that is already verified.
+   *
    * @throws IllegalStateException if another record is in progress
    */
   public CompletionStage<Ring.Next> begin(Ring.Next next) {
@@ -94,9 +97,7 @@ public final class RecordTaker {
     return CompletableFuture.supplyAsync(() -> kept(next), disk);
   }
 
-  /**
-   * Returns true if a record is in progress.
-   */
+  /** Returns true if a record is in progress. */
   public boolean isBusy() {
     return busy;
   }
@@ -106,12 +107,14 @@ public final class RecordTaker {
       keeper.keep(next);
       return next;
     } catch (IOException e) {
-      throw new UncheckedIOException("the ring's configuration record cannot be stored: " + e.getMessage(), e);
+      throw new UncheckedIOException(
+          "the ring's configuration record cannot be stored: " + e.getMessage(), e);
     }
   }
 
   /**
    * Handles the result of storing a record, on the caller's thread.
+   *
    * @return the record, or empty if storing failed, in which case another may begin
    */
   public Optional<Ring.Next> kept(Ring.@Nullable Next next, @Nullable Throwable failure) {
@@ -122,25 +125,19 @@ public final class RecordTaker {
     return Optional.ofNullable(next);
   }
 
-  /**
-   * Makes the record current. Call it only after its entry is in the node's log.
-   */
+  /** Makes the record current. Call it only after its entry is in the node's log. */
   public void obey(Ring.Next next) {
     busy = false;
     ring.take(next);
     LOG.info("applied configuration record {}", next.sequence());
   }
 
-  /**
-   * Abandons the record in progress, so that it can be received again.
-   */
+  /** Abandons the record in progress, so that it can be received again. */
   public void giveUp() {
     busy = false;
   }
 
-  /**
-   * Returns the log entry for applying a record.
-   */
+  /** Returns the log entry for applying a record. */
   public static LogEntry entry(long sequence, Octets hash) {
     return LogEntry.of(KIND, Map.of("sequence", sequence, "hash", hash.hex()));
   }

@@ -3,7 +3,9 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.evidence.Name;
 
 /**
- * The reason for refusing a message, classified by what the receiver can do about it. Its strings are shown, logged and stored, so they are truncated and cleared of control characters.
+ * The reason for refusing a message, classified by what the receiver can do about it. Its strings
+ * are shown, logged and stored, so they are truncated and cleared of control characters.
+ *
  * @param code the category
  * @param check the failed check, such as {@code approval:signature} or {@code hop:release}
  * @param detail one sentence that says what was found, expected or missing
@@ -13,31 +15,21 @@ import io.countersign.protocol.evidence.Name;
  */
 public record Refusal(
     Code code, String check, String detail, int have, int need, long retryAfterMillis) {
-  /**
-   * Maximum length of a check name, in characters.
-   */
+  /** Maximum length of a check name, in characters. */
   public static final int MAX_CHECK = 64;
 
-  /**
-   * Maximum length of the detail, in characters.
-   */
+  /** Maximum length of the detail, in characters. */
   public static final int MAX_DETAIL = 512;
 
-  /**
-   * Truncates and sanitizes both strings.
-   */
+  /** Truncates and sanitizes both strings. */
   public Refusal {
     check = shown(check, MAX_CHECK);
     detail = shown(detail, MAX_DETAIL);
   }
 
-  /**
-   * Categories of refusal.
-   */
+  /** Categories of refusal. */
   public enum Code {
-    /**
-     * The message is invalid; resending it cannot succeed.
-     */
+    /** The message is invalid; resending it cannot succeed. */
     BAD_REQUEST,
     /** Too few valid approvals, or the key's policy forbids it. */
     NOT_AUTHORIZED,
@@ -47,13 +39,9 @@ public record Refusal(
     ATTEMPT_USED,
     /** The request is outside its validity. */
     EXPIRED,
-    /**
-     * Another party's contribution does not verify. The detail names the party.
-     */
+    /** Another party's contribution does not verify. The detail names the party. */
     BAD_CONTRIBUTION,
-    /**
-     * The device cannot act now: it has no share, cannot write its log, or is disarmed.
-     */
+    /** The device cannot act now: it has no share, cannot write its log, or is disarmed. */
     NOT_READY
   }
 
@@ -70,7 +58,9 @@ public record Refusal(
   }
 
   /**
-   * Sanitizes untrusted text for storage and display: truncates it, and replaces control characters, line separators, direction marks and lone surrogates with '?'.
+   * Sanitizes untrusted text for storage and display: truncates it, and replaces control
+   * characters, line separators, direction marks and lone surrogates with '?'.
+   *
    * @param most maximum length, in characters
    */
   public static String shown(String text, int most) {

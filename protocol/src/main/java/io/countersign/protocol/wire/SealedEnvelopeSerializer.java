@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Akka serializer for {@link SealedEnvelope}. The layout, big-endian, is: version 2 (1 byte); opening length (2) and opening; signature length (1) and signature; sequence, issued and expires (8 each); then the ciphertext. It uses no compression and rejects any other input.
+ * The Akka serializer for {@link SealedEnvelope}. The layout, big-endian, is: version 2 (1 byte);
+ * opening length (2) and opening; signature length (1) and signature; sequence, issued and expires
+ * (8 each); then the ciphertext. It uses no compression and rejects any other input.
  */
 public final class SealedEnvelopeSerializer extends JSerializer {
   private static final byte VERSION = 2;
 
-  /**
-   * Size of the fixed-length fields, in bytes.
-   */
+  /** Size of the fixed-length fields, in bytes. */
   private static final int FRAME_OCTETS = 1 + 2 + 1 + SealedEnvelope.NUMBERS_OCTETS;
 
   private static final int SIGNATURE_MAX = 127;
@@ -51,6 +51,7 @@ public final class SealedEnvelopeSerializer extends JSerializer {
 
   /**
    * Parses a serialized envelope.
+   *
    * @throws WireException {@code envelope:form} or {@code envelope:size}
    */
   public static SealedEnvelope read(byte[] bytes) {

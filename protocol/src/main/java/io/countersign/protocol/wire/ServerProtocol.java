@@ -5,25 +5,22 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Messages between a coordinator and a device's message server, when that runs as a separate node. The envelope in a {@link Pass} is encrypted for the device, so the server sees only its sender and recipient.
+ * Messages between a coordinator and a device's message server, when that runs as a separate node.
+ * The envelope in a {@link Pass} is encrypted for the device, so the server sees only its sender
+ * and recipient.
  */
 public sealed interface ServerProtocol extends WireMessage {
 
-  /**
-   * Forwarding priority, highest first.
-   */
+  /** Forwarding priority, highest first. */
   enum Urgency {
     /**
-     * Status probes, log heads and configuration records. They are small or rare, and an unanswered probe looks like a dead device.
+     * Status probes, log heads and configuration records. They are small or rare, and an unanswered
+     * probe looks like a dead device.
      */
     PROBE,
-    /**
-     * Messages of an attempt that devices have already voted for.
-     */
+    /** Messages of an attempt that devices have already voted for. */
     ATTEMPT,
-    /**
-     * Messages that start an attempt.
-     */
+    /** Messages that start an attempt. */
     NEW;
 
     private static boolean isSmall(DeviceProtocol message) {
@@ -32,9 +29,7 @@ public sealed interface ServerProtocol extends WireMessage {
           || message instanceof DeviceProtocol.NextRecord;
     }
 
-    /**
-     * Returns the priority of a message to a device.
-     */
+    /** Returns the priority of a message to a device. */
     public static Urgency of(DeviceProtocol message) {
       if (isSmall(message)) {
         return PROBE;
@@ -45,15 +40,15 @@ public sealed interface ServerProtocol extends WireMessage {
 
   /**
    * Asks the message server to forward an envelope to its device.
-   * @param request the 32-byte request id, or empty; used for the server's log and reply, and not forwarded
+   *
+   * @param request the 32-byte request id, or empty; used for the server's log and reply, and not
+   *     forwarded
    * @param attempt counts from 1 per request; 0 if there is none
    * @param envelope encrypted for the device, as {@link SealedEnvelopeSerializer} writes it
    */
   record Pass(Octets request, int attempt, Urgency urgency, Octets envelope)
       implements ServerProtocol {
-    /**
-     * Length of a request id, in bytes.
-     */
+    /** Length of a request id, in bytes. */
     public static final int REQUEST_OCTETS = 32;
 
     /**
@@ -67,9 +62,7 @@ public sealed interface ServerProtocol extends WireMessage {
       }
     }
 
-    /**
-     * Wraps an envelope, taking request, attempt and priority from its plaintext message.
-     */
+    /** Wraps an envelope, taking request, attempt and priority from its plaintext message. */
     public static Pass of(DeviceProtocol message, SealedEnvelope sealed) {
       Subject subject = Subject.of(message);
       return new Pass(
@@ -81,7 +74,8 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
-   * Reports that a message was not forwarded, because the queue is full or the sender is locked out. The code is always {@link Refusal.Code#BUSY}, and it is not an answer from the device.
+   * Reports that a message was not forwarded, because the queue is full or the sender is locked
+   * out. The code is always {@link Refusal.Code#BUSY}, and it is not an answer from the device.
    */
   record TurnedAway(Octets request, int attempt, Refusal refusal) implements ServerProtocol {
     public TurnedAway {
@@ -91,13 +85,16 @@ public sealed interface ServerProtocol extends WireMessage {
   }
 
   /**
-   * Delivers the next configuration record. The server trusts the admin key's signature, not the sender.
+   * Delivers the next configuration record. The server trusts the admin key's signature, not the
+   * sender.
+   *
    * @param record compact JWS
    */
   record ServerNextRecord(String record) implements ServerProtocol {}
 
   /**
-   * The reply to a probe, instead of {@link ServerState}, while the message server forwards nothing because it cannot write its log (I7). It resumes automatically.
+   * The reply to a probe, instead of {@link ServerState}, while the message server forwards nothing
+   * because it cannot write its log (I7). It resumes automatically.
    */
   record ServerHalted(String reason) implements ServerProtocol {
     public ServerHalted {
@@ -107,6 +104,7 @@ public sealed interface ServerProtocol extends WireMessage {
 
   /**
    * The status of a message server, sent after each probe that it forwards.
+   *
    * @param head a recent head of its own log, for other nodes to record
    * @param waiting number of messages queued for the device
    * @param linked true if it is connected to its device

@@ -5,21 +5,18 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.ByteBuffer;
 
 /**
- * Domain-separated inputs for a session's signature, key derivation and associated data. All are public.
+ * Domain-separated inputs for a session's signature, key derivation and associated data. All are
+ * public.
  */
 final class SessionBinding {
   private SessionBinding() {}
 
-  /**
-   * Returns the bytes that the sender's identity key signs.
-   */
+  /** Returns the bytes that the sender's identity key signs. */
   static byte[] signed(Octets opening) {
     return open(opening).toOctets().toByteArray();
   }
 
-  /**
-   * Returns the salt for key derivation: the SHA-256 of the signed bytes.
-   */
+  /** Returns the salt for key derivation: the SHA-256 of the signed bytes. */
   static Octets salt(Octets opening) {
     return open(opening).sha256();
   }
@@ -28,9 +25,7 @@ final class SessionBinding {
     return new Enc().text("countersign/session-open").octets(opening);
   }
 
-  /**
-   * Returns the info parameter for key derivation.
-   */
+  /** Returns the info parameter for key derivation. */
   static byte[] info(Opening opening) {
     return new Enc()
         .text("countersign/session")
@@ -43,7 +38,9 @@ final class SessionBinding {
   }
 
   /**
-   * Returns a message's AES-GCM associated data. It includes the signature, so that another valid signature of the same opening, such as (r, q - s), is rejected.
+   * Returns a message's AES-GCM associated data. It includes the signature, so that another valid
+   * signature of the same opening, such as (r, q - s), is rejected.
+   *
    * @param salt the opening's {@link #salt}
    */
   static byte[] associatedData(

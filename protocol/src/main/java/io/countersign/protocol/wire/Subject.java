@@ -5,18 +5,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request and attempt that a device message claims to concern.
+ *
  * @param request the request id; empty if there is none
  * @param attempt 0 if there is none
  */
 public record Subject(Octets request, int attempt) {
-  /**
-   * The subject of a message that concerns no request.
-   */
+  /** The subject of a message that concerns no request. */
   public static final Subject NONE = new Subject(Octets.EMPTY, 0);
 
-  /**
-   * Extracts the subject of a message, which need not be validated.
-   */
+  /** Extracts the subject of a message, which need not be validated. */
   public static Subject of(DeviceProtocol message) {
     if (message instanceof DeviceProtocol.Prepare m) {
       return new Subject(orEmpty(m.request()), m.plan() == null ? 0 : m.plan().attempt());

@@ -21,9 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The CBOR codec for message payloads, with an allow-list of types.
- */
+/** The CBOR codec for message payloads, with an allow-list of types. */
 public final class Wire {
   /**
    * Maximum size of a document enclosed in its request, in bytes. Larger ones are signed by digest.
@@ -53,9 +51,7 @@ public final class Wire {
           .addModule(new OctetsModule())
           .build();
 
-  /**
-   * Status reports, to which a later build may add fields. No signing decision depends on them.
-   */
+  /** Status reports, to which a later build may add fields. No signing decision depends on them. */
   private static final Set<Class<?>> REPORTS =
       Set.of(
           DeviceProtocol.DeviceState.class,
@@ -78,7 +74,8 @@ public final class Wire {
   private Wire() {}
 
   /**
-   * Registers each message of a protocol under its simple name in kebab case, such as {@code sign-partially}.
+   * Registers each message of a protocol under its simple name in kebab case, such as {@code
+   * sign-partially}.
    */
   private static void register(Class<? extends WireMessage> conversation) {
     for (Class<?> type : conversation.getPermittedSubclasses()) {
@@ -90,9 +87,7 @@ public final class Wire {
     return type.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Returns the registered type names and their classes, for exhaustive tests.
-   */
+  /** Returns the registered type names and their classes, for exhaustive tests. */
   public static Map<String, Class<? extends WireMessage>> types() {
     return Map.copyOf(TYPES);
   }
@@ -111,7 +106,9 @@ public final class Wire {
 
   /**
    * Decodes a payload.
-   * @throws WireException {@code wire:type} for an unknown type name, {@code wire:payload} if the bytes are not exactly one value of that type
+   *
+   * @throws WireException {@code wire:type} for an unknown type name, {@code wire:payload} if the
+   *     bytes are not exactly one value of that type
    */
   public static WireMessage decode(String type, byte[] payload) {
     Class<? extends WireMessage> wanted = TYPES.get(type);

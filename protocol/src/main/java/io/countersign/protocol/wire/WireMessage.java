@@ -1,6 +1,4 @@
 package io.countersign.protocol.wire;
 
-/**
- * The payload of a {@link SealedEnvelope}: a message of one of the three protocols.
- */
+/** The payload of a {@link SealedEnvelope}: a message of one of the three protocols. */
 public sealed interface WireMessage permits DeviceProtocol, AgentProtocol, ServerProtocol {}

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Third-party test data in src/test/resources/external.
- */
+/** Third-party test data in src/test/resources/external. */
 final class ExternalFiles {
   static final Path ROOT = Path.of("src/test/resources/external");
 

@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the Wycheproof and RFC 7520 JWS vectors against our parser and signature check. None has one of our {@code typ} values, so the parser rejects them all, and the signatures are checked separately.
+ * Runs the Wycheproof and RFC 7520 JWS vectors against our parser and signature check. None has one
+ * of our {@code typ} values, so the parser rejects them all, and the signatures are checked
+ * separately.
  */
 class ForeignJwsTest {
   private static final String P256_PREFIX =

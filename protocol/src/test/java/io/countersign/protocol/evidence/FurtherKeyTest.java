@@ -16,9 +16,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests adding and deleting keys, and replacing the admin key.
- */
+/** Tests adding and deleting keys, and replacing the admin key. */
 class FurtherKeyTest {
   private static final TestRing RING = Rings.SMALL;
   private static final RingForge FORGE = new RingForge(RING);
@@ -91,14 +89,13 @@ class FurtherKeyTest {
     refused("purpose must be admin", () -> wrong.addedTo(RING, ring, PEOPLE, asking).record(now));
   }
 
-  /**
-   * Otherwise the requester could generate the key alone and become the admin.
-   */
+  /** Otherwise the requester could generate the key alone and become the admin. */
   @Test
   void nobodyPassesAKeyOffThatItsDevicesDoNotHold() {
     FurtherKey own = FurtherKey.of(ring, "swa", "admin");
     refused(
-        "share receipts from 0 devices", () -> own.addedTo(ring, List.of(), PEOPLE, asking).record(now));
+        "share receipts from 0 devices",
+        () -> own.addedTo(ring, List.of(), PEOPLE, asking).record(now));
     List<String> good = own.receipts(RING);
     for (int i = 0; i < good.size(); i++) {
       List<String> forged = new ArrayList<>(good);

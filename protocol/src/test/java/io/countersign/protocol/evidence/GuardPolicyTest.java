@@ -13,9 +13,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the guard policies in the ring's configuration record (I3).
- */
+/** Tests the guard policies in the ring's configuration record (I3). */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class GuardPolicyTest {
   private static final TestRing RING = TestRing.withThreeCoordinators(2, 3);

@@ -19,9 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
   private static final String GOOD = "{\"name\":\"a\",\"count\":5,\"tags\":[\"x\"],\"on\":true}";
 
-  /**
-   * Valid JSON that we reject on purpose: duplicate fields, a bare null, long numbers.
-   */
+  /** Valid JSON that we reject on purpose: duplicate fields, a bare null, long numbers. */
   private static final Set<String> STRICTER =
       Set.of(
           "y_object_duplicated_key.json",
@@ -64,9 +62,7 @@ class JsonTest {
     readsOrRefuses(ExternalFiles.bytes(file));
   }
 
-  /**
-   * An evidence file of 60 MiB must be readable within a heap of 256 MiB.
-   */
+  /** An evidence file of 60 MiB must be readable within a heap of 256 MiB. */
   @Test
   void readsLongValuesPieceByPieceAndAsStrictly() {
     String text = "\u00e9".repeat(300_000);
@@ -152,9 +148,7 @@ class JsonTest {
         .isInstanceOf(EvidenceException.class);
   }
 
-  /**
-   * Several parties encode and sign the same value, so map order must not matter.
-   */
+  /** Several parties encode and sign the same value, so map order must not matter. */
   @Test
   void writesTheSameOctetsForEqualMaps() {
     Map<String, Integer> one = new LinkedHashMap<>();

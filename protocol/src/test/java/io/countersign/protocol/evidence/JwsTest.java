@@ -193,9 +193,7 @@ class JwsTest {
         .hasSizeLessThan(400);
   }
 
-  /**
-   * The last character of a 64-byte signature has four unused bits.
-   */
+  /** The last character of a 64-byte signature has four unused bits. */
   private static String withUnusedBits(String[] parts) {
     String alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     String signature = parts[2];

@@ -9,9 +9,7 @@ class PublicRecordEntryTest {
   private final PublicRecordEntry good =
       Rings.SMALL.ring().record().keys().get(1).families().get(0);
 
-  /**
-   * Java takes seconds to parse half a million digits, and this input is not yet approved.
-   */
+  /** Java takes seconds to parse half a million digits, and this input is not yet approved. */
   @Test
   void refusesANumberThatIsLongerThanAnyRecordHas() {
     String digits = "7".repeat(500_000);

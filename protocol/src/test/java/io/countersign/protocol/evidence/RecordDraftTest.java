@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests version 2 records. A small document limit stands in for a large ring.
- */
+/** Tests version 2 records. A small document limit stands in for a large ring. */
 class RecordDraftTest {
   private static final int ROOMY = 1024 * 1024;
   private static final int TIGHT = 6 * 1024;
@@ -248,9 +246,7 @@ class RecordDraftTest {
     return AdminDocument.read(RING.adminRequest(document, now).request(), document, ring);
   }
 
-  /**
-   * Asserts rejection both before a device votes and before a node applies the record.
-   */
+  /** Asserts rejection both before a device votes and before a node applies the record. */
   private void refused(String reason, byte[] payload) {
     String text = FORGE.signed(payload).text();
     byte[] document = text.substring(0, text.lastIndexOf('.')).getBytes(UTF_8);

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the rules for the ring's next record (I3). Each rejected record is signed by the real admin key, revokes the visitor, and differs from a valid one in one respect.
+ * Tests the rules for the ring's next record (I3). Each rejected record is signed by the real admin
+ * key, revokes the visitor, and differs from a valid one in one respect.
  */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class RingSuccessionTest {

@@ -209,9 +209,7 @@ class RingTest {
                             Map.of("device-1", 3, "device-2", 2, "device-3", 2)))));
   }
 
-  /**
-   * An agent without the right to a key does not count towards its quorum.
-   */
+  /** An agent without the right to a key does not count towards its quorum. */
   @Test
   void refusesAQuorumAboveTheAgentsWhoMayApproveForTheKey() {
     List<String> swaAlone = List.of(RingRecord.SWA);
@@ -272,9 +270,7 @@ class RingTest {
         () -> FORGE.open(device(d -> new KeyRecord.Device(d.index(), d.name(), d.serial(), "00"))));
   }
 
-  /**
-   * One person alone can never make a device sign.
-   */
+  /** One person alone can never make a device sign. */
   @Test
   void refusesAQuorumOfOne() {
     Map<String, Integer> alone = Map.of("device-1", 2, "device-2", 1, "device-3", 2);
@@ -413,9 +409,7 @@ class RingTest {
         .isInstanceOfAny(CheckFailed.class, EvidenceException.class);
   }
 
-  /**
-   * A 1024-bit key that is otherwise consistent and signed by the admin key.
-   */
+  /** A 1024-bit key that is otherwise consistent and signed by the admin key. */
   @Test
   void refusesAKeyOfAnotherSizeThanPolicyAllows() throws Exception {
     ModularPower power = Engines.best()::powPublic;

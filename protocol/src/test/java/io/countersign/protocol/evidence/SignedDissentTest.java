@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests each check on a signed refusal or withdrawal.
- */
+/** Tests each check on a signed refusal or withdrawal. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class SignedDissentTest {
   private static final TestRing RING = Rings.SMALL;

@@ -14,9 +14,7 @@ import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests each check on signed requests and approvals.
- */
+/** Tests each check on signed requests and approvals. */
 class SignedEvidenceTest {
   private static final TestRing RING = Rings.SMALL;
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");

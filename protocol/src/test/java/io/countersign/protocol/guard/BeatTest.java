@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the authentication of heartbeat datagrams. Two parties of the test ring act as source and stranger.
+ * Tests the authentication of heartbeat datagrams. Two parties of the test ring act as source and
+ * stranger.
  */
 class BeatTest {
   private static final TestRing RING = TestRing.of(2, 3);
@@ -98,9 +99,7 @@ class BeatTest {
     }
   }
 
-  /**
-   * A checkpoint replayed later would look like a rolled-back log.
-   */
+  /** A checkpoint replayed later would look like a rolled-back log. */
   @Test
   void theHeadOfASourcesLogIsReadOnceAndByItsDeviceAlone() throws BeatRefused {
     HeadStatement head =
@@ -124,9 +123,7 @@ class BeatTest {
     assertThatThrownBy(() -> opener.head(datagram)).hasMessageStartingWith("beat:replay");
   }
 
-  /**
-   * Revocation takes effect at once, even within a sequence. The other source is unaffected.
-   */
+  /** Revocation takes effect at once, even within a sequence. The other source is unaffected. */
   @ParameterizedTest
   @EnumSource(Beat.Kind.class)
   void aRevokedSourceIsHeardNoMore(Beat.Kind kind) throws BeatRefused {
@@ -171,7 +168,10 @@ class BeatTest {
           .isInstanceOfSatisfying(
               BeatRefused.class, e -> assertThat(e.check()).isEqualTo("beat:sequence"));
     }
-    for (int gap : new int[] {1, HmacRatchet.SEGMENT - 5, 1, HmacRatchet.SEGMENT, 3 * HmacRatchet.SEGMENT + 7}) {
+    for (int gap :
+        new int[] {
+          1, HmacRatchet.SEGMENT - 5, 1, HmacRatchet.SEGMENT, 3 * HmacRatchet.SEGMENT + 7
+        }) {
       for (int lost = 0; lost < gap; lost++) {
         sealer.beat("device-1", Beat.Kind.SEQUENCE, NOW + 3);
       }
@@ -211,7 +211,11 @@ class BeatTest {
         DerivedKey key =
             HeartbeatFormat.passKey(secret, Octets.of(filled(16, 1)), SOURCE.name(), "device-1")) {
       System.arraycopy(
-          HeartbeatFormat.pass(key, Arrays.copyOf(datagram, end)), 0, datagram, end, HeartbeatFormat.PASS);
+          HeartbeatFormat.pass(key, Arrays.copyOf(datagram, end)),
+          0,
+          datagram,
+          end,
+          HeartbeatFormat.PASS);
     }
     assertThatThrownBy(() -> opener.open(datagram))
         .isInstanceOfSatisfying(
@@ -232,9 +236,7 @@ class BeatTest {
         .isInstanceOfSatisfying(BeatRefused.class, e -> assertThat(e.check()).isEqualTo(check));
   }
 
-  /**
-   * Replayed heartbeats cause no cryptographic work.
-   */
+  /** Replayed heartbeats cause no cryptographic work. */
   @ParameterizedTest
   @EnumSource(Beat.Kind.class)
   void whatWasAcceptedIsRefusedFromItsHeaderAlone(Beat.Kind kind) throws BeatRefused {
@@ -276,9 +278,7 @@ class BeatTest {
     }
   }
 
-  /**
-   * Returns a heartbeat from another incarnation of the source.
-   */
+  /** Returns a heartbeat from another incarnation of the source. */
   private byte[] heldBack(long counter) {
     try (BeatSealer other = sealer(2)) {
       return other.beat("device-1", Beat.Kind.SEQUENCE, counter);

@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Frozen test vectors for heartbeat datagrams, since sources and devices may run different releases. They were computed from the formulas in {@link HeartbeatFormat} with independent software.
+ * Frozen test vectors for heartbeat datagrams, since sources and devices may run different
+ * releases. They were computed from the formulas in {@link HeartbeatFormat} with independent
+ * software.
  */
 class HeartbeatFormatTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final int MOST = 2 * HmacRatchet.SEGMENT;
 
-  /**
-   * The value and pass at each position. The pass covers all preceding bytes.
-   */
+  /** The value and pass at each position. The pass covers all preceding bytes. */
   private static final Map<Integer, String> LAST =
       Map.ofEntries(
           entry(

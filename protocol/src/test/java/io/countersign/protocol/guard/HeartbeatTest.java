@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests the heartbeat state machine (I5) with 2 of 3 sources, 5 s to disarm and 20 s to erase.
- */
+/** Tests the heartbeat state machine (I5) with 2 of 3 sources, 5 s to disarm and 20 s to erase. */
 class HeartbeatTest {
   private static final Octets SOFTWARE = Octets.of(new byte[32]);
   private static final HeartbeatPolicy POLICY =
@@ -52,9 +50,7 @@ class HeartbeatTest {
     return outcome.change();
   }
 
-  /**
-   * Lets the device run without heartbeats, and returns the last change.
-   */
+  /** Lets the device run without heartbeats, and returns the last change. */
   private Optional<Heartbeat.Change> run(long millis) {
     Optional<Heartbeat.Change> last = Optional.empty();
     for (long left = millis; left > 0; left -= 500) {
@@ -107,7 +103,8 @@ class HeartbeatTest {
   }
 
   /**
-   * After a policy change, a newly required source starts out not silent, and earlier silence carries over.
+   * After a policy change, a newly required source starts out not silent, and earlier silence
+   * carries over.
    */
   @Test
   void anotherPolicyErasesNobodyWhoHeardWhatHeNeeded() throws BeatRefused {
@@ -148,9 +145,7 @@ class HeartbeatTest {
     assertThat(hear("two")).contains(Heartbeat.Change.ERASE);
   }
 
-  /**
-   * During SIGSTOP or suspend the boot clock runs on while the process sees nothing.
-   */
+  /** During SIGSTOP or suspend the boot clock runs on while the process sees nothing. */
   @Test
   void aPauseDisarmsAndDoesNotErase() throws BeatRefused {
     arm();
@@ -269,9 +264,7 @@ class HeartbeatTest {
     assertThat(hear("two")).contains(Heartbeat.Change.ARM);
   }
 
-  /**
-   * The source's counters keep rising, but its timestamps look like delayed heartbeats.
-   */
+  /** The source's counters keep rising, but its timestamps look like delayed heartbeats. */
   @Test
   void aSourceWhoseClockWasSetBackCountsAgainBeforeAnybodyIsErased() throws BeatRefused {
     long counter = now.wall().toEpochMilli() + 100_000;
@@ -330,9 +323,7 @@ class HeartbeatTest {
     assertThat(heart.silence(state, now)).isEqualTo(Duration.ofMillis(9_017));
   }
 
-  /**
-   * Delays all heartbeats of both sources by this much, then stops the sources.
-   */
+  /** Delays all heartbeats of both sources by this much, then stops the sources. */
   private Duration armedAfterTheLast(Duration delay) throws BeatRefused {
     Duration last = now.boot();
     for (int second = 0; second < 30; second++) {
@@ -350,9 +341,7 @@ class HeartbeatTest {
     assertThat(armedAfterTheLast(Duration.ofSeconds(4))).isEqualTo(Duration.ofMillis(6_250));
   }
 
-  /**
-   * A slow clock looks the same, so such heartbeats keep the device from being erased.
-   */
+  /** A slow clock looks the same, so such heartbeats keep the device from being erased. */
   @Test
   void beatsThatAreAllHeldBackForLongArmNothing() throws BeatRefused {
     assertThat(armedAfterTheLast(Duration.ofSeconds(12))).isZero();
@@ -371,9 +360,7 @@ class HeartbeatTest {
     }
   }
 
-  /**
-   * One delayed heartbeat given to a freshly started device must not block later ones.
-   */
+  /** One delayed heartbeat given to a freshly started device must not block later ones. */
   @Test
   void anOldFirstBeatDoesNotKeepFreshOnesOut() throws BeatRefused {
     Beat old = beat("one", now.wall().minusSeconds(50).toEpochMilli());
@@ -412,9 +399,7 @@ class HeartbeatTest {
     refused("beat:replay", last);
   }
 
-  /**
-   * An hour at 30 % loss with the default settings (2 of 3, 15 s, one heartbeat a second).
-   */
+  /** An hour at 30 % loss with the default settings (2 of 3, 15 s, one heartbeat a second). */
   @Test
   void thirtyPercentLossForAnHourDisarmsNobody() throws BeatRefused {
     Heartbeat usual =

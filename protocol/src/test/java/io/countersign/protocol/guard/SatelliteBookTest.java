@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests who may switch a device at a satellite, and the rejection of old orders.
- */
+/** Tests who may switch a device at a satellite, and the rejection of old orders. */
 class SatelliteBookTest {
   private static final TestRing TEST_RING = TestRing.of(2, 3);
   private static final Ring RING = TEST_RING.ring();

@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests authentication between a device and a satellite. Two agents' nodes of the test ring act as satellites.
+ * Tests authentication between a device and a satellite. Two agents' nodes of the test ring act as
+ * satellites.
  */
 class SatelliteTest {
   private static final TestRing RING = TestRing.of(2, 3);
@@ -134,9 +135,7 @@ class SatelliteTest {
     }
   }
 
-  /**
-   * Revocation also rejects answers to earlier questions (I3).
-   */
+  /** Revocation also rejects answers to earlier questions (I3). */
   @Test
   void aRevokedSatelliteIsHeardNoMore() throws BeatRefused {
     Set<String> revoked = new HashSet<>(Set.of(OTHER.name()));

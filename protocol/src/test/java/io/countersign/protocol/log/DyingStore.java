@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A store that simulates a process crash at a chosen step of a chosen batch: before the write, after part of it or all but one byte, before the sync, or between the sync and the acknowledgement. Every later call fails too.
+ * A store that simulates a process crash at a chosen step of a chosen batch: before the write,
+ * after part of it or all but one byte, before the sync, or between the sync and the
+ * acknowledgement. Every later call fails too.
  */
 final class DyingStore implements LogStore {
   enum Step {
@@ -18,9 +20,7 @@ final class DyingStore implements LogStore {
     AFTER_SYNC
   }
 
-  /**
-   * Simulates the end of the process.
-   */
+  /** Simulates the end of the process. */
   static final class Died extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }

@@ -6,9 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * A store that simulates a full or failing disk on demand.
- */
+/** A store that simulates a full or failing disk on demand. */
 class FailingStore implements LogStore {
   private final LogStore store;
   volatile boolean writesFail;

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests that acknowledged batches survive a process crash, and that others are whole or absent.
- */
+/** Tests that acknowledged batches survive a process crash, and that others are whole or absent. */
 class LogCrashTest {
   private final TestNode cobalt = TestNode.cobalt();
   private final Path folder;

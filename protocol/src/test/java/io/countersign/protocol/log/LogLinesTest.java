@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that each entry has one canonical encoding and that all others are rejected.
- */
+/** Tests that each entry has one canonical encoding and that all others are rejected. */
 class LogLinesTest {
   private static final String GOOD =
       "{\"n\":3,\"at\":\"2026-11-21T09:18:49.120Z\",\"prev\":\""

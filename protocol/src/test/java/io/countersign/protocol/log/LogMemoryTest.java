@@ -23,18 +23,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests log snapshots: startup replays only what it needs, however long the log is.
- */
+/** Tests log snapshots: startup replays only what it needs, however long the log is. */
 class LogMemoryTest {
   private static final long SEGMENT = 1_500;
   private static final int NODES = 3;
 
   private final TestNode cobalt = TestNode.quickCobalt();
 
-  /**
-   * Returns a snapshot that keeps the latest head of each node.
-   */
+  /** Returns a snapshot that keeps the latest head of each node. */
   private static LatestRecords heads() {
     return new LatestRecords(record -> Optional.of(record.text("node")));
   }
@@ -105,9 +101,7 @@ class LogMemoryTest {
     assertThat(read).hasSize(30);
   }
 
-  /**
-   * A clock that ran ahead dropped state that has not really expired.
-   */
+  /** A clock that ran ahead dropped state that has not really expired. */
   @Test
   void whatAClockWroteThatWasAheadIsPassedOver() throws IOException {
     MemoryStore store = logOf(20);
@@ -154,9 +148,7 @@ class LogMemoryTest {
     assertThat(store.segments).hasSizeGreaterThan(10);
   }
 
-  /**
-   * Otherwise anyone who can write to the disk could make a device forget what it signed.
-   */
+  /** Otherwise anyone who can write to the disk could make a device forget what it signed. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aMemoryThatTheNodeDidNotSealIsNotBelieved(boolean ended) throws IOException {
@@ -196,9 +188,7 @@ class LogMemoryTest {
     }
   }
 
-  /**
-   * Everything that remains is validly sealed by the node.
-   */
+  /** Everything that remains is validly sealed by the node. */
   @Test
   void aMemoryWhoseBeginningWasCutOffIsNotBelieved() throws IOException {
     MemoryStore store = logOf(100);
@@ -215,9 +205,7 @@ class LogMemoryTest {
         .isThrownBy(() -> open(store, new ArrayList<>(), TestNode.CLOCK));
   }
 
-  /**
-   * An attacker can move segment boundaries without changing any line.
-   */
+  /** An attacker can move segment boundaries without changing any line. */
   @Test
   void norIsOneOfWhichAPartWasMovedToTheFileBefore() throws IOException {
     MemoryStore store = new MemoryStore();
@@ -249,9 +237,7 @@ class LogMemoryTest {
     assertThat(read.stream().map(record -> record.text("node")).distinct()).hasSize(all);
   }
 
-  /**
-   * However the files are renamed, startup restores the full state or fails.
-   */
+  /** However the files are renamed, startup restores the full state or fails. */
   @Test
   void otherNumbersOfFilesHideNothing(@TempDir Path parent) throws IOException {
     MemoryStore store = logOf(100);
@@ -285,9 +271,7 @@ class LogMemoryTest {
     }
   }
 
-  /**
-   * An untrusted file server may return different content on each read.
-   */
+  /** An untrusted file server may return different content on each read. */
   @Test
   void whatIsReadMustBeWhatWasFound() throws IOException {
     MemoryStore store = logOf(100);
@@ -308,9 +292,7 @@ class LogMemoryTest {
         .isThrownBy(() -> open(changing, new ArrayList<>(), TestNode.CLOCK));
   }
 
-  /**
-   * The node's state may then include unlogged actions, or have expired too early.
-   */
+  /** The node's state may then include unlogged actions, or have expired too early. */
   @Test
   void nothingIsRememberedAfterAFailureOrByAClockThatWasAhead() throws IOException {
     MemoryStore store = logOf(1);
@@ -381,9 +363,7 @@ class LogMemoryTest {
     store.segments.put(segment, text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /**
-   * Segments that startup skips are left to audits; everything that it reads is sealed.
-   */
+  /** Segments that startup skips are left to audits; everything that it reads is sealed. */
   @Test
   void damageIsFoundWhereAStartReads() throws IOException {
     MemoryStore store = logOf(100);

@@ -279,9 +279,7 @@ class LogRecoveryTest {
     return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII);
   }
 
-  /**
-   * Simulates a power cut, after which each sector of the batch is either written or zero.
-   */
+  /** Simulates a power cut, after which each sector of the batch is either written or zero. */
   private static byte[] withUnwrittenSectors(byte[] octets, int start, Random random) {
     byte[] torn = octets.clone();
     for (int at = start; at < torn.length; at = (at / 512 + 1) * 512) {

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * An in-memory log store that loses unsynced data in a simulated power cut.
- */
+/** An in-memory log store that loses unsynced data in a simulated power cut. */
 final class MemoryStore implements LogStore {
   final Map<Integer, byte[]> segments = new TreeMap<>();
   final List<byte[]> setAside = new ArrayList<>();
@@ -25,9 +23,7 @@ final class MemoryStore implements LogStore {
     return store;
   }
 
-  /**
-   * Returns the store as it would be after a power cut now.
-   */
+  /** Returns the store as it would be after a power cut now. */
   MemoryStore afterPowerCut() {
     MemoryStore store = new MemoryStore();
     store.segments.putAll(durable);

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the check of a node's configuration records against its log (I3).
- */
+/** Tests the check of a node's configuration records against its log (I3). */
 class RecordMarkTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 
@@ -32,9 +30,7 @@ class RecordMarkTest {
     RING.take(of, RingChange.of(of).revoke(name));
   }
 
-  /**
-   * Starts a node with this ring and returns its log entries about configuration records.
-   */
+  /** Starts a node with this ring and returns its log entries about configuration records. */
   private List<LogRecord> started(Ring with) throws IOException {
     RecordMark mark = new RecordMark();
     try (NodeLog log =

@@ -15,9 +15,7 @@ import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * A test node with its own key, and a source of sample entries.
- */
+/** A test node with its own key, and a source of sample entries. */
 record TestNode(NodeIdentity identity, LogOwner owner) {
   static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-11-21T09:18:49.123456Z"), ZoneOffset.UTC);
@@ -67,9 +65,7 @@ record TestNode(NodeIdentity identity, LogOwner owner) {
         "vote", REQUEST, Map.of("attempt", number, "key", "main", "h", "5a".repeat(32)));
   }
 
-  /**
-   * Returns {@code count} entries, numbered from {@code first}.
-   */
+  /** Returns {@code count} entries, numbered from {@code first}. */
   static List<LogEntry> votes(int first, int count) {
     List<LogEntry> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {

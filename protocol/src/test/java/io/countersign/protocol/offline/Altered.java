@@ -12,17 +12,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/**
- * Helpers that tamper with the text of an evidence file.
- */
+/** Helpers that tamper with the text of an evidence file. */
 final class Altered {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private Altered() {}
 
-  /**
-   * Returns a changed evidence file in canonical encoding.
-   */
+  /** Returns a changed evidence file in canonical encoding. */
   static byte[] file(EvidenceFile file, Consumer<ObjectNode> change) {
     ObjectNode root = tree(file);
     change.accept(root);
@@ -52,31 +48,23 @@ final class Altered {
     return signer(file, place).withArray("approvals");
   }
 
-  /**
-   * Copies a field from another file.
-   */
+  /** Copies a field from another file. */
   static Consumer<ObjectNode> taken(String field, EvidenceFile from) {
     return file -> file.set(field, tree(from).get(field));
   }
 
-  /**
-   * Copies one signer's field from another file.
-   */
+  /** Copies one signer's field from another file. */
   static Consumer<ObjectNode> taken(int place, String field, EvidenceFile from) {
     return file -> signer(file, place).set(field, signer(tree(from), place).get(field));
   }
 
-  /**
-   * Changes a character near the end of a text, where the signature is.
-   */
+  /** Changes a character near the end of a text, where the signature is. */
   static String bent(String text) {
     int at = text.length() - 8;
     return text.substring(0, at) + (text.charAt(at) == 'A' ? 'B' : 'A') + text.substring(at + 1);
   }
 
-  /**
-   * Returns the name of the check that rejects a file, or {@code good}.
-   */
+  /** Returns the name of the check that rejects a file, or {@code good}. */
   static String check(Octets pin, byte[] file, byte[] document, Octets signature) {
     try {
       EvidenceCheck.verify(

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests combining a signature from an evidence file alone.
- */
+/** Tests combining a signature from an evidence file alone. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class CombineTest {
   private static final TestRing RING = TestRing.of(3, 4, 2, 2);
@@ -65,9 +63,7 @@ class CombineTest {
     }
   }
 
-  /**
-   * These proofs are unsigned, so altering one must not put the blame on an honest device.
-   */
+  /** These proofs are unsigned, so altering one must not put the blame on an honest device. */
   @Test
   void blamesNobodyWhereProofsAreMissingOrAltered() {
     EvidenceFile file = TestEvidence.withLiar(RING, request("parallel"), AT, 2);
@@ -94,7 +90,8 @@ class CombineTest {
   }
 
   /**
-   * A hop's signature covers its proof, so a wrong proof convicts the device. A wrong last hop is blamed on its device.
+   * A hop's signature covers its proof, so a wrong proof convicts the device. A wrong last hop is
+   * blamed on its device.
    */
   @Test
   void namesTheDeviceWhoseHopIsWrong() {

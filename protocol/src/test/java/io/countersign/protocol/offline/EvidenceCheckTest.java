@@ -34,9 +34,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that each altered, missing, duplicated or transplanted item fails its own check.
- */
+/** Tests that each altered, missing, duplicated or transplanted item fails its own check. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCheckTest {
   private static final TestRing RING = TestRing.of(2, 3, 3, 2);
@@ -381,9 +379,7 @@ class EvidenceCheckTest {
     }
   }
 
-  /**
-   * The same ring under a different record 0, also signed by the admin key.
-   */
+  /** The same ring under a different record 0, also signed by the admin key. */
   @Nested
   class TheRules {
     private final RingForge forge = new RingForge(RING);
@@ -457,18 +453,14 @@ class EvidenceCheckTest {
     }
   }
 
-  /**
-   * Changes the decoded value of a base64 field, not just its encoding.
-   */
+  /** Changes the decoded value of a base64 field, not just its encoding. */
   private static void bend(ObjectNode object, String field) {
     byte[] octets = Base64.getDecoder().decode(text(object, field));
     octets[octets.length - 1] ^= 1;
     object.put(field, Base64.getEncoder().encodeToString(octets));
   }
 
-  /**
-   * Returns the body that the coordinator would have logged, with one field changed.
-   */
+  /** Returns the body that the coordinator would have logged, with one field changed. */
   private static Map<String, Object> body(String field, Object value) {
     Map<String, Object> body = Release.body(1, List.of("device-1", "device-2"), SIGNATURE, 0);
     body.put(field, value);

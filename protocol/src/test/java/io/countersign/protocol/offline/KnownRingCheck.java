@@ -2,9 +2,7 @@ package io.countersign.protocol.offline;
 
 import io.countersign.protocol.evidence.Ring;
 
-/**
- * A faster {@link EvidenceCheck} for tests that try many files of one already validated ring.
- */
+/** A faster {@link EvidenceCheck} for tests that try many files of one already validated ring. */
 public final class KnownRingCheck {
   private KnownRingCheck() {}
 

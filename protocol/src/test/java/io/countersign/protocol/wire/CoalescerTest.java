@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a flood of refusals becomes a few log entries and a count (I8).
- */
+/** Tests that a flood of refusals becomes a few log entries and a count (I8). */
 class CoalescerTest {
   private static final Octets REQUEST = Octets.of(new byte[32]);
 

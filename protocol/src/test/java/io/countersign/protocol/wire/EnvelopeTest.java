@@ -274,9 +274,7 @@ class EnvelopeTest {
     }
   }
 
-  /**
-   * A sender that is one configuration record ahead or behind is still accepted (I3).
-   */
+  /** A sender that is one configuration record ahead or behind is still accepted (I3). */
   @Test
   void opensWhatWasSealedUnderAnEarlierOrALaterRecord() {
     openerAt(NOW).open(new Forged().epoch(7).seal());
@@ -287,9 +285,7 @@ class EnvelopeTest {
     opener.open(ahead.seal(TO, probe()));
   }
 
-  /**
-   * Revocation also ends existing sessions (I3).
-   */
+  /** Revocation also ends existing sessions (I3). */
   @Test
   void aRevokedSenderIsRefusedAtOnceAndAnotherStillGetsIn() {
     Ring ring = RING.freshRing();
@@ -309,9 +305,7 @@ class EnvelopeTest {
     receiver.open(sealerOf(FROM, NOW.plusMillis(1)).seal(TO, probe()));
   }
 
-  /**
-   * The signature is not checked, so a revoked sender cannot cause any verification work.
-   */
+  /** The signature is not checked, so a revoked sender cannot cause any verification work. */
   @Test
   void aRevokedSendersFirstOpeningIsRefusedBeforeItIsVerified() {
     Ring ring = RING.freshRing();
@@ -363,9 +357,7 @@ class EnvelopeTest {
         new Forged().body(f -> f.put("payload", new byte[0])).seal());
   }
 
-  /**
-   * Only an authenticated sender is blamed.
-   */
+  /** Only an authenticated sender is blamed. */
   @Test
   void namesTheSenderOfWhatCannotBeReadOnlyIfHeSealedIt() {
     SealedEnvelope unreadable = new Forged().body(f -> f.put("payload", new byte[0])).seal();
@@ -634,9 +626,7 @@ class EnvelopeTest {
     return openerOf(TO, clock, Role.COORDINATOR);
   }
 
-  /**
-   * Returns an opener that accepts coordinators and requesters.
-   */
+  /** Returns an opener that accepts coordinators and requesters. */
   private static EnvelopeOpener openerOf(String party, Ring ring) {
     return new EnvelopeOpener(
         party,
@@ -723,9 +713,7 @@ class EnvelopeTest {
       }
     }
 
-    /**
-     * Seals under an opening whose key the test does not have.
-     */
+    /** Seals under an opening whose key the test does not have. */
     SealedEnvelope seal(Octets octets) {
       try (AgreementKey ephemeral = AgreementKey.fresh()) {
         Opening good =

@@ -17,9 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests signing and recording log checkpoints, which expose truncated or forked logs (I7).
- */
+/** Tests signing and recording log checkpoints, which expose truncated or forked logs (I7). */
 class HeadWitnessTest {
   private static final TestRing RING = TestRing.of(2, 2, 2, 2);
   private static final Duration PERIOD = Duration.ofMinutes(10);

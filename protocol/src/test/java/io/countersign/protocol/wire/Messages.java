@@ -26,9 +26,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A fixed sample message of each type.
- */
+/** A fixed sample message of each type. */
 final class Messages {
   private static final Octets REQUEST = filled(32, 1);
   private static final Octets HEADER = filled(32, 2);
@@ -38,9 +36,7 @@ final class Messages {
 
   private Messages() {}
 
-  /**
-   * Returns the samples by type name.
-   */
+  /** Returns the samples by type name. */
   static Map<String, WireMessage> all() {
     return Stream.of(
             new Prepare(

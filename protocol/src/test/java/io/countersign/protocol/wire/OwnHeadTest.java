@@ -12,9 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a node restored from an old copy detects the rollback (I6, I7).
- */
+/** Tests that a node restored from an old copy detects the rollback (I6, I7). */
 class OwnHeadTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final Ring.Party SELF = RING.ring().party("device-1").orElseThrow();

@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests applying the next configuration record (I3), with the disk executor under the test's control.
+ * Tests applying the next configuration record (I3), with the disk executor under the test's
+ * control.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Some steps are left unfinished on purpose.
 class RecordTakerTest {

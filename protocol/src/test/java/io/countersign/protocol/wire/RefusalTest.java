@@ -7,9 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that text from peers is always truncated and sanitized.
- */
+/** Tests that text from peers is always truncated and sanitized. */
 class RefusalTest {
   private static final String TITLE = "\u001b]0;x\n";
 

@@ -31,7 +31,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 
 /**
- * A frozen test vector for one envelope, also decrypted independently from the formulas with the JDK's ECDH, HMAC and AES-GCM.
+ * A frozen test vector for one envelope, also decrypted independently from the formulas with the
+ * JDK's ECDH, HMAC and AES-GCM.
  */
 class SessionVectorTest {
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");

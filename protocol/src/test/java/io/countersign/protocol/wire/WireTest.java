@@ -50,9 +50,7 @@ class WireTest {
     assertThat(Wire.decode(type, Wire.encode(message(type)))).isEqualTo(message(type));
   }
 
-  /**
-   * Samples are frozen once released: a change needs a new message type.
-   */
+  /** Samples are frozen once released: a change needs a new message type. */
   @ParameterizedTest
   @MethodSource("types")
   void readsAndWritesTheFrozenSample(String type) throws IOException {

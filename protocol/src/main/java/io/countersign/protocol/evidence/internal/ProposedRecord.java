@@ -33,9 +33,7 @@ public final class ProposedRecord {
   private final RingRecord next;
   private final long now;
 
-  /**
-   * The time at which the record's cards and certificates must still be valid.
-   */
+  /** The time at which the record's cards and certificates must still be valid. */
   private final long validAt;
 
   private ProposedRecord(Ring ring, RingRecord next, Instant now, boolean asIssued) {
@@ -47,8 +45,12 @@ public final class ProposedRecord {
   }
 
   /**
-   * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for keys other than the admin key pass.
-   * @param asIssued true to judge expiry by the record's own date. A device that gave a partial signature signs no other record of that number, so the record must stay signable however old it gets. Only a device knows whether it has voted, so all other parties pass true
+   * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for keys
+   * other than the admin key pass.
+   *
+   * @param asIssued true to judge expiry by the record's own date. A device that gave a partial
+   *     signature signs no other record of that number, so the record must stay signable however
+   *     old it gets. Only a device knows whether it has voted, so all other parties pass true
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
    */
   public static void check(
@@ -201,9 +203,7 @@ public final class ProposedRecord {
     return devices >= swa.threshold() && has(Role.COORDINATOR, gone) && has(Role.REQUESTER, gone);
   }
 
-  /**
-   * Returns the admin key after the record is applied, which may be a new one.
-   */
+  /** Returns the admin key after the record is applied, which may be a new one. */
   private KeyRecord adminKey() {
     int at = ring.keys().stream().map(Ring.KeySet::name).toList().indexOf(RingRecord.SWA);
     Jws jws = Jws.parse(next.keys().get(at).record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);

@@ -12,8 +12,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface ReadsUpTo {
-  /**
-   * Returns the version.
-   */
+  /** Returns the version. */
   int value();
 }

@@ -8,8 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Recognizes renewals: configuration records that only extend cards and certificates. They are the one thing that an expired card may still approve.
- * <p>A request declares itself a renewal by its name, which the requester signs and approvals cover. That lets parties without the document (the inbox, offline verification) apply the same rule. No device votes for such a request unless {@link ProposedRecord} confirms the declaration.
+ * Recognizes renewals: configuration records that only extend cards and certificates. They are the
+ * one thing that an expired card may still approve.
+ *
+ * <p>A request declares itself a renewal by its name, which the requester signs and approvals
+ * cover. That lets parties without the document (the inbox, offline verification) apply the same
+ * rule. No device votes for such a request unless {@link ProposedRecord} confirms the declaration.
  */
 public final class Renewal {
   private static final Pattern NAME = Pattern.compile("renewal-[0-9]+-of-.+");
@@ -34,9 +38,7 @@ public final class Renewal {
     return isDeclared(request.key(), request.name());
   }
 
-  /**
-   * Returns when a card expires for the purposes of a request, in epoch seconds.
-   */
+  /** Returns when a card expires for the purposes of a request, in epoch seconds. */
   public static long cardEnd(Ring.Agent agent, SigningRequest request) {
     return isDeclared(request) ? Long.MAX_VALUE : agent.notAfter();
   }

@@ -35,9 +35,7 @@ public final class Versions {
 
   private Versions() {}
 
-  /**
-   * Returns the latest readable version of a type, or empty if the type is not versioned.
-   */
+  /** Returns the latest readable version of a type, or empty if the type is not versioned. */
   public static OptionalInt latest(Class<?> type) {
     return LATEST.get(type);
   }
@@ -50,6 +48,7 @@ public final class Versions {
 
   /**
    * Returns the error message for an unreadable version, with the next step.
+   *
    * @param found a version that this build does not read
    * @param latest the latest one that it does read
    */

@@ -45,6 +45,7 @@ public final class SigningRule {
 
   /**
    * A breach of the rule.
+   *
    * @param detail a message with the cause and the next step
    */
   public record Violation(Reason reason, String detail) {}
@@ -60,7 +61,8 @@ public final class SigningRule {
   }
 
   /**
-   * Returns the purpose to request for a document: its type if the key has that purpose, else the key's first.
+   * Returns the purpose to request for a document: its type if the key has that purpose, else the
+   * key's first.
    */
   public static String purposeFor(KeyRecord key, Optional<Octets> content) {
     Purposes purposes = key.purposes();

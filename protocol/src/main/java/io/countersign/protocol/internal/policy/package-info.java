@@ -1,5 +1,6 @@
 /**
- * {@link SigningRule}, the rule for what a key may sign, shared by devices, agents and coordinators. Not a public API.
+ * {@link SigningRule}, the rule for what a key may sign, shared by devices, agents and
+ * coordinators. Not a public API.
  */
 @NullMarked
 package io.countersign.protocol.internal.policy;
