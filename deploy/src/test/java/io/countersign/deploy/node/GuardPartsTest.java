@@ -31,13 +31,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A device's guard from the folder that {@code up} makes (M27, I5). */
+/**
+ * Tests assembling a device's guard from the directory that {@code up} creates.
+ */
 class GuardPartsTest {
   private static final Clock CLOCK = Clock.systemUTC();
 
   @TempDir private Path home = Path.of("");
 
-  /** Surefire ends the class path with an empty entry, with which no device knows what it runs. */
+  /**
+   * Removes Surefire's empty class path entry, which would make the software hash fail.
+   */
   @BeforeAll
   static void knowWhatRuns() {
     String path = System.getProperty("java.class.path");
@@ -75,7 +79,9 @@ class GuardPartsTest {
     }
   }
 
-  /** M27: who can write node.conf takes no guard away. */
+  /**
+   * Editing node.conf must not be enough to remove a guard.
+   */
   @Test
   void aDeviceThatTheRecordGuardsDoesNotRunWithoutAGuardAndNoneRunsWithOneThatNobodyAsksFor()
       throws Exception {

@@ -15,8 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The party of a coordinator that lies: same node, same keys, same transport, same envelopes as the
- * product's, and a script of attacks ({@link HostileScript}) in place of the product's coordinator.
+ * A malicious coordinator for tests. It uses the real node, keys, transport and envelopes, but runs {@link HostileScript} in place of the coordinator actor.
  */
 final class HostileCoordinator {
   private HostileCoordinator() {}
@@ -41,7 +40,7 @@ final class HostileCoordinator {
               .onAnyMessage(
                   message -> {
                     EnvelopeOpener.Opened opened = opener.open(message);
-                    // How a message server is says nothing of its device.
+                    // A message server's status is not a reply from its device.
                     if (!(opened.message() instanceof ServerProtocol.ServerState)) {
                       answers.add(opened);
                     }

@@ -63,9 +63,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * What a coordinator could try (issue 2, item 4), each against every device of the ring, and at the
- * end the honest way, which shows that the script would have seen a partial signature. The report
- * goes to {@code run/hostile.txt}; its last line is {@code PASSED} or {@code BROKEN}.
+ * A malicious coordinator's attacks, each tried against every device. An honest request comes last, to prove that the script would have seen a partial signature. The report goes to {@code run/hostile.txt}; its last line is {@code PASSED} or {@code BROKEN}.
  */
 final class HostileScript implements Runnable {
   private static final String MAIN = "main";
@@ -269,8 +267,7 @@ final class HostileScript implements Runnable {
   }
 
   /**
-   * What no device may even answer: for somebody else, from somebody else, repeated, not an
-   * envelope.
+   * Sends input that must get no reply: misaddressed, forged, replayed or malformed.
    */
   private void unreadable(String device, Prepare good) throws InterruptedException {
     String another = device.equals("amber") ? "basalt" : "amber";
@@ -366,7 +363,9 @@ final class HostileScript implements Runnable {
     }
   }
 
-  /** CRYPTO.md 3.3: unbound input would make a device an oracle for b -> b^a. */
+  /**
+   * Attacks serial mode, where an unbound input would make a device an oracle for b -> b^a.
+   */
   private void serial(SignedRequest request, byte[] document, Map<String, List<String>> approvals)
       throws InterruptedException {
     Plan plan = tools.plan(MAIN, SigningMode.SERIAL, 2, List.of(1, 2, 3));
@@ -641,7 +640,7 @@ final class HostileScript implements Runnable {
   }
 
   /**
-   * Where a device has a message server, what is for the device goes in an envelope for that one.
+   * Sends to a device, wrapped for its message server if it has one.
    */
   private void deliver(String to, WireMessage message, SealedEnvelope sealed) {
     Optional<Ring.Party> server = ring.messageServerOf(to);

@@ -16,7 +16,9 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Makes requests of the ring's own requester, plans and headers, the way honest parties do. */
+/**
+ * Builds valid requests, plans and session headers, as honest parties do.
+ */
 final class HostileTools {
   private final Ring ring;
   private final NodeKeys requester;
@@ -60,7 +62,9 @@ final class HostileTools {
     return new Plan(attempt, mode.label(), record.keyId().octets(), record.epoch(), row, signers);
   }
 
-  /** The header as an honest device derives it (A1, A7). */
+  /**
+   * Returns the session header as an honest device derives it.
+   */
   SessionHeader header(SignedRequest request, Plan plan) {
     Ring.KeySet key = key(request.request().key());
     SigningMode mode = SigningMode.fromLabel(plan.mode());

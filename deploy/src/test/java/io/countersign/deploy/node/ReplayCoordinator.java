@@ -14,21 +14,18 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The party of a coordinator that keeps what it sent and heard and sends it once more: same node,
- * same keys, same transport as the product's, and a {@link ReplayScript} in place of its party.
+ * A coordinator for tests that records its traffic and replays it. It uses the real node, keys and transport, but runs {@link ReplayScript} in place of the coordinator actor.
  */
 final class ReplayCoordinator {
   private ReplayCoordinator() {}
 
   /**
-   * Something that came.
-   *
-   * @param raw as it was on the wire
+   * A received envelope, both opened and as it was on the wire.
    */
   record Heard(EnvelopeOpener.Opened opened, SealedEnvelope raw) {}
 
   /**
-   * @param tries how many envelopes are sent that must not count
+   * @param tries the number of invalid envelopes to send
    */
   static Behavior<SealedEnvelope> create(
       String name, NodeKeys keys, Outbox outbox, Clock clock, Path folder, int tries, long seed) {

@@ -26,12 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Envelopes that were honest once, sent again over the real wire to running nodes (issue 3, item
- * 6): replayed, reflected, out of order, to another node, and put together from two. Only probes
- * are sent, each with a number of its own, so that every answer is to be had from one honest
- * message: one that is not was got by an envelope that must not count. Half-way a device is killed
- * and comes back, and hears what was sent to it before. The report goes to {@code run/replay.txt};
- * its last line is {@code PASSED} or {@code BROKEN}.
+ * Resends once-valid envelopes to running nodes: replayed, reflected, reordered, misdirected or spliced. Only uniquely numbered probes are sent, so any reply that does not match one honest message reveals an accepted replay. Halfway through, a device is killed, restarts and is sent its earlier traffic. The report goes to {@code run/replay.txt}; its last line is {@code PASSED} or {@code BROKEN}.
  */
 final class ReplayScript implements Runnable {
   private static final int KEPT = 4_096;
@@ -242,8 +237,7 @@ final class ReplayScript implements Runnable {
   }
 
   /**
-   * Takes answers until that one is there. Each must be the first to an honest message, from whom
-   * that was for.
+   * Reads replies until the wanted one arrives. Each must be the first reply to an honest message, and come from that message's recipient.
    */
   private boolean take(long millis, long wanted) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

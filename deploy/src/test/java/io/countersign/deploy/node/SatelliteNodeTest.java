@@ -40,7 +40,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A satellite on its UDP port, with the folder that {@code up --satellites} makes (M28). */
+/**
+ * Tests a satellite over UDP, with the directory that {@code up --satellites} creates.
+ */
 class SatelliteNodeTest {
   private static final Clock CLOCK = Clock.systemUTC();
   private static final Duration LONG = Duration.ofSeconds(10);
@@ -117,7 +119,9 @@ class SatelliteNodeTest {
     return new SatelliteClient(List.of(LONG)).bring(order, running.satellite()).orElseThrow();
   }
 
-  /** Whether the satellite says to the device amber, as amber asks, that it may go on. */
+  /**
+   * Queries the satellite as device amber, and returns true if amber is switched on.
+   */
   private static boolean saysOn() throws IOException, InterruptedException, BeatRefused {
     NodeConfig config = NodeConfigReader.read(folder.node("amber").config());
     BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();

@@ -16,10 +16,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A node as the product starts it, with a {@link KillSwitch} between it and its disk; or, given
- * {@code hostile}, a coordinator whose party is {@link HostileCoordinator}; or, given {@code
- * "replay TRIES SEED"}, one whose party is {@link ReplayCoordinator}; or, given {@code "liar WAY"},
- * a device that lies ({@link LyingDevice}). Arguments: that, and the node's folder.
+ * The entry point of a node with test hooks. The arguments are a mode and the node's directory. By default the node has a {@link KillSwitch} on its storage. Mode {@code hostile} runs a {@link HostileCoordinator}, {@code "replay TRIES SEED"} a {@link ReplayCoordinator}, and {@code "liar WAY"} a {@link LyingDevice}.
  */
 public final class TestBuild {
   private TestBuild() {}

@@ -18,7 +18,9 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node that hosts agents' cards: the cards unlocked, the log verified and replayed. */
+/**
+ * The role of a node that hosts approvers' cards. Opening it unlocks the cards, and verifies and replays the audit log.
+ */
 final class AgentsPart implements NodePart {
   private final String name;
   private final NodeKeys keys;

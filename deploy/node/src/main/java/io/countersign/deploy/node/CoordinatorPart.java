@@ -47,15 +47,21 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator: its log, its requests from the journal, and {@code /v1}. */
+/**
+ * The coordinator role: its audit log, its request journal and the HTTP API.
+ */
 final class CoordinatorPart implements NodePart {
-  /** How often the documents of ended requests are removed from a shared database. */
+  /**
+   * Interval at which documents of finished requests are deleted from a shared database.
+   */
   private static final Duration CLEANING = Duration.ofSeconds(15);
 
   private final String name;
   private final NodeConfig.CoordinatorPart config;
 
-  /** The local address of the API; others call {@code config.api()}. */
+  /**
+   * The local bind address of the API; clients connect to {@code config.api()}.
+   */
   private final Endpoint bind;
 
   private final NodeKeys keys;
@@ -81,7 +87,7 @@ final class CoordinatorPart implements NodePart {
   }
 
   /**
-   * @param disk what stands between the log and its files
+   * @param disk wraps the log's storage; tests use it to inject faults
    * @throws IOException if the log is damaged, in use or cannot be written
    */
   static CoordinatorPart open(
@@ -98,13 +104,15 @@ final class CoordinatorPart implements NodePart {
     Optional<Database> database = coordinator.database().map(NodeConfig.DatabasePart::open);
     if (database.isPresent() && log.unwritable().isPresent()) {
       log.close();
-      throw log.unwritable().get(); // Another can serve.
+      throw log.unwritable().get(); // Exit, so that another coordinator takes over.
     }
     Endpoint bind = config.bind().api().orElse(coordinator.api());
     return new CoordinatorPart(name, coordinator, bind, keys, log, clock, database);
   }
 
-  /** The embedded journal, or the one that it shares with others. */
+  /**
+   * Configures the shared journal if there is a database, otherwise the embedded one.
+   */
   @Override
   public Config settings() {
     return database
@@ -121,7 +129,9 @@ final class CoordinatorPart implements NodePart {
                         .formatted(ConfigUtil.quoteString(config.journal().toString()))));
   }
 
-  /** Nobody else could have founded one. */
+  /**
+   * Returns true on the first start of the ring's only coordinator: no cluster can exist yet.
+   */
   @Override
   public boolean foundsCluster() {
     return keys.ring().parties(Role.COORDINATOR).size() == 1 && log.isFirstLife();
@@ -176,7 +186,9 @@ final class CoordinatorPart implements NodePart {
         door::standBy);
   }
 
-  /** What {@code /v1} answers at this time. Thread: safe for concurrent use. */
+  /**
+   * Switches the HTTP API between serving requests and answering as a standby. Thread-safe.
+   */
   private final class Door {
     private final ActorSystem<?> system;
     private volatile HttpApi.Answers answers;
@@ -195,7 +207,9 @@ final class CoordinatorPart implements NodePart {
     }
   }
 
-  /** Hands over what arrives; fails with the cause of whatever of the coordinator failed. */
+  /**
+   * Forwards incoming envelopes, and stops the node with the cause if a child actor fails.
+   */
   private static Behavior<SealedEnvelope> mailbox(Consumer<SealedEnvelope> party) {
     return Behaviors.receive(SealedEnvelope.class)
         .onAnyMessage(
@@ -247,7 +261,9 @@ final class CoordinatorPart implements NodePart {
         config.tokens());
   }
 
-  /** Binds {@code /v1}; a node that cannot is of no use, so its process ends. */
+  /**
+   * Binds the HTTP API, and stops the node if that fails.
+   */
   private Behavior<Object> edge(Door door) {
     return Behaviors.setup(
         context -> {

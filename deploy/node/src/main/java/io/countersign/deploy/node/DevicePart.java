@@ -32,7 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A signing device: its log verified and replayed, its shares opened into the engine. */
+/**
+ * The signing device role. Opening it verifies and replays the audit log, and loads the shares into the arithmetic engine unless a guard controls them.
+ */
 final class DevicePart implements NodePart {
   private static final Logger LOG = LoggerFactory.getLogger(DevicePart.class);
 
@@ -68,7 +70,7 @@ final class DevicePart implements NodePart {
   }
 
   /**
-   * @param storage what stands between the log and its disk; the disk itself but in test builds
+   * @param storage wraps the log's storage; tests use it to inject faults
    * @throws IOException if the log is damaged, in use or cannot be opened
    * @throws io.countersign.protocol.engine.ShareFileException if the passphrase is wrong
    */
@@ -91,7 +93,7 @@ final class DevicePart implements NodePart {
     vault.problems().forEach(problem -> LOG.error("{}", problem));
     if (device.guard().isEmpty()) {
       LOG.warn(
-          "shares {} held by engine {}{}; this device has no guard, they stay open whatever happens",
+          "shares {} held by engine {}{}; this device has no guard, so it never disarms",
           vault.ready(),
           engine.name(),
           engine.eraseGuarantee() ? "" : " (no erase guarantee)");
@@ -141,7 +143,7 @@ final class DevicePart implements NodePart {
       return Engines.named(name);
     } catch (IllegalStateException e) {
       throw new NodeStopException(
-          NodeExit.CONFIG, e.getMessage() + ": mend that, or set device.engine = auto", e);
+          NodeExit.CONFIG, e.getMessage() + ": fix that, or set device.engine = auto", e);
     }
   }
 

@@ -10,10 +10,8 @@ import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 
 /**
- * A device's folder of shares, under the passphrase in its file.
- *
- * @param device what its configuration says
- * @param name of the device
+ * Opens a device's share directory with the passphrase from its passphrase file.
+ * @param name the device's name
  */
 record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, SecretArithmetic engine)
     implements ShareSource {

@@ -18,8 +18,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A throw-away device opened from its folder as a node opens it, with a drill in the place of the
- * signing device and no cluster. Secrets: the device's keys and, while armed, its shares.
+ * A disposable device for guard drills. It is opened from its directory like a real node, but runs a {@link GuardDrill} instead of the signing actor and joins no cluster. Secrets: the device's keys and, while armed, its shares.
  */
 public final class DrilledDevice implements AutoCloseable {
   private final NodeKeys keys;
@@ -36,13 +35,11 @@ public final class DrilledDevice implements AutoCloseable {
   }
 
   /**
-   * Opens one.
-   *
+   * Opens the device.
    * @param conf its node.conf
-   * @param guarded whether the guard of the file is set up; else the shares are open at once, which
-   *     tells what the guard costs
-   * @return empty if it is erased: what was left of it is destroyed
-   * @throws IOException if its log, its mark or the clock cannot be read
+   * @param guarded if false, the configured guard is skipped and the shares are opened at once, as a baseline for measuring the guard's cost
+   * @return empty if the device is erased; any remaining secrets are then destroyed
+   * @throws IOException if its log, its guard state file or the clock cannot be read
    */
   public static Optional<DrilledDevice> open(Path conf, boolean guarded, Clock clock)
       throws IOException {
@@ -60,7 +57,7 @@ public final class DrilledDevice implements AutoCloseable {
   private static DrilledDevice opened(NodeConfig config, boolean guarded, Clock clock)
       throws IOException {
     if (!(config.part() instanceof NodeConfig.DevicePart device) || device.guard().isEmpty()) {
-      throw new IllegalArgumentException(config.node() + " is no device with a guard");
+      throw new IllegalArgumentException(config.node() + " is not a device with a guard");
     }
     NodeKeys keys = NodeKeys.open(config, clock);
     SecretArithmetic engine = DevicePart.engine(device.engine());
@@ -78,17 +75,23 @@ public final class DrilledDevice implements AutoCloseable {
         keys, log, vault, Optional.of(new GuardDrill(guard, keys.ring(), keys.identity())));
   }
 
-  /** The guard and what acts under it; empty if it was opened without. */
+  /**
+   * Returns the guard drill, or empty if the device was opened without its guard.
+   */
   public Optional<GuardDrill> drill() {
     return drill;
   }
 
-  /** Whether this is how a guard ends that has erased its device. */
+  /**
+   * Returns true if the failure means that the guard has erased the device.
+   */
   public static boolean isErasing(Throwable failure) {
     return Failures.exitOf(failure) == NodeExit.ERASED || failure instanceof DeviceErased;
   }
 
-  /** Erases the shares in memory, then closes log and keys. */
+  /**
+   * Wipes the shares from memory, then closes the log and the keys.
+   */
   @Override
   public void close() throws IOException {
     vault.close();

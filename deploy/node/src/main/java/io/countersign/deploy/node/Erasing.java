@@ -12,7 +12,9 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is destroyed of an erased device (M27). */
+/**
+ * Selects and destroys the secret files of an erased device.
+ */
 final class Erasing {
   private static final Logger LOG = LoggerFactory.getLogger(Erasing.class);
 
@@ -27,10 +29,8 @@ final class Erasing {
   }
 
   /**
-   * Destroys what is left, and says so in the log: the process may have ended after it had noted
-   * that the device is erased, and before it had destroyed everything or recorded that.
-   *
-   * @param config of a device that is erased
+   * Completes an interrupted erasure. The process may have stopped after marking the device as erased, but before destroying every file or writing the audit entry.
+   * @param config the configuration of an erased device
    */
   static void finish(NodeConfig config, Clock clock) {
     if (config.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent()) {
@@ -40,7 +40,7 @@ final class Erasing {
           LOG.error("removed without being overwritten: {}", onlyRemoved);
         }
       } catch (IOException e) {
-        LOG.error("not everything could be destroyed: {}", e.getMessage());
+        LOG.error("some secret files could not be destroyed; delete them by hand: {}", e.getMessage());
         return;
       }
       record(config, clock);
@@ -52,13 +52,13 @@ final class Erasing {
       byte[] pem = SecretFile.read(config.identity());
       try (IdentitySigner identity = IdentitySigner.fromPem(pem)) {
         if (GuardRecords.completeErasing(config.log(), config.node(), identity, clock)) {
-          LOG.warn("the record of the erasing was missing in the log of {}", config.node());
+          LOG.warn("added the missing erasure entry to the audit log of {}", config.node());
         }
       } finally {
         Arrays.fill(pem, (byte) 0);
       }
     } catch (IOException e) {
-      LOG.error("the log of {} does not say that it is erased: {}", config.node(), e.getMessage());
+      LOG.error("cannot record the erasure in the audit log of {}: {}", config.node(), e.getMessage());
     }
   }
 }

@@ -16,11 +16,15 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 
-/** Which end of the process a failure means. */
+/**
+ * Maps failures to the node's exit codes.
+ */
 public final class Failures {
   private Failures() {}
 
-  /** The exit of a process that ended by this. */
+  /**
+   * Returns the exit code for the first recognised exception in the cause chain.
+   */
   public static NodeExit exitOf(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NodeStopException stop) {

@@ -25,14 +25,16 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Puts the guard of a device together (M27). */
+/**
+ * Assembles a device's guard from its configuration.
+ */
 final class GuardParts {
   private GuardParts() {}
 
   /**
-   * @throws IllegalArgumentException if the address of a satellite is none
-   * @throws NodeStopException if the mark is missing, damaged or another device's
-   * @throws IOException if this machine has no boot clock, or the software cannot be read
+   * @throws IllegalArgumentException if a satellite's address is invalid
+   * @throws NodeStopException if the guard state file is missing, damaged or another device's
+   * @throws IOException if this machine has no boot clock, or the software cannot be read for hashing
    */
   static GuardSetup open(
       NodeConfig config,
@@ -58,7 +60,7 @@ final class GuardParts {
     boolean over = isOver(policy, mark, readings.get());
     Octets software = over ? Octets.EMPTY : SoftwareHash.ofThisProcess();
     Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), software);
-    // Last, for only the guard closes their secrets.
+    // Created last, because they hold secrets that only the guard closes.
     BeatOpener opener = over ? new BeatOpener(config.node()) : opener(config, keys);
     Optional<SatelliteSetup> satellites =
         over ? Optional.empty() : satellites(config, keys, opener);
@@ -80,8 +82,7 @@ final class GuardParts {
   }
 
   /**
-   * Whether the device is erased as soon as its guard begins: it will hear nobody, so nothing that
-   * is wrong with its sources or satellites may keep it from that.
+   * Returns true if the guard will erase the device as soon as it starts. Heartbeat sources and satellites are then not set up, so that an error in them cannot prevent the erasure.
    */
   private static boolean isOver(GuardPolicy policy, Mark mark, Reading now) {
     Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), Octets.EMPTY);
@@ -99,7 +100,9 @@ final class GuardParts {
     }
   }
 
-  /** Of all the ring's sources: which of them count, the record says, and the next may say else. */
+  /**
+   * Derives keys for all the ring's heartbeat sources, because a later configuration record may change which of them count.
+   */
   private static BeatOpener opener(NodeConfig config, NodeKeys keys) {
     Ring ring = keys.ring();
     BeatOpener opener =

@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@link Succession} asks the coordinators' database. Thread: any, one call at a time; calls
- * wait for the database.
+ * Polls the shared database on behalf of {@link Succession}: takes or renews the lease and fetches new configuration records. Calls block, and must not overlap.
  */
 final class LeaseWatch {
   private final Database database;
@@ -34,12 +33,10 @@ final class LeaseWatch {
   }
 
   /**
-   * What a look found.
-   *
-   * @param other who serves, if another does
-   * @param records of the ring that are not in force here yet, in order; whoever lacks one has no
-   *     lease
-   * @param unfit why this coordinator may not take the lease, though it is free
+   * The result of one poll.
+   * @param other the lease holder, if it is another coordinator
+   * @param records configuration records not yet applied here, in order; a coordinator must apply them all before it can take the lease
+   * @param unfit the reason why this coordinator may not take a free lease
    */
   record Found(
       boolean ours, Optional<Lease.Holder> other, List<String> records, Optional<String> unfit) {
@@ -49,9 +46,9 @@ final class LeaseWatch {
   }
 
   /**
-   * @param askRecords whether to look for records of the ring, too
+   * @param askRecords true to fetch new configuration records too
    * @throws SQLException if the database does not answer
-   * @throws IOException if this coordinator's own records cannot be read
+   * @throws IOException if this coordinator's own configuration records cannot be read
    */
   Found look(Tenure.Wish wish, boolean askRecords) throws SQLException, IOException {
     if (!prepared) {
@@ -71,7 +68,7 @@ final class LeaseWatch {
     }
     List<String> missing = missing(true);
     if (missing.isEmpty() && lease.take()) {
-      missing = missing(true); // Those that the former one took last.
+      missing = missing(true); // The previous holder may have added records in the meantime.
       if (missing.isEmpty()) {
         return new Found(true, Optional.empty(), missing, Optional.empty());
       }
@@ -80,13 +77,15 @@ final class LeaseWatch {
     return new Found(false, Optional.empty(), missing, Optional.empty());
   }
 
-  /** Who serves decides by his clock that requests have expired, which is for good (I6). */
+  /**
+   * Reports excessive clock skew against the database. The active coordinator expires requests by its own clock, irreversibly, so a wrong clock would lose requests (I6).
+   */
   private Optional<String> wrongClock() throws SQLException {
     Duration ahead = lease.ahead(clock);
     return ahead.abs().toSeconds() <= SignedRequest.CLOCK_SKEW_SECONDS
         ? Optional.empty()
         : Optional.of(
-            "nobody answers for the ring, and this one may not: its clock is %d s %s the database's; set it"
+            "this coordinator cannot take the free lease: its clock is %d s %s the database's; correct the clock"
                 .formatted(ahead.abs().toSeconds(), ahead.isNegative() ? "behind" : "ahead of"));
   }
 
@@ -94,7 +93,9 @@ final class LeaseWatch {
     return ask ? records.exchange(ring.sequence()) : List.of();
   }
 
-  /** Another may take the lease. */
+  /**
+   * Releases the lease.
+   */
   void leave() {
     lease.leave();
   }

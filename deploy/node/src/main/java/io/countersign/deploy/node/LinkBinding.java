@@ -9,7 +9,9 @@ import io.countersign.deploy.link.LinkServer;
 import io.countersign.protocol.wire.SealedEnvelope;
 import org.jspecify.annotations.Nullable;
 
-/** Binds a device's link; a device that cannot is of no use, so its process ends. */
+/**
+ * An actor that binds the port for a device's message server, and stops the node if that fails.
+ */
 final class LinkBinding {
   private LinkBinding() {}
 
@@ -31,7 +33,7 @@ final class LinkBinding {
                           "the link cannot listen at " + listen + ": " + bound.failure(),
                           bound.failure());
                     }
-                    context.getLog().info("listens to its message server alone, at {}", listen);
+                    context.getLog().info("listening for the message server at {}", listen);
                     return Behaviors.same();
                   })
               .build();

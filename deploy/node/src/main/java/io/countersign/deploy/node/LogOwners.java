@@ -4,7 +4,9 @@ import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.log.LogOwner;
 
-/** The owner of a node's log: its name and identity key. */
+/**
+ * Creates the {@link LogOwner} that signs a node's audit log.
+ */
 public final class LogOwners {
   private LogOwners() {}
 

@@ -30,7 +30,9 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The message server of a device as a node of its own (M8): its log verified, nothing else. */
+/**
+ * The role of a device's message server when it runs as a separate node. It holds no shares.
+ */
 final class MessageServerPart implements NodePart {
   private static final Logger LOG = LoggerFactory.getLogger(MessageServerPart.class);
 
@@ -57,7 +59,7 @@ final class MessageServerPart implements NodePart {
   }
 
   /**
-   * @param storage what stands between the log and its disk; the disk itself but in test builds
+   * @param storage wraps the log's storage; tests use it to inject faults
    * @throws IOException if the log is damaged, in use or cannot be opened
    */
   static MessageServerPart open(

@@ -1,29 +1,48 @@
 package io.countersign.deploy.node;
 
 /**
- * Exit codes of nodes: what a supervisor does next (deploy/docs/node-conf.md). They are apart from
- * those of the command line.
+ * Exit codes of a node process, which tell its supervisor whether to restart it. They do not overlap with the command line's codes. See docs/reference/codes.md.
  */
 public enum NodeExit {
-  /** The configuration is wrong: an operator mends it. */
+  /**
+   * The configuration is invalid; an operator must fix it.
+   */
   CONFIG(64, false),
-  /** The log or a card is damaged or another's: an operator decides. */
+  /**
+   * A log, journal, share or card is damaged or belongs to another node; needs an operator.
+   */
   INTEGRITY(65, false),
-  /** An address is taken, or a system service failed. */
+  /**
+   * An address is in use, or a system service failed.
+   */
   UNAVAILABLE(69, true),
-  /** A fault of this program. */
+  /**
+   * An internal error.
+   */
   FAULT(70, true),
-  /** The log cannot be written, so the node does not act (I7). */
+  /**
+   * The audit log cannot be written, and a node must log before it acts (I7).
+   */
   LOG_UNWRITABLE(74, true),
-  /** Left or removed from the cluster: joins again when restarted. */
+  /**
+   * The node left or was removed from the cluster; it rejoins when restarted.
+   */
   REJOIN(75, true),
-  /** A coordinator of several does not answer for the ring any more: begins anew as a standby. */
+  /**
+   * The active coordinator lost its lease or its majority; it restarts as a standby.
+   */
   STANDBY(76, true),
-  /** Secret files are open to others or not readable. */
+  /**
+   * Secret files are accessible to other users, or unreadable.
+   */
   PERMISSIONS(77, false),
-  /** The device destroyed its shares (M27): it stays dead. */
+  /**
+   * The device has destroyed its shares and cannot start again.
+   */
   ERASED(78, false),
-  /** The ring's record revokes this node: nobody speaks with it. */
+  /**
+   * The ring's configuration revokes this node, so other nodes reject it.
+   */
   REVOKED(79, false);
 
   private final int code;
@@ -38,7 +57,9 @@ public enum NodeExit {
     return code;
   }
 
-  /** Whether a supervisor starts a process again that ended so; any other code is restartable. */
+  /**
+   * Returns true if a supervisor should restart a process that exited with this code. Unknown codes are restartable.
+   */
   public static boolean restartable(int code) {
     for (NodeExit exit : values()) {
       if (exit.code == code) {

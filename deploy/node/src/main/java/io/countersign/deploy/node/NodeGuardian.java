@@ -10,8 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * The guardian actor of every node: the party of this node's role and its surroundings. When the
- * party fails, the process ends; restarting is the supervisor's work.
+ * The root actor of a node. It starts the role's actor and its transport, and stops the process if either fails or the node is revoked. Restarting is left to the process supervisor.
  */
 final class NodeGuardian {
   private static final Duration LOOK = Duration.ofMillis(500);
@@ -23,8 +22,8 @@ final class NodeGuardian {
   }
 
   /**
-   * @param revoked whether the ring's record in force revokes this node
-   * @param ending is told why the process ends, before the system is stopped
+   * @param revoked returns true if the current configuration revokes this node
+   * @param ending receives the exit code and the reason before the actor system is stopped
    */
   static Behavior<Void> create(
       String name,
@@ -42,7 +41,7 @@ final class NodeGuardian {
                   LOOK,
                   () -> {
                     if (revoked.getAsBoolean()) {
-                      ending.accept(NodeExit.REVOKED, "the ring's record revokes this node");
+                      ending.accept(NodeExit.REVOKED, "the ring's configuration revokes this node");
                       context.getSystem().terminate();
                     }
                   },
@@ -63,7 +62,7 @@ final class NodeGuardian {
     surroundings.admit(
         context,
         part,
-        () -> stop.accept(NodeExit.REJOIN, "the coordinator lives in another cluster"));
+        () -> stop.accept(NodeExit.REJOIN, "the coordinator is in another cluster; restart to join it"));
     context.getLog().info("node {} is starting", name);
   }
 

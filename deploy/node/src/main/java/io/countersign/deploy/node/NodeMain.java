@@ -38,8 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code countersign node run --conf FILE}: one node of a ring, for as long as it lives. Everything
- * that can be wrong with its files is found before the actor system starts.
+ * The entry point of {@code countersign node run --conf FILE}, which runs one node of a ring. The node's files are checked before the actor system starts.
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -48,7 +47,9 @@ public final class NodeMain {
   private final Clock clock;
   private final NodeParts parts;
 
-  /** Why the process ends; a system that ends by itself has left its cluster. */
+  /**
+   * The exit code. An actor system that stops without setting it has left its cluster.
+   */
   private volatile NodeExit exit = NodeExit.REJOIN;
 
   private NodeMain(NodeConfig config, Clock clock, NodeParts parts) {
@@ -58,15 +59,16 @@ public final class NodeMain {
   }
 
   /**
-   * Runs a node until it ends.
-   *
+   * Runs a node until it stops.
    * @return the exit code, one of {@link NodeExit}
    */
   public static int run(Path conf, Clock clock) {
     return run(conf, clock, new NodeParts());
   }
 
-  /** As {@link #run(Path, Clock)} with other parts, for test builds of a node. */
+  /**
+   * Runs a node with a custom role factory, for tests.
+   */
   static int run(Path conf, Clock clock, NodeParts parts) {
 
     FastPrimitives.install();
@@ -88,7 +90,9 @@ public final class NodeMain {
     }
   }
 
-  /** A machine that begins with a wrong date has the right one a little later. */
+  /**
+   * Treats a date error as temporary: a machine's clock is often corrected soon after boot.
+   */
   private static NodeExit exit(ConfigException e) {
     if (e.timeOnly()) {
       return NodeExit.UNAVAILABLE;
@@ -96,7 +100,9 @@ public final class NodeMain {
     return e.permissionsOnly() ? NodeExit.PERMISSIONS : NodeExit.CONFIG;
   }
 
-  /** What is needed later is read meanwhile; who needs it meets what was wrong with it. */
+  /**
+   * Preloads Akka's defaults and the software hash in the background, to start faster. Errors surface later, where the value is used.
+   */
   private void readAhead() {
     boolean guarded =
         config.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent();
@@ -138,7 +144,9 @@ public final class NodeMain {
     }
   }
 
-  /** A heartbeat source is no member of the cluster: it sends datagrams and hears nobody. */
+  /**
+   * Runs a heartbeat source, which only sends datagrams and does not join the cluster.
+   */
   private NodeExit beat(NodeConfig.HeartbeatPart part, NodeKeys keys) {
     try (HeartbeatSource source = HeartbeatSource.open(config, part, keys, clock)) {
       source.run();
@@ -161,7 +169,7 @@ public final class NodeMain {
 
   private NodeExit ended(NodeKeys keys) {
     if (isRevoked(keys)) {
-      ending(NodeExit.REVOKED, "the ring's record revokes this node");
+      ending(NodeExit.REVOKED, "the ring's configuration revokes this node");
     }
     return exit;
   }
@@ -171,14 +179,16 @@ public final class NodeMain {
     if (config.isBehindMessageServer()) {
       PeerPolicy policy =
           PeerPolicy.link(ring, config.node())
-              .telling(refused -> LOG.warn("a caller was refused: {}", refused.getMessage()));
+              .telling(refused -> LOG.warn("rejected a connection: {}", refused.getMessage()));
       RingTls tls = new RingTls(keys.tls(), ring, policy, clock);
       return Surroundings.link(new LinkServer(tls, config.bind().listen()), config.bind().listen());
     }
     return Surroundings.cluster(config.node(), settings, ring, coordinators(ring));
   }
 
-  /** A satellite is no member of the cluster either: it answers datagrams. */
+  /**
+   * Runs a satellite, which only answers datagrams and does not join the cluster.
+   */
   private NodeExit answer(NodeConfig.SatellitePart part, NodeKeys keys) {
     try (SatelliteNode satellite = SatelliteParts.node(config, part, keys, clock)) {
       satellite.run();
@@ -212,12 +222,7 @@ public final class NodeMain {
     } catch (akka.remote.RemoteTransportException | CompletionException e) {
       throw new NodeStopException(
           NodeExit.UNAVAILABLE,
-          "the node cannot listen at "
-              + config.bind().listen()
-              + ": "
-              + e.getMessage()
-              + ". End the program that has the port; or, if that is no address of this machine,"
-              + " add bind { host = \"0.0.0.0\" } to node.conf",
+          "the node cannot listen at " + config.bind().listen() + ": " + e.getMessage() + ". Stop the program that uses the port; or, if the address is not this machine's," + " add bind { host = \"0.0.0.0\" } to node.conf",
           e);
     }
   }
@@ -243,7 +248,7 @@ public final class NodeMain {
         | io.countersign.protocol.engine.ShareFileException e) {
       throw new NodeStopException(Failures.exitOf(e), String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {
-      // What the parts are made of refuses what node.conf or the record says.
+      // A component rejected a value from node.conf or the configuration record.
       throw new NodeStopException(NodeExit.CONFIG, String.valueOf(e.getMessage()), e);
     }
   }

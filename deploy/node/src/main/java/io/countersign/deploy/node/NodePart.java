@@ -6,25 +6,32 @@ import com.typesafe.config.ConfigFactory;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 
-/** What a role brings to the guardian: opened before the actor system starts. */
+/**
+ * The role-specific part of a node, opened before the actor system starts.
+ */
 interface NodePart {
   /**
-   * The party of this node as an actor. It closes what it was given when it stops.
-   *
-   * @param outbox where its messages leave
+   * Returns the role's top-level actor, which closes its resources when it stops.
+   * @param outbox carries its outgoing messages
    */
   Behavior<SealedEnvelope> party(Outbox outbox);
 
-  /** Akka's settings that the role needs besides those of every node. */
+  /**
+   * Returns Akka settings that the role needs in addition to the common ones.
+   */
   default Config settings() {
     return ConfigFactory.empty();
   }
 
-  /** Whether it is known that the ring never had a cluster, so that none need be looked for. */
+  /**
+   * Returns true if the ring cannot have a cluster yet, so the node may form one immediately.
+   */
   default boolean foundsCluster() {
     return false;
   }
 
-  /** The actor system has ended; what has last words says them now. */
+  /**
+   * Flushes pending output. Called after the actor system has terminated.
+   */
   default void ended() {}
 }

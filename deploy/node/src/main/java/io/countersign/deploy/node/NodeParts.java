@@ -8,8 +8,7 @@ import java.io.IOException;
 import java.time.Clock;
 
 /**
- * Opens what a node's role brings. Test builds of a node put something between it and its disk, or
- * bring another part.
+ * Opens the {@link NodePart} for the configured role. Tests override it to inject storage faults or to substitute a role.
  */
 class NodeParts {
 
@@ -30,12 +29,16 @@ class NodeParts {
     return CoordinatorPart.open(config, coordinator, keys, clock, this::log);
   }
 
-  /** The storage of the log of a device, of its message server or of a coordinator. */
+  /**
+   * Wraps the audit log storage of a device, message server or coordinator.
+   */
   LogStore log(LogStore disk) {
     return disk;
   }
 
-  /** The storage of a coordinator's journal. */
+  /**
+   * Wraps the storage of a coordinator's journal.
+   */
   JournalStore journal(JournalStore disk) {
     return disk;
   }

@@ -2,7 +2,9 @@ package io.countersign.deploy.node;
 
 import org.jspecify.annotations.Nullable;
 
-/** A node cannot go on; says how its process ends. */
+/**
+ * A fatal node error, with the exit code for the process.
+ */
 public final class NodeStopException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

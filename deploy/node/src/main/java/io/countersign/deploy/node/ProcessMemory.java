@@ -4,18 +4,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Resident memory of a process, as Linux tells it. */
+/**
+ * Reads a process's resident memory size from Linux's /proc.
+ */
 public final class ProcessMemory {
   private static final Path SELF = Path.of("/proc/self/status");
 
   private ProcessMemory() {}
 
-  /** Of this process, in octets; 0 where it cannot be told. */
+  /**
+   * Returns this process's resident size in bytes, or 0 if it is unavailable.
+   */
   public static long residentBytes() {
     return residentBytes(SELF);
   }
 
-  /** Of another process, in octets; 0 where it cannot be told. */
+  /**
+   * Returns the given process's resident size in bytes, or 0 if it is unavailable.
+   */
   public static long residentBytes(long pid) {
     return residentBytes(Path.of("/proc/" + pid + "/status"));
   }

@@ -24,11 +24,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Puts a satellite together, and what a device needs to ask satellites (M28). */
+/**
+ * Assembles a satellite node, and the device-side components that query satellites.
+ */
 final class SatelliteParts {
   private static final int NONCE = 16;
 
-  /** What a satellite's log says, record by record. */
+  /**
+   * A satellite's state, rebuilt by replaying its audit log.
+   */
   private static final class Fold {
     private SatelliteBook.State state = SatelliteBook.State.NEW;
     private final RecordMark records = new RecordMark();
@@ -42,11 +46,9 @@ final class SatelliteParts {
   private SatelliteParts() {}
 
   /**
-   * Of a device, with all the ring's satellites: which of them it asks, the record says, and the
-   * next may say else. The guard closes its secrets.
-   *
+   * Creates a device's satellite client. It covers all the ring's satellites, because a later configuration record may change which are queried. The guard closes its secrets.
    * @return empty if the ring has no satellites
-   * @throws IllegalArgumentException if the address of one is none
+   * @throws IllegalArgumentException if a satellite's address is invalid
    */
   static Optional<SatelliteSetup> setup(NodeConfig config, NodeKeys keys) {
     Ring ring = keys.ring();
@@ -83,9 +85,8 @@ final class SatelliteParts {
   }
 
   /**
-   * A satellite; the caller closes it.
-   *
-   * @throws IllegalArgumentException if an operator is no agent of the ring
+   * Opens a satellite, which the caller must close.
+   * @throws IllegalArgumentException if an operator is not an agent of the ring
    * @throws IOException if its log is damaged, in use or cannot be opened
    */
   static SatelliteNode node(

@@ -31,45 +31,49 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of a ring's coordinators on a shared database (I6): it stands by, obeying the ring's records
- * and knowing the devices, until it has the {@link Lease}; then its {@link Coordinator} serves,
- * until {@link Tenure} says that this process must end.
+ * The leader election actor of a coordinator that shares a database with others. As a standby, its {@link Coordinator} applies configuration records and tracks the devices. Once it holds the {@link Lease} it serves requests, until {@link Tenure} decides that the process must exit.
  */
 final class Succession extends AbstractBehavior<Succession.Message> {
   private static final Duration LOOK = Duration.ofMillis(700);
 
-  /** What a standby says besides that could not take over now. */
+  /**
+   * Appended to the status of a standby that could not take over now.
+   */
   private static final String NOT_READY = "; this one is not yet among its coordinators";
 
-  /** New records are asked for with every so many looks. */
+  /**
+   * New configuration records are fetched once in this many polls.
+   */
   private static final int LOOKS_PER_RECORDS = 6;
 
   sealed interface Message {}
 
-  /** For the coordinator. */
+  /**
+   * An envelope to forward to the coordinator.
+   */
   record Arrived(SealedEnvelope envelope) implements Message {}
 
   private record Look() implements Message {}
 
   /**
-   * What a look found, or why it found nothing.
-   *
-   * @param asked when it began: the lease may have ended since
+   * The result of a database poll, or its failure.
+   * @param asked when the poll began; the lease may have expired since
    */
   private record Seen(Duration asked, LeaseWatch.@Nullable Found found, @Nullable Throwable failure)
       implements Message {}
 
-  /** What the journal holds was read; the coordinator is told it. */
+  /**
+   * The result of a journal read: a command for the coordinator, or the failure.
+   */
   private record Listed(@Nullable CoordinatorCommand told, @Nullable Throwable failure)
       implements Message {}
 
   /**
-   * What it is given.
-   *
-   * @param journal which requests there are
-   * @param coordinator stands by until it is told to serve
-   * @param serving is called when it does
-   * @param standing is told who answers for the ring, for whoever asks here
+   * The election's collaborators.
+   * @param journal lists the stored requests
+   * @param coordinator stays on standby until it is told to serve
+   * @param serving called to open the HTTP API
+   * @param standing called to put the HTTP API on standby, with the explanation for clients
    */
   record Parts(
       LeaseWatch watch,
@@ -84,13 +88,19 @@ final class Succession extends AbstractBehavior<Succession.Message> {
   private final Executor disk;
   private final ActorRef<CoordinatorCommand> coordinator;
 
-  /** Whether this coordinator serves, or begins to. */
+  /**
+   * True once this coordinator has been elected.
+   */
   private boolean serving;
 
-  /** Whether it was told what ended lately. */
+  /**
+   * True once the journal is loaded, or while a standby is loading recently finished requests.
+   */
   private boolean remembers;
 
-  /** Whether {@code /v1} is served here now. */
+  /**
+   * True while the HTTP API serves requests.
+   */
   private boolean answering;
 
   private long looks;
@@ -101,7 +111,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     this.timers = timers;
     this.parts = parts;
     this.disk = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-    Persistence unused = Persistence.get(Adapter.toClassic(context.getSystem())); // It connects.
+    Persistence unused = Persistence.get(Adapter.toClassic(context.getSystem())); // Connect early.
     this.coordinator = context.spawn(parts.coordinator(), "coordinator");
     context.watch(coordinator);
     context.getSelf().tell(new Look());
@@ -140,7 +150,9 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return this;
   }
 
-  /** Reads on a thread that may wait what the coordinator is then told. */
+  /**
+   * Reads the journal on the blocking dispatcher, for a command to the coordinator.
+   */
   private void list(Reading<CoordinatorCommand> reading) {
     getContext()
         .pipeToSelf(
@@ -168,7 +180,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     requireAway(message.failure());
     LeaseWatch.Found found = message.found();
     if (found != null && !found.records().isEmpty()) {
-      // One after the other; the swa key's signature alone counts (I3).
+      // One record per poll. The coordinator trusts only the admin key's signature on it (I3).
       coordinator.tell(
           new CoordinatorCommand.TakeRecord(
               found.records().get(0), getContext().getSystem().ignoreRef()));
@@ -192,7 +204,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
   }
 
   /**
-   * Another may have accepted requests that are not known here: its session with the lease ended.
+   * Serves the HTTP API only while the lease is confirmed. If the database session was lost, another coordinator may have accepted requests that this one does not know.
    */
   private void answerWhileOurs(boolean ours) {
     if (ours && !answering && remembers) {
@@ -209,7 +221,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     if (message.told() != null) {
       coordinator.tell(message.told());
       if (message.told() instanceof CoordinatorCommand.Serve) {
-        getContext().getLog().info("this coordinator answers for the ring from now on");
+        getContext().getLog().info("this coordinator is now the active one");
         remembers = true;
         answerWhileOurs(true);
       }
@@ -221,7 +233,9 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return this;
   }
 
-  /** Only a database that is away is waited for. */
+  /**
+   * Stops the node on any failure other than a database outage, which is retried.
+   */
   private static void requireAway(@Nullable Throwable failure) {
     if (failure != null && !isAway(failure)) {
       throw new NodeStopException(Failures.exitOf(failure), cause(failure), failure);
@@ -236,7 +250,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     switch (move) {
       case NOTHING -> {}
       case FOUND -> {
-        getContext().getLog().info("no cluster answers: this coordinator founds one");
+        getContext().getLog().info("no cluster found: this coordinator forms one");
         Cluster cluster = Cluster.get(getContext().getSystem());
         cluster.join(cluster.selfAddress());
       }
@@ -247,19 +261,21 @@ final class Succession extends AbstractBehavior<Succession.Message> {
         list(() -> new CoordinatorCommand.Serve(parts.journal().requests()));
       }
       case LEAVE -> parts.watch().leave();
-      case END_DEPOSED -> throw ended("another coordinator answers for the ring");
+      case END_DEPOSED -> throw ended("another coordinator holds the lease");
       case END_UNREACHED -> throw ended("the coordinators' database cannot be reached");
       case END_ALONE -> throw ended("it sees no majority of the ring's coordinators");
     }
   }
 
   private NodeStopException ended(String why) {
-    String what = "this coordinator begins anew as a standby: " + why;
+    String what = "this coordinator restarts as a standby: " + why;
     parts.standing().accept(what);
     return new NodeStopException(NodeExit.STANDBY, what, null);
   }
 
-  /** Tells who asks here where to ask, and the log when that changes. */
+  /**
+   * Updates the standby's explanation for API clients, and logs it when it changes.
+   */
   private void say(Seen message) {
     Coordinators seen = seen();
     String who;
@@ -277,7 +293,7 @@ final class Succession extends AbstractBehavior<Succession.Message> {
           "it sees %d of %d coordinators, and needs a majority"
               .formatted(Math.max(1, seen.there().size()), seen.all());
     } else {
-      who = message.found().unfit().orElse("nobody answers for the ring yet");
+      who = message.found().unfit().orElse("no coordinator is active yet");
     }
     if (!who.equals(said)) {
       said = who;
@@ -306,13 +322,17 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return this;
   }
 
-  /** Something that waits for the database. */
+  /**
+   * A blocking database call.
+   */
   @FunctionalInterface
   private interface Reading<T> {
     T read() throws SQLException, IOException;
   }
 
-  /** The database did not answer, or not what it should. */
+  /**
+   * An unchecked wrapper for a failed database call.
+   */
   private static final class DatabaseAway extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,19 +12,18 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.List;
 
-/** How the party of a node hears of others and speaks to them. */
+/**
+ * The transport between a node's role actor and other nodes: the cluster or a direct link.
+ */
 interface Surroundings {
   /**
-   * Starts the party and makes it reachable. The guardian watches it, and what carries its
-   * messages.
-   *
-   * @param rejoin ends this process so that its supervisor starts it again
+   * Starts the role's actor and its transport as watched children of the guardian.
+   * @param rejoin stops this process so that its supervisor restarts it
    */
   void admit(ActorContext<Void> guardian, NodePart part, Runnable rejoin);
 
   /**
-   * A node of the cluster: the post, and the watch for a coordinator in another cluster.
-   *
+   * Returns the transport of a cluster member: message delivery and the membership monitor.
    * @param coordinators addresses of the ring's coordinators other than this node
    */
   static Surroundings cluster(
@@ -40,7 +39,9 @@ interface Surroundings {
     };
   }
 
-  /** A device behind its message server, which alone it hears (M8). */
+  /**
+   * Returns the transport of a device that talks only to its message server.
+   */
   static Surroundings link(LinkServer link, Endpoint listen) {
     return (guardian, part, rejoin) -> {
       ActorRef<SealedEnvelope> party = guardian.spawn(part.party(link), Post.PARTY);

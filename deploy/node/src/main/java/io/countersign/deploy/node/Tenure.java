@@ -6,20 +6,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a coordinator of several serves, and when it must end. Every look of {@link Succession} goes
- * through {@link #wish}, the database, and {@link #after}. Times are of a clock that only goes on.
- *
+ * The state machine that decides when one of several coordinators becomes active and when it must exit. Each poll by {@link Succession} calls {@link #wish}, queries the database, then calls {@link #after}. Times come from a monotonic clock.
  * <pre>
- *   standing by   sees a majority              takes the lease if it is free, and serves
- *   standing by   has no cluster for 8 s       takes it to found one: others may be members by then
- *   founding      sees a majority              serves
- *   founding      sees none for 30 s           leaves the lease to others, and stands by
- *   serving       the lease is another's       ends
- *   serving       not renewed for its life     ends: another may have it by now
- *   serving       sees no majority for 25 s    ends (DESIGN.md "Decided now" 6)
+ *   standby    sees a majority             takes the lease if it is free, and serves
+ *   standby    no cluster for 8 s          takes the lease in order to form a cluster
+ *   founding   sees a majority             serves
+ *   founding   no majority for 30 s        releases the lease and returns to standby
+ *   serving    another holds the lease     exits
+ *   serving    lease not renewed in time   exits, because another may hold it by now
+ *   serving    no majority for 25 s        exits
  * </pre>
- *
- * Whoever ends begins anew as a standby. Thread: one.
+ * A coordinator that exits restarts as a standby. Not thread-safe.
  */
 final class Tenure {
   static final Duration FOUND_AFTER = Duration.ofSeconds(8);
@@ -28,10 +25,14 @@ final class Tenure {
 
   private Phase phase = Phase.STANDING_BY;
 
-  /** Since when it was as it is not supposed to be, in the present phase; null while it is not. */
+  /**
+   * Start of the current phase's timeout; null while it is not running.
+   */
   private @Nullable Duration since;
 
-  /** When the lease was last known to be ours. */
+  /**
+   * The last time the lease was confirmed as ours.
+   */
   private Duration renewed = Duration.ZERO;
 
   private enum Phase {
@@ -40,21 +41,27 @@ final class Tenure {
     SERVING
   }
 
-  /** What the database is asked. */
+  /**
+   * The lease operation for the next poll.
+   */
   enum Wish {
     LOOK,
     TAKE,
     RENEW
   }
 
-  /** What it said. */
+  /**
+   * The lease's owner according to the database; {@code NONE} if the poll failed.
+   */
   enum Answer {
     OURS,
     ANOTHERS,
     NONE
   }
 
-  /** What to do now. */
+  /**
+   * The action to take after a poll.
+   */
   enum Move {
     NOTHING,
     FOUND,
@@ -116,7 +123,9 @@ final class Tenure {
     return move;
   }
 
-  /** Whether something holds now and has held for so long. */
+  /**
+   * Returns true if the condition has held continuously for the given time.
+   */
   private boolean lasts(boolean holds, Duration time, Duration now) {
     if (!holds) {
       since = null;

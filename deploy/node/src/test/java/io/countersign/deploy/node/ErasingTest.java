@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A device whose process ended in the middle of its erasing (M27). */
+/**
+ * Tests that an interrupted erasure is completed at the next start.
+ */
 class ErasingTest {
   private static final String CONF =
       """
@@ -73,7 +75,7 @@ class ErasingTest {
       assertThat(shares).isEmpty();
     }
     assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
-    // The log says it, once, whoever was killed before he could.
+    // The log has exactly one erasure entry, wherever the process was killed.
     String text;
     try (Stream<Path> segments = Files.list(log)) {
       text =

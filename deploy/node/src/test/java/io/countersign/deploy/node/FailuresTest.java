@@ -12,7 +12,9 @@ import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import org.junit.jupiter.api.Test;
 
-/** How a node ends tells its supervisor what to do next. */
+/**
+ * Tests the mapping from failures to exit codes.
+ */
 class FailuresTest {
   @Test
   void aTakenPortOfTheHeartbeatIsUnavailableAndNoFaultOfTheDisk() throws IOException {
