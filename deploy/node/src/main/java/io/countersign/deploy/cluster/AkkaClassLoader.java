@@ -7,16 +7,16 @@ import java.util.Enumeration;
 import java.util.List;
 
 /**
- * This program's class loader, but that of all manifests it shows Akka's alone. Akka reads them as
- * it starts, to compare the versions of its parts; and before Java gives the manifest of a signed
- * library it checks the digests of all that is in it, a fifth of a second for each node.
+ * A class loader that hides all JAR manifests except Akka's, to speed up start-up. Akka reads every manifest to compare its modules' versions, and Java verifies the digests of a signed JAR before returning its manifest, which costs about 0.2 s per node.
  */
 public final class AkkaClassLoader extends ClassLoader {
   static {
     boolean unused = registerAsParallelCapable();
   }
 
-  /** One for all, for the libraries' settings are read once for each loader. */
+  /**
+   * The shared instance; library defaults are cached per class loader.
+   */
   public static final AkkaClassLoader INSTANCE = new AkkaClassLoader();
 
   private static final String MANIFEST = "META-INF/MANIFEST.MF";

@@ -8,28 +8,28 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides when the messages for one party leave, after Nagle (RFC 896). While few questions are
- * open between the two, at once. With {@link #BUSY} of them, or {@link #STILL_BUSY} soon after, the
- * line is busy until all are answered: who asks keeps his next questions until then, who answers
- * keeps the answers. So under load each wakes, syncs its log and writes to the network once for
- * many, and without load nothing waits.
- *
- * <p>Messages are sealed, so they are only counted: what a coordinator sends is a question, what
- * others send an answer. Some get none, or are lost; therefore nothing waits for longer than {@link
- * #LONGEST}, and a line counts anew when it was busy for {@link #BUSIEST}, or is not and was silent
- * for {@link #LONGEST}. Times are nanoseconds of a monotonic clock. Thread: one.
+ * Nagle-style batching (RFC 896) of the messages for one peer. While few requests are outstanding, messages are sent at once. At {@link #BUSY} outstanding requests, or {@link #STILL_BUSY} soon afterwards, the connection is busy until all are answered: the requesting side holds new requests and the responding side holds its responses. Under load, each side thus wakes, syncs its log and writes to the network once per batch.
+ * <p>Messages are encrypted, so they are only counted: a coordinator's count as requests, all others as responses. Because some are never answered, no message waits longer than {@link #LONGEST}, and the count resets after {@link #BUSIEST} in the busy state or {@link #LONGEST} of silence outside it. Times are monotonic nanoseconds. Not thread-safe.
  */
 final class Batching {
-  /** More than meet by chance at half of a ring's load, where to wait would only delay them. */
+  /**
+   * Outstanding requests that start batching. Above chance peaks at half load, where batching would only add latency.
+   */
   static final int BUSY = 12;
 
-  /** Enough for {@link #BUSIEST} after that: more than one request and the probes have open. */
+  /**
+   * The lower threshold that applies for {@link #BUSIEST} after {@link #BUSY} was reached. Above what one signing request and the health probes have outstanding.
+   */
   static final int STILL_BUSY = 5;
 
-  /** Far below every deadline. */
+  /**
+   * The longest delay of a message, far below every protocol deadline.
+   */
   static final Duration LONGEST = Duration.ofMillis(200);
 
-  /** A parcel of exponentiations takes longer than its first answers may wait. */
+  /**
+   * The longest busy period. A batch of exponentiations can outlast {@link #LONGEST}.
+   */
   static final Duration BUSIEST = Duration.ofSeconds(1);
 
   private final boolean asks;
@@ -38,32 +38,44 @@ final class Batching {
   private int open;
   private boolean busy;
 
-  /** When the line became busy; while it is not, when a message was counted last. */
+  /**
+   * Start of the busy period, or the time of the last counted message while not busy.
+   */
   private long since;
 
-  /** When {@link #BUSY} questions were open last. */
+  /**
+   * The last time {@link #BUSY} requests were outstanding.
+   */
   private OptionalLong crowded = OptionalLong.empty();
 
-  /** When the first of those was kept. */
+  /**
+   * The time at which the oldest held message was queued.
+   */
   private long keptSince;
 
-  /** Whether the line was free since the first of those was kept: they do not wait again. */
+  /**
+   * True if the held messages were ready before this busy period began, so they do not wait.
+   */
   private boolean due;
 
   /**
-   * @param asks whether this end sends the questions
+   * @param asks true if this side sends the requests
    */
   Batching(boolean asks) {
     this.asks = asks;
   }
 
-  /** Whether a message fits into one {@link Parcel} with those that are kept. */
+  /**
+   * Returns true if the message fits into one {@link Parcel} with the held messages.
+   */
   boolean hasRoomFor(SealedEnvelope message) {
     return kept.isEmpty()
         || (kept.size() < Parcel.MOST_ENVELOPES && octets + message.length() <= Parcel.MOST_OCTETS);
   }
 
-  /** A message for which there is room is to be sent. */
+  /**
+   * Queues a message. Check {@link #hasRoomFor} first.
+   */
   void keep(SealedEnvelope message, long now) {
     if (kept.isEmpty()) {
       keptSince = now;
@@ -75,12 +87,16 @@ final class Batching {
     }
   }
 
-  /** So many messages came from the other end. */
+  /**
+   * Counts messages received from the peer.
+   */
   void arrived(int messages, long now) {
     count(asks ? -messages : messages, now);
   }
 
-  /** How long what is kept may still wait, zero if it is due; empty if nothing is kept. */
+  /**
+   * Returns the time until the held messages are due (zero if now), or empty if there are none.
+   */
   Optional<Duration> patience(long now) {
     expire(now);
     long left = Math.min(LONGEST.toNanos() - (now - keptSince), BUSIEST.toNanos() - (now - since));
@@ -89,7 +105,9 @@ final class Batching {
         : Optional.of(Duration.ofNanos(busy && !due ? Math.max(0, left) : 0));
   }
 
-  /** What was kept, in its order; it is sent now. */
+  /**
+   * Removes and returns the held messages in order, counting them as sent.
+   */
   List<SealedEnvelope> take(long now) {
     List<SealedEnvelope> taken = List.copyOf(kept);
     kept.clear();

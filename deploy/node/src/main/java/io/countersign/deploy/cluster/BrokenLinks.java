@@ -13,15 +13,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which members of a cluster call which others unreachable. What members say that were given up
- * does not count, nor what is said of them: they are on their way out.
- *
- * @param <M> a member
- * @param links one for each that is called so by one other
+ * Akka Cluster's unreachability reports as a directed graph. Reports by or about downed members are ignored, because those members are being removed.
+ * @param <M> the member type
+ * @param links one for each pair of reporting and unreachable member
  */
 record BrokenLinks<M>(List<Link<M>> links) {
   /**
-   * @param from who calls the other unreachable
+   * A report by {@code from} that {@code to} is unreachable.
    */
   record Link<M>(M from, M to) {
     boolean touches(M member) {
@@ -33,7 +31,9 @@ record BrokenLinks<M>(List<Link<M>> links) {
     links = List.copyOf(links);
   }
 
-  /** As this node sees them. Akka tells its own packages alone who calls whom so. */
+  /**
+   * Returns this node's view. Uses an internal Akka API, as the public one omits the reporter.
+   */
   static BrokenLinks<Member> seen(Cluster cluster) {
     Reachability reachability = cluster.readView().reachability();
     List<Member> members = new ArrayList<>();
@@ -52,7 +52,9 @@ record BrokenLinks<M>(List<Link<M>> links) {
     return new BrokenLinks<>(links);
   }
 
-  /** Who may have ended, or be cut off: whom others do not reach, and who does not reach self. */
+  /**
+   * Returns the members that may be dead or cut off: those reported unreachable, and those that cannot reach {@code self}.
+   */
   Set<M> suspects(M self) {
     Set<M> suspects = new HashSet<>();
     for (Link<M> link : links) {
@@ -61,7 +63,9 @@ record BrokenLinks<M>(List<Link<M>> links) {
     return suspects;
   }
 
-  /** Of those that may go, whose end would mend most. */
+  /**
+   * Returns the removable member with the most broken links.
+   */
   Optional<M> worst(Predicate<M> mayGo) {
     return links.stream()
         .flatMap(link -> List.of(link.from(), link.to()).stream())

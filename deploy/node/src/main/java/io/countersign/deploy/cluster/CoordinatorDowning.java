@@ -8,10 +8,7 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Who downs whom (DESIGN.md "Decided now" 6): coordinators alone down members that stayed
- * unreachable, and only those that see a majority of the ring's coordinators; everybody else downs
- * nobody and waits. So no two parts of a cut ring can both go on, and a dead coordinator takes
- * nobody with it.
+ * The cluster's downing provider (split-brain policy). Only a coordinator that sees a majority of the ring's coordinators removes unreachable members; all other nodes wait. So at most one side of a partition continues, and a coordinator's death removes no other node.
  */
 public final class CoordinatorDowning extends DowningProvider {
   /** Called by Akka. */

@@ -11,13 +11,10 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What a node sees of its ring's coordinators: of two parts of a cut ring, at most one sees a
- * majority, and only there is anybody given up or a request accepted (DESIGN.md "Decided now" 6).
- *
- * @param joined whether the node is a member of a cluster
- * @param there addresses of coordinators that are members of it and answer, the node itself
- *     included
- * @param all coordinators that the ring's record has in force
+ * A node's view of the ring's coordinators. At most one side of a partition sees a majority, and only that side removes members or accepts requests.
+ * @param joined true if the node is a cluster member
+ * @param there addresses of the reachable coordinators in that cluster, including this node if it is one
+ * @param all the number of coordinators in the current configuration
  */
 public record Coordinators(boolean joined, Set<Address> there, int all) {
   private static final Set<MemberStatus> PRESENT =
@@ -27,18 +24,22 @@ public record Coordinators(boolean joined, Set<Address> there, int all) {
     there = Set.copyOf(there);
   }
 
-  /** As the node of this system sees them now. */
+  /**
+   * Returns the current view of the node that runs this actor system.
+   */
   public static Coordinators seen(ActorSystem<?> system) {
     return seen(Cluster.get(system), RingSetup.of(system));
   }
 
-  /** Those included that some node calls unreachable, and that answer this one. */
+  /**
+   * Also counts coordinators that answer this node although another reports them unreachable.
+   */
   static Coordinators seen(Cluster cluster, RingSetup setup) {
     return seen(cluster, setup.ring(), setup.fellows());
   }
 
   /**
-   * @param fellows addresses of those that count as reachable, whoever says otherwise
+   * @param fellows addresses that count as reachable regardless of reports
    */
   static Coordinators seen(Cluster cluster, Ring ring, Set<Address> fellows) {
     Set<Member> silent = cluster.state().getUnreachable();
@@ -55,7 +56,9 @@ public record Coordinators(boolean joined, Set<Address> there, int all) {
     return new Coordinators(joined, there, ring.inForce(Role.COORDINATOR).size());
   }
 
-  /** Whether this side of the ring may go on. */
+  /**
+   * Returns true if this node is a member and sees a majority of the coordinators.
+   */
   public boolean isMajority() {
     return joined && 2 * there.size() > all;
   }

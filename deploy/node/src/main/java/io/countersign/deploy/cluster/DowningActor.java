@@ -16,14 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@link CoordinatorDowning}. A node that another has quarantined was removed while it
- * was cut off: it downs itself, so that its supervisor starts it afresh.
- *
- * <p>One node that does not reach a member is enough to call it unreachable for everybody, and
- * while one is called so nobody comes back into the cluster. So the coordinator asks before it
- * gives a member up, and who answers stays, unless somebody waits to come back: then whoever has
- * most of the {@link BrokenLinks} has to go. Who does not reach the coordinator is asked, too, for
- * without it a node can do nothing.
+ * The actor behind {@link CoordinatorDowning}. It also downs its own node when a peer has quarantined it, so that the supervisor restarts the node.
+ * <p>One node's report marks a member unreachable for the whole cluster, and no restarted node can rejoin while any member is so marked. The coordinator therefore probes a member before downing it. A member that answers stays, unless a node is waiting to rejoin: then the member with the most {@link BrokenLinks} is downed. Members that cannot reach the coordinator are probed too, because a node can do no work without it.
  */
 final class DowningActor extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(DowningActor.class);
@@ -34,7 +28,9 @@ final class DowningActor extends AbstractActorWithTimers {
   private final LostMembers<Member> lost =
       new LostMembers<>(ClusterSettings.STABLE_AFTER, ClusterSettings.STABLE_AFTER_AWAITED);
 
-  /** When a member that answers had to go last: its links count until it is down. */
+  /**
+   * The last time a responsive member was downed. Its links still count until that takes effect.
+   */
   private Duration sacrificed = now().minus(ClusterSettings.STABLE_AFTER);
 
   private final Optional<RingSetup> ring =
@@ -44,7 +40,9 @@ final class DowningActor extends AbstractActorWithTimers {
     TICK
   }
 
-  /** Whether a member that is said to be unreachable answers this coordinator. */
+  /**
+   * The result of probing a member that is reported unreachable.
+   */
   private record Asked(Member member, boolean answers) {}
 
   @Override
@@ -87,7 +85,9 @@ final class DowningActor extends AbstractActorWithTimers {
     return BrokenLinks.seen(cluster).suspects(cluster.selfMember());
   }
 
-  /** Whether a node waits to come back until its former life is removed. */
+  /**
+   * Returns true if a restarted node is waiting for the removal of its previous incarnation.
+   */
   private boolean isAwaited() {
     for (Member member : cluster.state().getMembers()) {
       if (member.status() == MemberStatus.down()) {
@@ -97,7 +97,9 @@ final class DowningActor extends AbstractActorWithTimers {
     return false;
   }
 
-  /** Who is revoked is no member, whether it answers or not. */
+  /**
+   * Downs revoked members, reachable or not.
+   */
   private void removeRevoked(RingSetup setup) {
     for (Member member : cluster.state().getMembers()) {
       if (member.status() != MemberStatus.down() && setup.isRevoked(member.address())) {
@@ -118,14 +120,14 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void onAsked(Asked asked) {
     if (!suspects().contains(asked.member())) {
-      return; // It is heard again; or removed, and its next life, which has this address, is not.
+      return; // Reachable again, or removed. Downing the address would hit its next incarnation.
     }
     if (!asked.answers()) {
       down(asked.member(), "does not answer");
     } else if (isAwaited()) {
       sacrifice();
     } else {
-      LOG.warn("{} answers, though some link of it is broken", asked.member().address());
+      LOG.warn("{} responds, but has a broken link to another node; check the network", asked.member().address());
     }
   }
 
@@ -136,11 +138,13 @@ final class DowningActor extends AbstractActorWithTimers {
       links
           .worst(member -> !member.hasRole(Role.COORDINATOR.label()))
           .or(() -> links.worst(this::isSpare))
-          .ifPresent(member -> down(member, "has broken links, for which nobody can come back"));
+          .ifPresent(member -> down(member, "has broken links that keep restarted nodes from rejoining"));
     }
   }
 
-  /** Whether a majority of coordinators is left without this one, which is another than this. */
+  /**
+   * Returns true for another coordinator whose removal would still leave a majority.
+   */
   private boolean isSpare(Member coordinator) {
     return !coordinator.equals(cluster.selfMember())
         && ring.map(r -> Coordinators.seen(cluster, r))

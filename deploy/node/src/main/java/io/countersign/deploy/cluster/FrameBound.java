@@ -9,9 +9,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
 /**
- * An engine for the called side that ends the connection when a peer, though enrolled, announces a
- * frame above the bound or sends one that the inspector refuses (I8). Everything else goes to the
- * engine inside.
+ * A server-side TLS engine that closes the connection when an authenticated peer announces an oversized frame or sends one that the inspector rejects.
  */
 final class FrameBound extends ForwardingEngine {
   private final int maximum;
@@ -19,7 +17,7 @@ final class FrameBound extends ForwardingEngine {
   private boolean ended;
 
   /**
-   * @param inspector as for {@link FrameScanner}; refuses with {@link ForbiddenFrameException}
+   * @param inspector as for {@link FrameScanner}; rejects with {@link ForbiddenFrameException}
    */
   FrameBound(SSLEngine inside, int maximum, ObjIntConsumer<byte[]> inspector) {
     super(inside);
@@ -58,9 +56,7 @@ final class FrameBound extends ForwardingEngine {
       return tooLong < 0
           ? Optional.empty()
           : Optional.of(
-              "frame:size: the peer announces a frame of "
-                  + tooLong
-                  + " octets, at most "
+              "frame:size: the peer announces a frame of " + tooLong + " bytes, at most "
                   + maximum);
     } catch (ForbiddenFrameException e) {
       return Optional.of("frame:forbidden: the peer sent " + e.getMessage());

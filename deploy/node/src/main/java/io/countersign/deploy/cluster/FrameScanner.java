@@ -4,10 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Follows the lengths in a stream of Artery's TCP transport: four octets {@code AKKA}, one octet
- * stream id, then frames of a little-endian 32-bit length and as many octets. Akka 2.8.5 gathers a
- * frame of any announced length in memory; this stops a peer that announces too much. It shows each
- * frame to an inspector before Akka has its last byte. Used by one thread at a time.
+ * Tracks frame boundaries in Artery's TCP stream: the four bytes {@code AKKA}, a one-byte stream id, then frames with a little-endian 32-bit length prefix. Akka 2.8.5 buffers a frame of any announced length, so this class detects oversized ones. It passes each frame to an inspector before Akka receives its last byte. Used by one thread at a time.
  */
 final class FrameScanner {
   /** Bytes at the start of a frame that the inspector sees. */
@@ -28,8 +25,8 @@ final class FrameScanner {
   private long length;
 
   /**
-   * @param maximum longest frame, in octets
-   * @param inspector is given the start of each complete frame, and its length
+   * @param maximum the maximum frame length in bytes
+   * @param inspector receives the start of each complete frame, and its length
    */
   FrameScanner(int maximum, ObjIntConsumer<byte[]> inspector) {
     this.inspector = inspector;
@@ -37,9 +34,8 @@ final class FrameScanner {
   }
 
   /**
-   * Scans octets {@code from..to-1} of a buffer; neither position nor limit matter or change.
-   *
-   * @return -1 if all is well, else the announced length that is too long
+   * Scans bytes {@code from..to-1} of a buffer, ignoring and preserving its position and limit.
+   * @return the announced length of an oversized frame, or -1 if there is none
    */
   long scan(ByteBuffer buffer, int from, int to) {
     int at = from;

@@ -7,12 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How long a lost member of the cluster is waited for. Long while nothing hangs on it, for a
- * machine that starts all nodes on few cores is slow to answer; short once another has been downed
- * to make place for its next life: the cluster removes nobody, and so lets nobody come back, while
- * any of its members is lost and not downed.
- *
- * @param <M> a member
+ * Deadlines for downing unreachable members. The timeout is normally long, because a machine that starts many nodes on few cores responds slowly. It is short while a restarted node waits to rejoin, because Akka removes no previous incarnation until every unreachable member is downed.
+ * @param <M> the member type
  */
 final class LostMembers<M> {
   private static final int TIMES = 4;
@@ -21,12 +17,14 @@ final class LostMembers<M> {
   private final Duration hurry;
   private final Map<M, Duration> deadlines = new LinkedHashMap<>();
 
-  /** Nobody is given up before. */
+  /**
+   * No member is due before this time.
+   */
   private Duration held = Duration.ZERO;
 
   /**
-   * @param patience while nobody waits
-   * @param hurry while somebody does; at most as long
+   * @param patience the normal timeout
+   * @param hurry the timeout while a node waits to rejoin; at most {@code patience}
    */
   LostMembers(Duration patience, Duration hurry) {
     this.patience = patience;
@@ -34,11 +32,10 @@ final class LostMembers<M> {
   }
 
   /**
-   * Begins to wait for those who are newly lost, and ends it for all others.
-   *
-   * @param members all that are lost now
-   * @param awaited whether somebody waits to come back
-   * @param now of a clock that only goes on
+   * Starts timeouts for newly unreachable members, and cancels those of recovered ones.
+   * @param members all members that are unreachable now
+   * @param awaited true if a node is waiting to rejoin
+   * @param now monotonic time
    */
   void lost(Set<M> members, boolean awaited, Duration now) {
     deadlines.keySet().retainAll(members);
@@ -50,8 +47,7 @@ final class LostMembers<M> {
   }
 
   /**
-   * Nobody may be given up now by this node: when it may, those that come back with the others of
-   * its side need some time to be heard.
+   * Postpones all deadlines while this node may not down members. When a partition heals, the members of the other side need time to become reachable.
    */
   void hold(Duration now) {
     held = now.plus(hurry.multipliedBy(TIMES));
@@ -62,7 +58,9 @@ final class LostMembers<M> {
     return one.compareTo(other) < 0 ? other : one;
   }
 
-  /** Those whose time is over. Whoever stays lost is waited for anew. */
+  /**
+   * Returns the members whose deadline has passed. One that stays unreachable gets a new timeout.
+   */
   List<M> due(Duration now) {
     List<M> due =
         deadlines.entrySet().stream()

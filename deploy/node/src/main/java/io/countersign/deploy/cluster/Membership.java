@@ -7,8 +7,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 
 /**
- * Tells another node whether both are members of the same cluster. It sends the number of its life
- * in the cluster, for its next one has the same address.
+ * An actor that tells another node whether it is a member of this node's cluster. The query carries the sender's incarnation id, because all its incarnations share one address.
  */
 final class Membership extends AbstractActor {
   private final Cluster cluster = Cluster.get(getContext().getSystem());

@@ -4,17 +4,19 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.List;
 
 /**
- * Sealed messages of one party for one other that travel together, in their order. It protects
- * nothing and nothing rests on it: each envelope is opened and judged by itself.
- *
- * @param from name of the sender, as he says; only {@link Batching} reads it
+ * An ordered batch of encrypted envelopes from one party to another. The batch itself is not authenticated: each envelope is opened and checked separately.
+ * @param from the sender's claimed name, used only by {@link Batching}
  * @param envelopes 1 to {@link #MOST_ENVELOPES}
  */
 public record Parcel(String from, List<SealedEnvelope> envelopes) {
-  /** In one parcel. */
+  /**
+   * The maximum number of envelopes in a batch.
+   */
   static final int MOST_ENVELOPES = 64;
 
-  /** Octets of its envelopes together, unless there is only one: far below a frame. */
+  /**
+   * The maximum total bytes of a batch of several envelopes; far below the frame limit.
+   */
   static final int MOST_OCTETS = 128 * 1024;
 
   /** Copies the list. */

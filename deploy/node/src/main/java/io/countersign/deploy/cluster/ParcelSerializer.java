@@ -12,9 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Akka's serializer of {@link Parcel}: octet 1 (version); length of the sender's name in one octet,
- * and the name; then to the end each envelope as {@link SealedEnvelopeSerializer} writes it, after
- * its length in four octets, big-endian. Anything else is refused (I8).
+ * The Akka serializer for {@link Parcel}. The format is a version byte (1), the sender's name with a one-byte length prefix, then each envelope as {@link SealedEnvelopeSerializer} writes it, with a four-byte big-endian length prefix. Any other input is rejected.
  */
 public final class ParcelSerializer extends JSerializer {
   static final int IDENTIFIER = 0x0c5f;
@@ -58,7 +56,7 @@ public final class ParcelSerializer extends JSerializer {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     require(in.remaining() >= 2 && in.get() == VERSION, "not of version " + VERSION);
     String from = new String(take(in, in.get()), StandardCharsets.US_ASCII);
-    require(Name.isValid(from), "its sender has no name");
+    require(Name.isValid(from), "invalid sender name");
     List<SealedEnvelope> envelopes = new ArrayList<>();
     do {
       require(envelopes.size() < Parcel.MOST_ENVELOPES, "too many envelopes");

@@ -9,8 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that has shown its certificate, with the state that all its connections share.
- * Thread-safe.
+ * An authenticated remote node, with the rate limits that all its connections share. Thread-safe.
  */
 final class Peer {
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
@@ -30,7 +29,7 @@ final class Peer {
   private long nextWarning;
 
   /**
-   * @param now of {@link System#nanoTime}
+   * @param now a reading of {@link System#nanoTime}
    */
   Peer(String ring, Ring.Party party, long now) {
     Endpoint endpoint = Endpoint.parse(party.address());
@@ -40,7 +39,9 @@ final class Peer {
     this.nextWarning = now;
   }
 
-  /** Its address in the ring's record. */
+  /**
+   * Returns the peer's address from the ring's configuration.
+   */
   Address address() {
     return address;
   }

@@ -12,8 +12,7 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * Artery's TLS with the ring's pinned certificates, both ways (M5). Inbound connections are limited
- * in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
+ * Provides Artery with mutual TLS that trusts the ring's pinned certificates. Inbound connections are limited in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
  */
 public final class PinnedSslEngineProvider implements SSLEngineProvider {
   private final RingTls tls;
@@ -22,7 +21,7 @@ public final class PinnedSslEngineProvider implements SSLEngineProvider {
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
   /**
-   * @param maximumFrame longest frame that a peer may send, in octets
+   * @param maximumFrame the longest frame that a peer may send, in bytes
    */
   public PinnedSslEngineProvider(RingTls tls, int maximumFrame) {
     this(tls, maximumFrame, new ConnectionLimits(ConnectionLimits.HANDSHAKE_TIMEOUT));

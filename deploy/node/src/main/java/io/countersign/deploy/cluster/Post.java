@@ -29,12 +29,8 @@ import java.util.Set;
 import scala.Option;
 
 /**
- * Delivers sealed messages to parties by name, at the addresses of the ring's record. It asks each
- * member for its party's actor and then sends to that incarnation only, so that nothing queued for
- * it reaches the next one. A party that is not there gets nothing, now or later, and the sender's
- * deadline notices. Messages travel in {@link Parcel}s, when {@link Batching} says.
- *
- * <p>Thread: an actor; {@link #outbox} may be used by any.
+ * The actor that routes encrypted messages to parties by name, at their configured addresses. It resolves each member's party actor and sends to that incarnation only, so queued messages do not reach a restarted node. Messages for an absent party are dropped, and the sender times out. Messages travel in {@link Parcel}s, timed by {@link Batching}.
+ * <p>{@link #outbox} may be used from any thread.
  */
 public final class Post {
   /** Name of the party's actor below its node's guardian. */
@@ -51,10 +47,14 @@ public final class Post {
   private final Map<String, Incarnation> incarnations = new HashMap<>();
   private final Map<String, Batching> batches = new HashMap<>();
 
-  /** Parties for whom a {@link Flush} is in the mailbox. */
+  /**
+   * Parties for which a {@link Flush} is in the mailbox.
+   */
   private final Set<String> flushing = new HashSet<>();
 
-  /** What the post is told. */
+  /**
+   * The router's message protocol.
+   */
   public sealed interface Message {}
 
   private record Arrived(String from, int messages) implements Message {}
@@ -63,13 +63,14 @@ public final class Post {
 
   private record Deliver(String to, SealedEnvelope message) implements Message {}
 
-  /** The answer of a member; without an actor if there was none in time. */
+  /**
+   * The result of resolving a member's party actor, which is absent after a timeout.
+   */
   private record Identified(String party, Incarnation incarnation) implements Message {}
 
   /**
    * One run of a party's node.
-   *
-   * @param actor empty while the member is being asked
+   * @param actor empty while it is being resolved
    */
   private record Incarnation(UniqueAddress member, Optional<ActorRef<Parcel>> actor) {}
 
@@ -86,10 +87,9 @@ public final class Post {
   }
 
   /**
-   * The post office of a node.
-   *
-   * @param name of its party
-   * @param addresses of the cluster's nodes, by the name of their party
+   * Creates a node's router.
+   * @param name the local party's name
+   * @param addresses cluster addresses by party name
    */
   public static Behavior<Message> create(String name, Map<String, Address> addresses) {
     return Behaviors.setup(
@@ -98,12 +98,16 @@ public final class Post {
                 timers -> new Post(context, timers, name, Map.copyOf(addresses)).open()));
   }
 
-  /** The port by which parties send. */
+  /**
+   * Returns an outbox that sends through the router.
+   */
   public static Outbox outbox(ActorRef<Message> post) {
     return (to, message) -> post.tell(new Deliver(to, message));
   }
 
-  /** A party as the post offices of other nodes reach it; to be spawned as {@link #PARTY}. */
+  /**
+   * Wraps a party's actor so that it accepts batches from other nodes. Spawn it as {@link #PARTY}.
+   */
   public static Behavior<Parcel> addressee(ActorRef<Message> post, Behavior<SealedEnvelope> party) {
     return Behaviors.intercept(
         () ->
@@ -112,7 +116,9 @@ public final class Post {
         party);
   }
 
-  /** A key under which a program may register a party with the receptionist; nodes do not. */
+  /**
+   * Returns a receptionist key for a party, for embedding programs. Nodes do not use it.
+   */
   public static ServiceKey<Parcel> key(String party) {
     return ServiceKey.create(Parcel.class, "party-" + party);
   }
@@ -135,7 +141,9 @@ public final class Post {
     return plan(deliver.to());
   }
 
-  /** Anybody can name any sender; only those count to whom something was sent. */
+  /**
+   * Ignores senders that this node has never sent to, because the name is unauthenticated.
+   */
   private Behavior<Message> onArrived(Arrived arrived) {
     if (!batches.containsKey(arrived.from())) {
       return Behaviors.same();
@@ -149,7 +157,9 @@ public final class Post {
         party, unused -> new Batching(cluster.selfMember().hasRole(Role.COORDINATOR.label())));
   }
 
-  /** What is due leaves together with whatever is in the mailbox already. */
+  /**
+   * Schedules a flush. A due flush queues behind the mailbox, so waiting messages join the batch.
+   */
   private Behavior<Message> plan(String to) {
     Optional<Duration> patience = batchOf(to).patience(System.nanoTime());
     if (patience.isEmpty() || flushing.contains(to)) {
@@ -180,8 +190,7 @@ public final class Post {
   }
 
   /**
-   * Nothing is sent to an address where nobody may be: it would be kept for whoever comes, who
-   * would take it for a replay.
+   * Returns the party's actor, or empty if its node may be absent. Akka would queue the message for the next incarnation, which would treat it as a replay.
    */
   private Optional<ActorRef<Parcel>> recipient(String party, Address address) {
     ActorRef<Parcel> any =
@@ -193,20 +202,22 @@ public final class Post {
     ClusterEvent.CurrentClusterState seen = cluster.state();
     for (Member member : seen.getMembers()) {
       if (member.address().equals(address)) {
-        // A member is down as soon as its next life asks to join, which waits for its removal.
+        // A member is downed as soon as its next incarnation asks to join, so send to that one.
         return member.status() == MemberStatus.down()
             ? Optional.of(any)
             : identified(party, member.uniqueAddress(), any).or(() -> Optional.of(any));
       }
     }
-    // Before it has joined, a node answers, and does not ask, unless it is a coordinator.
+    // Before joining, a node other than a coordinator only sends replies, so the recipient exists.
     boolean joining =
         !seen.getMembers().iterator().hasNext()
             && !cluster.selfMember().hasRole(Role.COORDINATOR.label());
     return joining ? Optional.of(any) : Optional.empty();
   }
 
-  /** The party's actor in this member, if it is known; otherwise the member is asked for it. */
+  /**
+   * Returns the party's actor in this incarnation if it is known; otherwise starts resolving it.
+   */
   private Optional<ActorRef<Parcel>> identified(
       String party, UniqueAddress member, ActorRef<Parcel> any) {
     Incarnation known = incarnations.get(party);

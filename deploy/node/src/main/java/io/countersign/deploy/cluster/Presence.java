@@ -24,15 +24,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The watch over this node's membership. It asks the coordinators whether they are alive and count
- * this node as a member, and restarts the node when {@link RejoinPolicy} says that it is in another
- * cluster than they are. A coordinator that answers as a fellow member is here, whoever calls it
- * unreachable: that is another's broken link.
- *
- * <p>A node that reaches a coordinator and is not let in asks two companions, too ({@link Seeds}),
- * and in the end all; one that does not reach it would only call it unreachable. On every node this
- * actor stands at {@link ClusterSettings#PRESENCE_PATH}, and {@link Membership} at {@link
- * ClusterSettings#MEMBER_PATH} once the node is a member, so that the questions find somebody.
+ * The membership monitor of a node. It asks the coordinators whether they are alive and count this node as a member, and restarts the node when {@link RejoinPolicy} finds it in a different cluster. A coordinator that confirms the membership counts as reachable, even if another node reports otherwise.
+ * <p>A node that reaches a coordinator but is not admitted tries to join through two other nodes too ({@link Seeds}), and later through all. A node that reaches no coordinator does not, because it would only mark the coordinator unreachable. To answer these queries, every node runs this actor at {@link ClusterSettings#PRESENCE_PATH} and, once it has joined, {@link Membership} at {@link ClusterSettings#MEMBER_PATH}.
  */
 public final class Presence extends AbstractBehavior<Presence.Message> {
   static final String MEMBER = "member";
@@ -40,7 +33,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private static final Duration EVERY = Duration.ofSeconds(3);
   private static final Duration ANSWER = EVERY.minusMillis(500);
 
-  /** While all seems well, the coordinators are asked at every so many looks. */
+  /**
+   * While the membership looks healthy, coordinators are queried once in this many rounds.
+   */
   private static final int LOOKS_PER_CHECK = 5;
 
   private static final int FEW_COMPANIONS = 2;
@@ -55,13 +50,19 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private final RejoinPolicy policy = new RejoinPolicy();
   private long looks;
 
-  /** Looks that found a coordinator alive before this node was let in. */
+  /**
+   * Rounds in which a coordinator was alive but this node was not yet admitted.
+   */
   private int outside;
 
-  /** Whether a coordinator is alive; this and the following are since the last look. */
+  /**
+   * True if a coordinator answered. This and the next two fields are reset each round.
+   */
   private boolean answered;
 
-  /** Whether a coordinator is a member of another cluster. */
+  /**
+   * True if a coordinator is a member of another cluster.
+   */
   private boolean elsewhere;
 
   /** Coordinators that are members of this node's cluster. */
@@ -69,7 +70,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
 
   private boolean joined;
 
-  /** What it is told. */
+  /**
+   * The monitor's message protocol.
+   */
   public sealed interface Message permits Look, Alive, Member, Silent {}
 
   private record Look() implements Message {}
@@ -77,7 +80,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private record Alive() implements Message {}
 
   /**
-   * @param fellow whether this node is a member of the same cluster
+   * A coordinator's answer; {@code fellow} is true if this node is a member of its cluster.
    */
   private record Member(Address coordinator, boolean fellow) implements Message {}
 
@@ -100,9 +103,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   /**
-   * @param self name of this node
+   * @param self this node's name
    * @param coordinators addresses of the ring's coordinators other than this node
-   * @param restart ends this process so that its supervisor starts it again
+   * @param restart stops this process so that its supervisor restarts it
    */
   public static Behavior<Message> create(
       ClusterSettings settings,
@@ -114,7 +117,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   /**
-   * @param every time between two looks
+   * @param every the interval between rounds
    */
   static Behavior<Message> create(
       ClusterSettings settings,
@@ -167,13 +170,13 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       getContext()
           .getLog()
           .warn(
-              "the coordinator lives in another cluster than this node ({}), which restarts to join",
+              "the coordinator is in another cluster; this node ({}) restarts to join it",
               cluster.selfMember().status());
       restart.run();
     } else if (seen.joined() && policy.isCoordinatorWaiting() && isInTheWay()) {
       getContext()
           .getLog()
-          .warn("the coordinator comes back only without this node, which does not reach another");
+          .warn("leaving the cluster: this node cannot reach a member, which keeps the coordinator from rejoining");
       cluster.down(cluster.selfAddress());
     } else {
       askCoordinators();
@@ -192,8 +195,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   /**
-   * Whether nobody comes into the cluster for what this node says. Who would decide about it waits
-   * outside.
+   * Returns true if this node's own unreachability reports block joins. The coordinator that would resolve them is itself waiting to join.
    */
   private boolean isInTheWay() {
     return !companions.isEmpty()
@@ -201,7 +203,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
             .anyMatch(link -> link.from().equals(cluster.selfMember()));
   }
 
-  /** Asks all coordinators unless a majority seems reachable; then it checks those now and then. */
+  /**
+   * Queries all coordinators when in doubt; otherwise only the reachable ones, occasionally.
+   */
   private void askCoordinators() {
     Coordinators reachable = Coordinators.seen(cluster, setup.ring(), Set.of());
     if (!reachable.isMajority() || policy.isInDoubt()) {

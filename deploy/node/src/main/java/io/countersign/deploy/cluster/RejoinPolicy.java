@@ -1,28 +1,29 @@
 package io.countersign.deploy.cluster;
 
 /**
- * The decision when a node restarts in order to join its coordinators' cluster. Akka lets a process
- * join only once, so a node in the wrong cluster has no other way. A node never restarts while no
- * coordinator answers. {@link Presence} reports one {@link Round} every few seconds.
+ * Decides when a node must restart in order to join its coordinators' cluster. Akka lets a process join only once, so a node in the wrong cluster has no other way. A node never restarts while no coordinator answers. {@link Presence} reports one {@link Round} every few seconds.
  */
 final class RejoinPolicy {
   /** Rounds after which the only coordinator's "you are no member" is final. */
   static final int DENIED_ROUNDS = 3;
 
   /**
-   * Rounds during which a coordinator may still come in: it waits until the previous incarnations
-   * of all restarted nodes are removed.
+   * Rounds to wait for a coordinator to join, which it can do only after the previous incarnations of all restarted nodes are removed.
    */
   static final int PATIENT_ROUNDS = 7;
 
-  /** Rounds after which a node that no coordinator confirms restarts, whatever it believes. */
+  /**
+   * Rounds after which a node that no coordinator confirms restarts, regardless of its own view.
+   */
   static final int BACKSTOP_ROUNDS = 20;
 
   /** The node's own view of its membership. */
   enum View {
     /** No cluster has accepted it yet. */
     OUTSIDE,
-    /** A member accepted it, and no leader has moved it up; or it is on its way out. */
+    /**
+     * It was accepted but no leader has marked it up yet, or it is leaving.
+     */
     ACCEPTED,
     /** It is up, without a majority of the coordinators. */
     MINORITY,
@@ -62,12 +63,16 @@ final class RejoinPolicy {
         || unconfirmed >= BACKSTOP_ROUNDS;
   }
 
-  /** Tells whether a coordinator has been alive outside this node's cluster for a while. */
+  /**
+   * Returns true if a coordinator has been alive outside this node's cluster for several rounds.
+   */
   boolean isCoordinatorWaiting() {
     return apart >= DENIED_ROUNDS;
   }
 
-  /** Tells whether the last round left the node's membership in doubt. */
+  /**
+   * Returns true if the last round left the node's membership unconfirmed.
+   */
   boolean isInDoubt() {
     return unconfirmed > 0;
   }

@@ -8,11 +8,12 @@ import io.countersign.protocol.evidence.Role;
 import java.util.Set;
 
 /**
- * Gives the cluster of an actor system the ring's record: who is revoked, who coordinates; and
- * keeps which coordinators answered, and whether this one serves. Thread-safe.
+ * State that a node's cluster actors share through the actor system's setup: the ring's configuration, the coordinators that recently answered, and whether this coordinator is active. Thread-safe.
  */
 public final class RingSetup extends Setup {
-  /** Others have addresses too, of datagrams. */
+  /**
+   * Roles that join the cluster. The addresses of other roles are UDP addresses.
+   */
   private static final Set<Role> CLUSTERED =
       Set.of(Role.COORDINATOR, Role.AGENTS, Role.MESSAGE_SERVER, Role.DEVICE);
 
@@ -24,7 +25,9 @@ public final class RingSetup extends Setup {
     this.ring = ring;
   }
 
-  /** What a node's system was given. */
+  /**
+   * Returns the setup with which the node's actor system was created.
+   */
   public static RingSetup of(ActorSystem<?> system) {
     return system.settings().setup().get(RingSetup.class).orElseThrow();
   }
@@ -34,32 +37,33 @@ public final class RingSetup extends Setup {
   }
 
   /**
-   * Coordinators that said lately that this node and they are members of the same cluster, though
-   * some node calls them unreachable.
+   * Returns the coordinators that recently confirmed this node's membership, even if another node reports them unreachable.
    */
   Set<Address> fellows() {
     return fellows;
   }
 
-  /** Instead of those that said so before. */
   void setFellows(Set<Address> now) {
     fellows = Set.copyOf(now);
   }
 
-  /** Of several coordinators, this one answers for the ring from now on. */
+  /**
+   * Marks this coordinator as the active one among several.
+   */
   public void serve() {
     serving = true;
   }
 
   /**
-   * Whether this coordinator may give members up: a single one always, of several that which
-   * serves, while it sees a majority. The others would remove nodes of which it has need.
+   * Returns true if this coordinator may down members: it is the only one, or it is active and sees a majority. A standby could remove nodes that the active coordinator needs.
    */
   boolean mayJudge(Coordinators seen) {
     return seen.all() <= 1 || serving && seen.isMajority();
   }
 
-  /** Whether a party that is revoked had this address. */
+  /**
+   * Returns true if the address belongs to a revoked party.
+   */
   boolean isRevoked(Address address) {
     String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
     return ring.parties().stream()

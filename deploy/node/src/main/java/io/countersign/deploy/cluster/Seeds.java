@@ -8,19 +8,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * In which order a node asks others to join (DESIGN.md "Decided now" 6).
- *
- * <p>A ring's only coordinator lists itself first, then everybody: so it alone may found a cluster,
- * and it does so only when none of the others answers within the seed timeout; where some live, its
- * new life replaces the old one among them. Of several none lists itself: they agree on who founds
- * by their lease ({@code node.Succession}). The others ask coordinators only, so that a start of
- * many nodes is not a storm of each asking each; who reaches one and is not let in also asks its
- * {@link #companions}.
+ * Chooses and orders a node's Akka Cluster seed nodes.
+ * <p>A ring's only coordinator lists itself first, then all other nodes. So only it can form a cluster, and only if no other node answers within the seed timeout; otherwise it rejoins their cluster. With several coordinators none lists itself, and the lease holder forms the cluster. Other nodes list only coordinators, which avoids all-to-all traffic at start-up, and fall back on their {@link #companions}.
  */
 public final class Seeds {
   private Seeds() {}
 
-  /** Addresses for the party of that name. */
+  /**
+   * Returns the seed addresses for the named party.
+   */
   public static List<Endpoint> of(Ring ring, String self) {
     List<Ring.Party> nodes = ring.parties().stream().filter(ring::isInCluster).toList();
     List<Endpoint> seeds = new ArrayList<>();
@@ -35,10 +31,7 @@ public final class Seeds {
   }
 
   /**
-   * Whom a node asks besides, when a coordinator answers and does not let it in: all others, from
-   * the next in the ring's record on. A node that ended just before the only coordinator has to be
-   * seen again by somebody, or its old life keeps the coordinator's from being replaced. None for a
-   * coordinator, which asks everybody anyway.
+   * Returns the fallback seeds for when a coordinator answers but does not admit this node: all other non-coordinators, starting with the next in the configuration. A node that stopped just before the only coordinator must contact a surviving member, or its old incarnation blocks the coordinator from rejoining. Empty for a coordinator, which already lists every node.
    */
   static List<Endpoint> companions(Ring ring, String self) {
     List<Ring.Party> nodes =

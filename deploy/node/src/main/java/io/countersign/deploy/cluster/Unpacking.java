@@ -8,14 +8,13 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.function.Consumer;
 
 /**
- * Gives a party the envelopes of each {@link Parcel} one by one, within its own actor: so no
- * further mailbox can grow in front of the bounds that the party keeps.
+ * An interceptor that delivers the envelopes of a {@link Parcel} one by one inside the party's own actor, so that no extra mailbox can grow ahead of the party's admission limits.
  */
 final class Unpacking extends BehaviorInterceptor<Parcel, SealedEnvelope> {
   private final Consumer<Parcel> arrived;
 
   /**
-   * @param arrived is told of a parcel before the party can answer it
+   * @param arrived called for each batch before the party can reply to it
    */
   Unpacking(Consumer<Parcel> arrived) {
     super(Parcel.class);
@@ -26,7 +25,7 @@ final class Unpacking extends BehaviorInterceptor<Parcel, SealedEnvelope> {
   public Behavior<SealedEnvelope> aroundReceive(
       TypedActorContext<Parcel> context, Parcel parcel, ReceiveTarget<SealedEnvelope> party) {
     arrived.accept(parcel);
-    @SuppressWarnings("unchecked") // One actor, which takes both.
+    @SuppressWarnings("unchecked") // Both contexts belong to the same actor.
     TypedActorContext<SealedEnvelope> inner =
         (TypedActorContext<SealedEnvelope>) (TypedActorContext<?>) context;
     Behavior<SealedEnvelope> become = Behaviors.same();

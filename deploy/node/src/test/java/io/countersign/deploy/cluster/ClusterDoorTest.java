@@ -52,7 +52,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What may enter a node's cluster port: TLS 1.3 with a pinned certificate, and nothing else. */
+/**
+ * Tests that the cluster port accepts only TLS 1.3 with a pinned certificate.
+ */
 class ClusterDoorTest {
   private static final char[] PASSPHRASE = "of a test".toCharArray();
   private static final int PATIENCE_MILLIS = 20_000;
@@ -102,7 +104,7 @@ class ClusterDoorTest {
       caller.startHandshake();
       caller.setSoTimeout(SILENCE_MILLIS);
 
-      // It waits for what the caller has to say; whoever is refused hears so at once.
+      // An accepted connection waits for input; a rejected one is closed at once.
       assertThatThrownBy(() -> caller.getInputStream().read())
           .isInstanceOf(SocketTimeoutException.class);
     }
@@ -152,7 +154,9 @@ class ClusterDoorTest {
     }
   }
 
-  /** In TLS 1.3 the caller's handshake may be over before his certificate is looked at. */
+  /**
+   * Also reads, because in TLS 1.3 a client may finish its handshake before its certificate is checked.
+   */
   private static void assertRefused(SSLSocket caller) {
     assertThatThrownBy(
             () -> {
@@ -188,7 +192,9 @@ class ClusterDoorTest {
     return factory.getKeyManagers();
   }
 
-  /** A ring in which device-1, device-2 and the operator have certificates whose keys we have. */
+  /**
+   * Returns a ring in which the test holds the TLS keys of device-1, device-2 and the operator.
+   */
   private static Ring ring() {
     RingForge forge = new RingForge(TestRing.of(2, 2, 2, 2));
     return forge.open(
@@ -227,7 +233,9 @@ class ClusterDoorTest {
     return SelfSigned.create(name, PASSPHRASE, Instant.now(), Duration.ofDays(1));
   }
 
-  /** The caller believes anybody: it is the door that is tried. */
+  /**
+   * A client trust manager that accepts any server, since only the server's checks are under test.
+   */
   private static final class Trusting implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}

@@ -129,7 +129,9 @@ class ClusterPortTest {
     }
   }
 
-  /** Artery fails a stream on which the called side speaks, and counts such failures. */
+  /**
+   * Artery fails an outbound stream when the server writes to it, and counts such failures.
+   */
   @Test
   void aMemberThatBreaksTheNodesOwnConnectionsDoesNotEndIt() throws IOException {
     try (ServerSocket hostile =
@@ -166,7 +168,9 @@ class ClusterPortTest {
     return socket;
   }
 
-  /** A caller that sends its ClientHello, gets the answer, and says no more. */
+  /**
+   * Returns a client that sends its ClientHello, reads the reply and then stalls.
+   */
   private Socket stalledHandshake() throws IOException {
     SSLEngine engine = KEYS.tls(OTHER).createSSLEngine();
     engine.setUseClientMode(true);

@@ -21,7 +21,9 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Row 22 of CRYPTO.md 7: an enrolled peer cannot make us gather what it only announces. */
+/**
+ * Tests that an authenticated peer cannot make a node buffer an oversized frame.
+ */
 class FrameBoundTest {
   private static final int MAXIMUM = 1000;
 
@@ -61,7 +63,9 @@ class FrameBoundTest {
         .hasMessageStartingWith("frame:size: the peer announces a frame of 1001 octets");
   }
 
-  /** One side says all that it has to say, the other hears it. */
+  /**
+   * Delivers all of one engine's pending output to the other.
+   */
   private void carry(SSLEngine from, SSLEngine to, ByteBuffer wire, ByteBuffer said)
       throws SSLException {
     runTasks(from);

@@ -183,7 +183,9 @@ class FrameFilterTest {
     }
   }
 
-  /** An Identify whose correlation id is an Option of so many bytes. */
+  /**
+   * Returns an Identify whose correlation id is an Option of the given size.
+   */
   private static byte[] identify(int bytes) {
     return ContainerFormats.Identify.newBuilder()
         .setMessageId(

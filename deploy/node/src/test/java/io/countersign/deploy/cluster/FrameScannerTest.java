@@ -31,7 +31,9 @@ class FrameScannerTest {
         .isEqualTo(0xffffffffL);
   }
 
-  /** A preamble and frames of these lengths; the last frame's octets may be missing. */
+  /**
+   * Returns a preamble and frames of these lengths; the last frame's body may be missing.
+   */
   private static byte[] stream(int... lengths) {
     int size = 5;
     for (int length : lengths) {

@@ -118,7 +118,9 @@ record Frames(Ring ring, String from, String to) {
         .build();
   }
 
-  /** So many zeros, compressed. */
+  /**
+   * Returns the given number of zero bytes, compressed.
+   */
   static byte[] gzip(int bytes) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (OutputStream zip = new GZIPOutputStream(out)) {

@@ -72,7 +72,9 @@ final class LoopbackCluster implements AutoCloseable {
     this.ring = forged(p -> with(p, addresses.getOrDefault(p.name(), p.address()), p.tls()));
   }
 
-  /** Nodes that start from now on know another certificate for the key of this party. */
+  /**
+   * Makes nodes started from now on pin a reissued certificate for this party's key.
+   */
   void pinReissued(String name) throws CertificateEncodingException {
     Instant now = Instant.now();
     X509Certificate reissued =
@@ -107,7 +109,9 @@ final class LoopbackCluster implements AutoCloseable {
     return Endpoint.parse(ring.party(name).orElseThrow().address());
   }
 
-  /** For nodes that start from now on. */
+  /**
+   * Sets the handshake timeout of nodes started from now on.
+   */
   void handshakeTimeout(Duration timeout) {
     handshakeTimeout = timeout;
   }
@@ -122,7 +126,7 @@ final class LoopbackCluster implements AutoCloseable {
   }
 
   /**
-   * @param overrides of Akka's settings, in HOCON
+   * @param overrides Akka settings, in HOCON
    */
   ActorSystem<Void> start(String name, String overrides, Behavior<Void> guardian)
       throws IOException {

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Whether two nodes learn that they are members of the same cluster. */
+/**
+ * Tests that a node can ask another whether both are in the same cluster.
+ */
 class MembershipTest {
   private static final Config CONFIG =
       ConfigFactory.parseString(

@@ -10,19 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Client sockets of a test, and whether the server has closed them. */
+/**
+ * Detects which of a test's client sockets the server has closed.
+ */
 public final class OpenSockets {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private OpenSockets() {}
 
-  /** Waits until the server has closed all but so many, and returns those that are open. */
+  /**
+   * Waits until at most {@code limit} sockets are open, and returns them.
+   */
   public static List<Socket> awaitAtMost(int limit, List<? extends Socket> sockets) {
     return awaitAtMost(limit, sockets, OpenSockets::isClosed);
   }
 
   /**
-   * @param closed asked of each open socket, again and again
+   * @param closed polled for each open socket
    */
   public static List<Socket> awaitAtMost(
       int limit, List<? extends Socket> sockets, Predicate<Socket> closed) {

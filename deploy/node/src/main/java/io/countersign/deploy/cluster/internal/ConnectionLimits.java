@@ -28,10 +28,14 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionLimits {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
-  /** Connections in each of the two stages of the handshake. */
+  /**
+   * The maximum number of connections in each of the two handshake stages.
+   */
   public static final int MAX_PENDING = 64;
 
-  /** An honest node has two, and two more for a while after its host lost power. */
+  /**
+   * Connections allowed per node. An honest node has two, plus two stale ones after a power loss.
+   */
   public static final int MAX_PER_CERTIFICATE = 6;
 
   /** Long enough for a machine that starts a whole ring on few cores. */
@@ -43,7 +47,9 @@ public final class ConnectionLimits {
   private final Set<TlsConnection> silent = new LinkedHashSet<>();
   private final Set<TlsConnection> handshaking = new LinkedHashSet<>();
 
-  /** By key, because a node can issue any number of certificates for its key. */
+  /**
+   * Grouped by public key, because a node can issue any number of certificates for its key.
+   */
   private final Map<PublicKey, Set<TlsConnection>> established = new HashMap<>();
 
   private final Map<TlsConnection, Cancellable> timeouts = new HashMap<>();
