@@ -25,8 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The message server's side of a link: it calls its device, again and again until it answers (M8).
- * Thread: safe for concurrent use.
+ * The message server's end of the link. It connects to its device, and reconnects until it is closed. Thread-safe.
  */
 public final class LinkClient implements DeviceLink {
   private static final Logger LOG = LoggerFactory.getLogger(LinkClient.class);
@@ -40,8 +39,8 @@ public final class LinkClient implements DeviceLink {
   private boolean closed;
 
   /**
-   * @param tls believes the device alone
-   * @param device where it listens
+   * @param tls must trust only the device
+   * @param device the device's address
    */
   public LinkClient(ActorSystem<?> system, RingTls tls, Endpoint device) {
     this.system = system;

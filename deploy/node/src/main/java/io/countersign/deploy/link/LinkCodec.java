@@ -13,33 +13,41 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * What travels on a link: frames with their length in four octets, big-endian, before them. An
- * empty one says that the other side is there. To the device a frame is an envelope as {@link
- * SealedEnvelopeSerializer} writes it; from the device
- *
- * <pre>
- *   length of the receiver's name in one octet, the name in ASCII,
- *   length of the request's id in one octet (0 or 32), the id, the attempt in four octets,
- *   the envelope
- * </pre>
+ * The link's wire format. Each frame has a four-byte big-endian length prefix, and an empty frame is a keep-alive. A frame to the device is one envelope, as {@link SealedEnvelopeSerializer} writes it. A frame from the device contains:
+ * <ol>
+ * <li>the recipient's name in ASCII, with a one-byte length prefix;
+ * <li>the request id (0 or 32 bytes), with a one-byte length prefix;
+ * <li>the attempt number in four bytes;
+ * <li>the envelope.
+ * </ol>
  */
 final class LinkCodec {
-  /** Octets before a frame that hold its length. */
+  /**
+   * The size of a frame's length prefix.
+   */
   static final int LENGTH_OCTETS = Integer.BYTES;
 
   private static final int NAME_MAX = 32;
 
-  /** What stands before the envelope, at most. */
+  /**
+   * The maximum size of the header before the envelope.
+   */
   private static final int HEAD_MAX =
       1 + NAME_MAX + 1 + ServerProtocol.Pass.REQUEST_OCTETS + Integer.BYTES;
 
-  /** Longest frame with its length: an envelope of the greatest length, and its head. */
+  /**
+   * The maximum frame size, including length prefix and header.
+   */
   static final int FRAME_MAX = LENGTH_OCTETS + HEAD_MAX + SealedEnvelope.MAX_OCTETS + 1024;
 
-  /** A frame that says nothing. */
+  /**
+   * The empty keep-alive frame.
+   */
   static final ByteString HERE = ByteString.fromArray(new byte[LENGTH_OCTETS]);
 
-  /** What the device says to a party. */
+  /**
+   * Encodes a frame from the device.
+   */
   record FromDevice(String to, Subject about, SealedEnvelope message) {}
 
   private LinkCodec() {}
@@ -70,7 +78,9 @@ final class LinkCodec {
             .array());
   }
 
-  /** What stands in a frame after its length. */
+  /**
+   * Returns a frame without its length prefix.
+   */
   static byte[] content(ByteString frame) {
     return frame.drop(LENGTH_OCTETS).toArray();
   }
@@ -89,12 +99,12 @@ final class LinkCodec {
     ByteBuffer in = ByteBuffer.wrap(content);
     String to = new String(octets(in, NAME_MAX), StandardCharsets.US_ASCII);
     if (!Name.isValid(to)) {
-      throw new WireException("link:form", "'" + Name.printable(to) + "' is no name");
+      throw new WireException("link:form", "'" + Name.printable(to) + "' is not a valid name");
     }
     byte[] request = octets(in, ServerProtocol.Pass.REQUEST_OCTETS);
     if (request.length != 0 && request.length != ServerProtocol.Pass.REQUEST_OCTETS
         || in.remaining() < Integer.BYTES) {
-      throw new WireException("link:form", "request of " + request.length + " octets");
+      throw new WireException("link:form", "request id of " + request.length + " bytes");
     }
     int attempt = in.getInt();
     byte[] envelope = Arrays.copyOfRange(content, in.position(), content.length);
@@ -106,7 +116,7 @@ final class LinkCodec {
     int length = in.hasRemaining() ? in.get() & 0xff : -1;
     if (length < 0 || length > most || length > in.remaining()) {
       throw new WireException(
-          "link:form", length + " octets, " + in.remaining() + " are left, at most " + most);
+          "link:form", length + " bytes announced, " + in.remaining() + " remain, at most " + most);
     }
     byte[] octets = new byte[length];
     in.get(octets);

@@ -27,16 +27,14 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The device's side of its link: it listens, and only its message server's certificate is let in
- * (M8). Of several connections the one counts that said something last: a message server that died
- * unseen does not keep its successor out, and who shows no certificate displaces nobody.
- *
- * <p>Thread: safe for concurrent use.
+ * The device's end of the link. It accepts only its message server's certificate. Replies go to the connection that last delivered a frame, so a stale connection cannot block a restarted message server, and an unauthenticated one displaces nothing. Thread-safe.
  */
 public final class LinkServer implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
 
-  /** Answers that wait for a slow message server; more are lost, and asked for again. */
+  /**
+   * The maximum number of queued replies. Further ones are dropped, and their requests retried.
+   */
   private static final int ANSWERS_WAITING = 512;
 
   private static final int BACKLOG = 100;
@@ -47,7 +45,7 @@ public final class LinkServer implements Outbox {
   private Optional<BoundedSourceQueue<ByteString>> connection = Optional.empty();
 
   /**
-   * @param tls lets in the device's message server alone
+   * @param tls must accept only the device's message server
    */
   public LinkServer(RingTls tls, Endpoint listen) {
     this.tls = tls;
@@ -55,10 +53,9 @@ public final class LinkServer implements Outbox {
   }
 
   /**
-   * Listens.
-   *
-   * @param party is told what comes
-   * @return fails if that is not possible
+   * Starts listening.
+   * @param party receives incoming envelopes
+   * @return the binding; fails if the address cannot be bound
    */
   public CompletionStage<Tcp.ServerBinding> bind(
       ActorSystem<?> system, ActorRef<SealedEnvelope> party) {
@@ -92,7 +89,7 @@ public final class LinkServer implements Outbox {
         .second()
         .whenComplete(
             (done, failure) -> {
-              // Strangers must not be able to fill the output.
+              // Debug level for other connections, so that strangers cannot flood the log.
               LOG.atLevel(ended(streams.first()) ? Level.INFO : Level.DEBUG)
                   .log(
                       "a connection from {} ended{}",
@@ -101,7 +98,9 @@ public final class LinkServer implements Outbox {
             });
   }
 
-  /** Something came, so the other side has shown its certificate. */
+  /**
+   * Handles a frame. Receiving one proves that the peer has authenticated.
+   */
   private void received(
       CompletableFuture<BoundedSourceQueue<ByteString>> own,
       byte[] content,
@@ -142,7 +141,7 @@ public final class LinkServer implements Outbox {
               QueueOfferResult offered =
                   queue.offer(LinkCodec.frame(new LinkCodec.FromDevice(to, about, message)));
               if (!offered.isEnqueued()) {
-                LOG.warn("an answer to {} is lost: {} wait already", to, ANSWERS_WAITING);
+                LOG.warn("dropped a reply to {}: {} replies are already queued for the message server", to, ANSWERS_WAITING);
               }
             });
   }

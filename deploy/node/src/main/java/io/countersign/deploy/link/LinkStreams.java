@@ -14,23 +14,27 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** One connection's two directions, the same on both sides. */
+/**
+ * Framing and keep-alives for both ends of a link.
+ */
 final class LinkStreams {
-  /** After which a side that has nothing to say says that it is there. */
+  /**
+   * The idle time after which a keep-alive is sent.
+   */
   static final Duration SAY_HERE = Duration.ofSeconds(2);
 
-  /** After which a side that says nothing is gone. */
+  /**
+   * The idle time after which the connection is considered dead.
+   */
   static final Duration GONE = Duration.ofSeconds(8);
 
   private LinkStreams() {}
 
   /**
-   * What is done with a connection's octets. The first thing said is that this side is there, for
-   * only what comes from the other side shows that it has shown its certificate.
-   *
-   * @param received is given what stands in each frame, also in empty ones
-   * @param sent frames to be sent
-   * @return with what {@code sent} brings, and when the connection's end came
+   * Returns the flow that handles one connection. It starts with a keep-alive, because each end knows that the other has authenticated only once it receives a frame.
+   * @param received called with each frame's content, even if empty
+   * @param sent the frames to send
+   * @return a flow that materializes the value of {@code sent} and the connection's completion
    */
   static <Q> Flow<ByteString, ByteString, Pair<Q, CompletionStage<Done>>> frames(
       Consumer<byte[]> received, Source<ByteString, Q> sent) {

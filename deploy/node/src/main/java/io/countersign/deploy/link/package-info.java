@@ -1,10 +1,6 @@
 /**
- * The connection between a device and its message server, where the two are processes of their own
- * (M8): TLS 1.3 with the certificates that the ring's record pins, and nothing else of Akka's
- * remoting.
- *
- * <p>Begin at {@link io.countersign.deploy.link.LinkServer}, the device's side, and {@link
- * io.countersign.deploy.link.LinkClient}, the message server's.
+ * The direct connection between a device and its message server when they run as separate processes. It uses TLS 1.3 with pinned certificates, without Akka remoting.
+ * <p>{@link io.countersign.deploy.link.LinkServer} is the device's end and {@link io.countersign.deploy.link.LinkClient} the message server's. {@code LinkCodec} defines the frames.
  */
 @NullMarked
 package io.countersign.deploy.link;

@@ -43,7 +43,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two ends of a link over TLS on loopback (M8). */
+/**
+ * Tests both ends of a device's link, over TLS on loopback.
+ */
 class LinkTest {
   private static final TestRing RING = TestRing.split(2, 3);
   private static final String DEVICE = "device-1";
