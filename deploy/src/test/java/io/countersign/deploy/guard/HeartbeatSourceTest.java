@@ -31,7 +31,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A heartbeat source on its UDP port, with the folder that {@code up} makes (M27). */
+/**
+ * Tests a heartbeat source over UDP, with the directory that {@code up} creates.
+ */
 class HeartbeatSourceTest {
   private static final int LONG = 10_000;
 
@@ -46,7 +48,9 @@ class HeartbeatSourceTest {
     return NodeConfigReader.read(folder.node("pulse-1").config());
   }
 
-  /** One host is unknown, one is looked up for ever, one cannot be sent to. */
+  /**
+   * One host is unknown, one lookup never returns, and one address cannot be sent to.
+   */
   @Test
   void nothingThatComesOfOneTargetKeepsBeatsFromAnother() throws Exception {
     CountDownLatch over = new CountDownLatch(1);

@@ -16,9 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where endpoints are. Hosts are looked up on other threads, each for itself, again at every
- * question, and the last good address stays in use: a resolver that is slow or down holds nobody up
- * and takes nobody away who was found before. Thread: safe for concurrent use.
+ * A non-blocking DNS cache. Every query refreshes its host in the background and returns the last good address, so a slow or failed resolver neither delays callers nor loses known hosts. Thread-safe.
  */
 final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
@@ -28,13 +26,17 @@ final class Addresses {
   private final Executor threads;
   private final Map<Endpoint, Place> places = new ConcurrentHashMap<>();
 
-  /** Looks a host up; may take long. */
+  /**
+   * A host name resolver, which may block.
+   */
   @FunctionalInterface
   interface LookUp {
     InetAddress of(String host) throws UnknownHostException;
   }
 
-  /** What is known of one endpoint. */
+  /**
+   * The cached state of one endpoint.
+   */
   private static final class Place {
     private final AtomicBoolean looking = new AtomicBoolean();
     private volatile @Nullable InetSocketAddress address;
@@ -46,7 +48,9 @@ final class Addresses {
     this.threads = threads;
   }
 
-  /** With the machine's resolver. */
+  /**
+   * Creates a cache that uses the system resolver.
+   */
   static Addresses ofThisMachine() {
     return new Addresses(
         InetAddress::getByName,
@@ -58,12 +62,14 @@ final class Addresses {
             }));
   }
 
-  /** The last good address, at once; empty if there is none yet. */
+  /**
+   * Returns the last good address immediately, or empty if there is none yet.
+   */
   Optional<InetSocketAddress> of(Endpoint endpoint) {
     Place place = places.computeIfAbsent(endpoint, any -> new Place());
     if (LITERAL.matcher(endpoint.host()).matches()) {
       if (place.address == null) {
-        look(endpoint, place); // Nobody is asked for it.
+        look(endpoint, place); // An IP literal needs no DNS query.
       }
     } else if (place.looking.compareAndSet(false, true)) {
       threads.execute(
@@ -79,14 +85,14 @@ final class Addresses {
     try {
       place.address = new InetSocketAddress(lookUp.of(endpoint.host()), endpoint.port());
       if (place.unknown) {
-        LOG.info("{} is found again", endpoint);
+        LOG.info("{} resolves again", endpoint);
       }
       place.unknown = false;
     } catch (UnknownHostException e) {
       if (!place.unknown) {
         InetSocketAddress last = place.address;
         LOG.warn(
-            "the host of {} is unknown: {}",
+            "cannot resolve the host of {}: {}",
             endpoint,
             last == null ? "nothing is sent there" : last + " stays in use");
       }

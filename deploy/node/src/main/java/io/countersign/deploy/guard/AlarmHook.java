@@ -29,16 +29,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Posts alarms to a web hook (M29), one after the other, each tried again for a while; what has no
- * place in the queue is counted and told with the next. Whoever raises an alarm waits for nothing.
- * Thread: safe for concurrent use.
+ * Posts alarms to a webhook, one at a time and with retries. Raising an alarm never blocks. When the queue is full, alarms are dropped and the next post reports their number. Thread-safe.
  */
 public final class AlarmHook implements AlarmSink, AutoCloseable {
-  /** Pauses after the first try and those after it. */
+  /**
+   * The default delays before each retry.
+   */
   public static final List<Duration> PAUSES =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  /** Alarms that wait at most. */
+  /**
+   * The maximum number of queued alarms.
+   */
   static final int PLACES = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(AlarmHook.class);
@@ -48,7 +50,9 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
 
   private final URI hook;
 
-  /** The hook as it is logged: path and query often hold a token. */
+  /**
+   * The URL for log messages, without path and query, which often hold a token.
+   */
   private final String origin;
 
   private final byte[] secret;
@@ -59,15 +63,16 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong leftOut = new AtomicLong();
 
-  /** Made with the first alarm: most processes never raise one. Thread: the sender's. */
+  /**
+   * Created lazily, as most processes raise no alarm. Used only on the sender thread.
+   */
   private @Nullable HttpClient client;
 
   /**
-   * What is posted, as JSON.
-   *
-   * @param v version of this form, 1
-   * @param at ISO 8601, when it was raised
-   * @param leftOut alarms before it that had no place in the queue
+   * The JSON body of a post.
+   * @param v the format version, 1
+   * @param at when the alarm was raised, in ISO 8601
+   * @param leftOut the number of earlier alarms dropped because the queue was full
    */
   record Body(
       int v,
@@ -81,14 +86,16 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
       String at,
       long leftOut) {}
 
-  /** A hook whose posts are not signed. */
+  /**
+   * Creates a webhook whose posts are not signed.
+   */
   public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses) {
     this(hook, ring, clock, pauses, new byte[0]);
   }
 
   /**
-   * @param hook {@code http} or {@code https}; the latter with the roots that this Java trusts
-   * @param pauses between tries; one try more than these
+   * @param hook an {@code http} or {@code https} URL; the latter uses the JVM's trust store
+   * @param pauses the delay before each retry
    * @param secret the HMAC key that signs each post, as Standard Webhooks specifies
    */
   public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses, byte[] secret) {
@@ -150,7 +157,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
       LOG.error("an alarm did not reach {}: {}", origin, problem);
       return;
     }
-    LOG.warn("an alarm did not reach {} and is tried again: {}", origin, problem);
+    LOG.warn("an alarm did not reach {} and will be retried: {}", origin, problem);
     Future<?> unused =
         sender.schedule(
             () -> post(id, body, pausesTaken + 1),
@@ -158,7 +165,9 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
             TimeUnit.MILLISECONDS);
   }
 
-  /** What went wrong; empty if it was taken. */
+  /**
+   * Posts once, and returns the error, or an empty string on success.
+   */
   private String tried(String id, byte[] body) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(hook)
@@ -173,7 +182,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
           .header("webhook-signature", "v1," + mac(id + "." + time + ".", body));
     }
     try {
-      // The time-out ends with the answer's head, so its body is never waited for.
+      // The timeout covers only the response headers, so never wait for the body.
       HttpResponse<InputStream> answer =
           client().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
       answer.body().close();
@@ -183,7 +192,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
       return e.toString();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return "this node ends";
+      return "this node is stopping";
     }
   }
 
@@ -212,7 +221,9 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
     return made;
   }
 
-  /** Gives what waits two seconds to be taken: it may say why the node ends. */
+  /**
+   * Waits up to two seconds for queued alarms, which may explain why the node is stopping.
+   */
   @Override
   public void close() {
     sender.shutdown();

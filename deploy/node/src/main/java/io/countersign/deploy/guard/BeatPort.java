@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens for datagrams of heartbeat sources; longer ones than a beat has are cut and so refused.
+ * A UDP listener for heartbeats. Oversized datagrams are truncated and so fail verification.
  */
 public final class BeatPort implements Beats {
   private static final Logger LOG = LoggerFactory.getLogger(BeatPort.class);
@@ -38,7 +38,7 @@ public final class BeatPort implements Beats {
     } catch (IOException e) {
       channel.close();
       BindException failed =
-          new BindException("the heartbeat cannot be heard at " + listen + ": " + e.getMessage());
+          new BindException("cannot listen for heartbeats at " + listen + ": " + e.getMessage());
       failed.initCause(e);
       throw failed;
     }
@@ -47,18 +47,19 @@ public final class BeatPort implements Beats {
   }
 
   /**
-   * Binds a channel; a host that is unknown now may be known later, so that is no fault of the
-   * configuration.
+   * Binds a channel. An unresolved host is reported as an I/O error rather than a configuration error, because it may resolve later.
    */
   static void bind(DatagramChannel channel, Endpoint listen) throws IOException {
     InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
     if (address.isUnresolved()) {
-      throw new UnknownHostException("the host of " + listen);
+      throw new UnknownHostException("cannot resolve the host of " + listen);
     }
     channel.bind(address);
   }
 
-  /** Receives on a thread of its own until the channel is closed. */
+  /**
+   * Receives on a new thread until the channel is closed.
+   */
   static void start(String name, DatagramChannel channel, Consumer<byte[]> sink) {
     ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
     Incoming incoming =
@@ -76,16 +77,17 @@ public final class BeatPort implements Beats {
     thread.start();
   }
 
-  /** Gives the next datagram. */
+  /**
+   * A blocking source of datagrams.
+   */
   @FunctionalInterface
   interface Incoming {
     byte[] next() throws IOException;
   }
 
   /**
-   * Until it is closed. A fault that lasts is said when it changes and tried again.
-   *
-   * @param pause before the next try after a fault
+   * Receives until the channel is closed. Errors are retried, and logged only when they change.
+   * @param pause waits before a retry
    */
   static void receive(Incoming incoming, Consumer<byte[]> sink, Runnable pause) {
     String said = "";

@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * The machine's clocks (I5): {@code /proc/uptime}, which goes on while the machine sleeps and which
- * neither {@code date} nor libfaketime sets, {@code boot_id}, and the wall clock. Resolution 10 ms.
- * Thread: safe for concurrent use.
+ * The guard's time source: {@code /proc/uptime}, {@code boot_id} and the wall clock. Uptime keeps counting during suspend, and neither {@code date} nor libfaketime can set it. The resolution is 10 ms. Thread-safe.
  */
 public final class BootClock implements Supplier<Reading> {
   private static final Path UPTIME = Path.of("/proc/uptime");
@@ -33,9 +31,8 @@ public final class BootClock implements Supplier<Reading> {
   }
 
   /**
-   * The clocks of this machine.
-   *
-   * @throws IOException if it has no such clock: a guard needs Linux
+   * Opens this machine's clocks.
+   * @throws IOException if they are missing: a guard needs Linux
    */
   public static BootClock ofThisMachine(Clock wall) throws IOException {
     String bootId = Files.readString(BOOT_ID).strip();

@@ -12,16 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Up to where a heartbeat source may have counted, in a file beside its log. Counters are the time;
- * a source that begins anew after its clock was ahead would else count what its devices have heard,
- * be refused until that time comes, and have them erase themselves. Thread: one; a disk that hangs
- * or is full holds no beat up.
+ * A persistent upper bound on the counters that a heartbeat source has used, in a file beside its log. Counters follow the wall clock. Without the bound, a source restarted after its clock ran fast would send lower counters, which devices reject as replays until they erase themselves. Not thread-safe. Once started, a slow or full disk never delays a heartbeat.
  */
 final class Counters {
   private static final Logger LOG = LoggerFactory.getLogger(Counters.class);
   private static final String NAME = "counters";
 
-  /** Written once in so long. */
+  /**
+   * The size of each reservation, in milliseconds.
+   */
   private static final long AHEAD = Duration.ofMinutes(1).toMillis();
 
   private final Path file;
@@ -42,18 +41,19 @@ final class Counters {
     } catch (NoSuchFileException e) {
       return new Counters(file, 0);
     } catch (NumberFormatException e) {
-      throw new IOException(file + " is no number: remove it, if this source's clock is right", e);
+      throw new IOException(file + " does not contain a number: check this machine's clock, then delete the file", e);
     }
   }
 
-  /** An earlier life has counted no further. */
+  /**
+   * Returns a counter that no earlier incarnation has exceeded.
+   */
   long reserved() {
     return reserved;
   }
 
   /**
-   * Sees to it that the next life begins above this: before the first beat, then half a minute
-   * ahead on a thread of its own.
+   * Ensures that the next incarnation starts above this counter. The first write is synchronous; later ones run in the background, half a minute before the reservation runs out.
    */
   void reserve(long counter) {
     if (counter + AHEAD / 2 <= reserved || (writing != null && writing.isAlive())) {

@@ -22,12 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Destroys what must not be left of an erased device (M27): its sealed shares, their passphrase,
- * its agreement key. Each file is overwritten with random octets, synced and removed, then its
- * folder is synced; of a link the file that it leads to, and then the link. No file keeps another
- * from being destroyed, and one that cannot be overwritten is removed all the same, which is told.
- * A copy-on-write disk may keep old blocks: where that matters the disk is encrypted and its key is
- * among these files. Doing it again is harmless. Thread: one.
+ * Securely deletes an erased device's encrypted shares, share passphrase and key agreement key. Each file is overwritten with random bytes, synced and deleted, and then its directory is synced. For a symbolic link, the target is destroyed first. A failure on one file does not stop the others; a file that cannot be overwritten is still deleted, and reported.
+ * <p>A copy-on-write disk may keep old blocks. Where that matters, encrypt the disk and make its key one of these files. Idempotent; not thread-safe.
  */
 public final class Destruction implements GuardSetup.Destruction {
   private static final int CHUNK = 64 * 1024;
@@ -41,17 +37,18 @@ public final class Destruction implements GuardSetup.Destruction {
   private final SecureRandom random = new SecureRandom();
   private final Set<String> onlyRemoved = new LinkedHashSet<>();
 
-  /** Reads a folder. */
+  /**
+   * Lists a directory.
+   */
   @FunctionalInterface
   interface Listing {
     Stream<Path> of(Path folder) throws IOException;
   }
 
   /**
-   * @param note file that says that the device is erased; written first, so that a destruction that
-   *     is interrupted is known, and after the rest if there was no room for it before
-   * @param shares folder of which every file is destroyed
-   * @param files further files, destroyed before those
+   * @param note the marker file for an erased device; written first so that an interrupted erasure is detected, and again at the end if the first write failed
+   * @param shares a directory whose files are all destroyed
+   * @param files other files, destroyed before the shares
    */
   public Destruction(Path note, Path shares, List<Path> files) {
     this(note, shares, files, Files::list);
@@ -65,8 +62,7 @@ public final class Destruction implements GuardSetup.Destruction {
   }
 
   /**
-   * Destroys every file of a folder and of those in it, then the folder. Of a link the link is
-   * removed. Doing it again is harmless.
+   * Securely deletes a directory tree, without following symbolic links. Idempotent.
    */
   public static void ofTree(Path folder) throws IOException {
     if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
@@ -104,7 +100,9 @@ public final class Destruction implements GuardSetup.Destruction {
     return List.copyOf(onlyRemoved);
   }
 
-  /** What is read before the folder cannot be read any more counts. */
+  /**
+   * Collects the directory's files, keeping those found before any read error.
+   */
   private void list(Path folder, List<Path> inside) throws IOException {
     if (Files.notExists(folder)) {
       return;
@@ -112,7 +110,7 @@ public final class Destruction implements GuardSetup.Destruction {
     try (Stream<Path> all = listing.of(folder)) {
       all.filter(file -> !Files.isDirectory(file)).forEach(inside::add);
     } catch (UncheckedIOException e) {
-      throw new IOException("not all of it can be read: " + e.getMessage(), e);
+      throw new IOException("cannot list the whole directory: " + e.getMessage(), e);
     }
   }
 
@@ -129,7 +127,7 @@ public final class Destruction implements GuardSetup.Destruction {
     try {
       target = link.toRealPath();
     } catch (NoSuchFileException e) {
-      return; // It leads nowhere any more.
+      return; // A dangling link.
     }
     IOException failed = destroyedItself(target);
     if (failed != null) {
@@ -147,7 +145,9 @@ public final class Destruction implements GuardSetup.Destruction {
     return joined(notOverwritten, notRemoved);
   }
 
-  /** One step with one file. */
+  /**
+   * An operation on one file.
+   */
   @FunctionalInterface
   private interface Act {
     void on(Path file) throws IOException;
@@ -184,7 +184,7 @@ public final class Destruction implements GuardSetup.Destruction {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    Files.setPosixFilePermissions(file, OWNERS); // A secret may be kept read-only.
+    Files.setPosixFilePermissions(file, OWNERS); // The secret file may be read-only.
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
       long left = channel.size();

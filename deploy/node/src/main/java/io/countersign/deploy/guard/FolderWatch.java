@@ -9,9 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the ring's next records from the node's folder: how a node hears of them that is no member
- * of the cluster and listens to nobody. Each is believed for the swa key's signature (I3); a file
- * that is no next record is said once and left. Thread: one.
+ * Polls a node's directory for new configuration records, for nodes outside the cluster. A record is applied only if the admin key signed it (I3). An invalid file is logged once and left in place. Not thread-safe.
  */
 final class FolderWatch {
   private static final Logger LOG = LoggerFactory.getLogger(FolderWatch.class);
@@ -24,7 +22,7 @@ final class FolderWatch {
   private String said = "";
 
   /**
-   * @param sink is told of each before it comes into force
+   * @param sink called for each record before it takes effect
    */
   FolderWatch(RecordFolder folder, Ring ring, RecordFolder.Sink sink) {
     this.folder = folder;
@@ -33,16 +31,20 @@ final class FolderWatch {
     try {
       folder.announceReaderVersion();
     } catch (IOException e) {
-      LOG.warn("cannot note in {} which records this node reads: {}", folder.path(), e.toString());
+      LOG.warn("cannot write this node's supported record version to {}: {}", folder.path(), e.toString());
     }
   }
 
-  /** Whether the record in force revokes this party. */
+  /**
+   * Returns true if the current configuration revokes the party.
+   */
   boolean revokes(String party) {
     return ring.revokes(party);
   }
 
-  /** Looks, if it did not lately. */
+  /**
+   * Applies new records, unless the last poll was too recent.
+   */
   void look() {
     long now = System.nanoTime();
     if (now - looked < EVERY.toNanos()) {
@@ -51,13 +53,13 @@ final class FolderWatch {
     looked = now;
     try {
       if (folder.obey(ring, sink) > 0) {
-        LOG.info("record {} of the ring is in force", ring.sequence());
+        LOG.info("applied configuration record {}", ring.sequence());
       }
     } catch (EvidenceException | IOException e) {
       String problem = String.valueOf(e.getMessage());
       if (!problem.equals(said)) {
         said = problem;
-        LOG.error("a record of the ring is not taken: {}", problem);
+        LOG.error("cannot apply a configuration record: {}", problem);
       }
     }
   }

@@ -35,22 +35,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of a heartbeat source (M27): sends each of its devices a datagram in every period,
- * and now and then where its log stands, for the devices to record (I7). It listens to nobody. Its
- * log says when it began and which of the ring's records it obeys. Secrets: its identity and
- * agreement keys.
+ * The heartbeat source process. It sends each of its devices a datagram every period, and occasionally its log head for the devices to record. It receives nothing. Its audit log records its starts and the configuration records it applied. Secrets: its identity and agreement keys.
  */
 public final class HeartbeatSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSource.class);
   private static final int LIFE = 16;
 
-  /** Kind of record: a life of this node began. */
+  /**
+   * The kind of the log entry written at each start.
+   */
   private static final String STARTED = "node-started";
 
-  /** So often it tells where its log stands. */
+  /**
+   * The interval at which the log head is sent.
+   */
   private static final Duration HEADS = Duration.ofSeconds(10);
 
-  /** How often it looks for records of the ring between two beats. */
+  /**
+   * The interval at which to poll for configuration records between heartbeats.
+   */
   private static final Duration LOOK = Duration.ofMillis(250);
 
   private final Endpoint listen;
@@ -62,13 +65,17 @@ public final class HeartbeatSource implements AutoCloseable {
   private final Addresses addresses;
   private final Counters counters;
 
-  /** When each target was last told where the log stands. */
+  /**
+   * The last time the log head was sent to each target.
+   */
   private final Map<Endpoint, Duration> headTold = new HashMap<>();
 
   private final NodeLog log;
   private final HeadSpeaker speaker;
 
-  /** Which targets nothing can be sent to, and why. */
+  /**
+   * The last send error for each target; empty after a success.
+   */
   private final Map<Endpoint, String> unreached = new HashMap<>();
 
   HeartbeatSource(
@@ -98,10 +105,8 @@ public final class HeartbeatSource implements AutoCloseable {
   }
 
   /**
-   * Opens a source, and records that this life began.
-   *
-   * @throws IOException if its software cannot be read, or its log is damaged, in use or cannot be
-   *     written
+   * Opens a source and logs its start.
+   * @throws IOException if its software cannot be read, or its log is damaged, in use or cannot be written
    */
   public static HeartbeatSource open(
       NodeConfig config, NodeConfig.HeartbeatPart part, NodeKeys keys, Clock clock)
@@ -118,7 +123,7 @@ public final class HeartbeatSource implements AutoCloseable {
             SoftwareHash.ofThisProcess(),
             keys.identity()::sign);
     try {
-      // A device may be named twice, with an address each.
+      // A device may be listed several times, with different addresses.
       for (String name :
           part.targets().stream().map(NodeConfig.Target::device).distinct().toList()) {
         Ring.Party device =
@@ -184,8 +189,7 @@ public final class HeartbeatSource implements AutoCloseable {
   }
 
   /**
-   * Sends until the thread is interrupted or this source is revoked. A device that was revoked
-   * hears nothing more: its guard disarms it, and erases it where that is on.
+   * Sends heartbeats until the thread is interrupted or this source is revoked. A revoked device gets none, so its guard disarms it, and erases it if so configured.
    */
   public void run() throws IOException {
     LOG.info(
@@ -210,7 +214,9 @@ public final class HeartbeatSource implements AutoCloseable {
     }
   }
 
-  /** Waits for the next beat; looks for records of the ring meanwhile. */
+  /**
+   * Waits until the next heartbeat is due, polling for configuration records meanwhile.
+   */
   private void awaitWatching(long next) {
     long pause = next - System.nanoTime();
     while (pause > 0 && !Thread.currentThread().isInterrupted() && !records.revokes(self)) {
@@ -220,7 +226,9 @@ public final class HeartbeatSource implements AutoCloseable {
     }
   }
 
-  /** What hinders one target holds up no other; it is said when it changes. */
+  /**
+   * Sends to one target. An error does not affect other targets, and is logged when it changes.
+   */
   private void send(DatagramChannel channel, NodeConfig.Target target) {
     Optional<InetSocketAddress> address = addresses.of(target.address());
     if (address.isEmpty()) {
@@ -231,7 +239,7 @@ public final class HeartbeatSource implements AutoCloseable {
       try {
         channel.send(ByteBuffer.wrap(datagram), address.get());
       } catch (IOException | UnsupportedAddressTypeException e) {
-        problem = "no beat is sent to " + target.device() + " at " + address.get() + ": " + e;
+        problem = "cannot send a heartbeat to " + target.device() + " at " + address.get() + ": " + e;
       }
     }
     String before = unreached.put(target.address(), problem);
@@ -240,7 +248,9 @@ public final class HeartbeatSource implements AutoCloseable {
     }
   }
 
-  /** The head first: what comes after a beat and was made before it is refused as a replay. */
+  /**
+   * Returns the datagrams in the order of their counters; any other order looks like a replay.
+   */
   private List<byte[]> datagrams(NodeConfig.Target target) {
     List<byte[]> all = new ArrayList<>();
     Duration now = Duration.ofNanos(System.nanoTime());

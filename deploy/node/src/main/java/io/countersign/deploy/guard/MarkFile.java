@@ -25,9 +25,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A guard's mark as a file (I5): a compact JWS by the device's identity key, replaced as one act
- * and synced. A device whose mark is missing, damaged or another's does not start: else removing a
- * file would set the clock back. Thread: one.
+ * The guard's state file, which keeps the heartbeat timer across restarts (I5). It is a compact JWS signed with the device's identity key, replaced atomically and synced. A device does not start if the file is missing, damaged or another device's; otherwise deleting it would reset the timer. Not thread-safe.
  */
 public final class MarkFile implements MarkStore {
   static final String TYPE = "countersign-guard-mark+jws";
@@ -35,7 +33,9 @@ public final class MarkFile implements MarkStore {
   private static final int MAX_CHARS = 64 * 1024;
   private static final String NAME = "mark.jws";
 
-  /** Added to the time off in the file, to keep it positive: see {@link Form}. */
+  /**
+   * Added to the stored downtime to keep it positive: see {@link Form}.
+   */
   private static final Duration OFF_BIAS = Duration.ofMillis(1);
 
   private final Path file;
@@ -69,7 +69,7 @@ public final class MarkFile implements MarkStore {
   }
 
   /**
-   * @param folder the guard's folder
+   * @param folder the guard's directory
    */
   public MarkFile(Path folder, String device, IdentitySigner identity) {
     this.file = folder.resolve(NAME);
@@ -78,9 +78,8 @@ public final class MarkFile implements MarkStore {
   }
 
   /**
-   * Writes the first mark of a new device: its silence begins now.
-   *
-   * @throws java.nio.file.FileAlreadyExistsException if there is one
+   * Writes the initial state of a new device, starting its heartbeat timer now.
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   public void create(Reading now) throws IOException {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -97,8 +96,7 @@ public final class MarkFile implements MarkStore {
     } catch (NoSuchFileException e) {
       throw new IOException(
           file
-              + " is missing: a guarded device does not start without its mark; restore it from the"
-              + " same moment as the log, or give the device new shares",
+              + " is missing: a guarded device does not start without this state file; restore it from" + " the same backup as the audit log, or give the device new shares",
           e);
     }
     try {
@@ -110,7 +108,7 @@ public final class MarkFile implements MarkStore {
           "guard:mark");
       Form form = Json.read("guard:mark", jws.payload().toByteArray(), Form.class);
       if (form.v() != VERSION || !form.device().equals(device)) {
-        throw new IOException(file + " is of device " + form.device() + ", version " + form.v());
+        throw new IOException(file + " belongs to device " + form.device() + ", version " + form.v());
       }
       Duration silence = Duration.ofMillis(Math.max(0, form.silenceMillis()));
       Duration off = Duration.ofMillis(Math.max(0, form.offMillis()));

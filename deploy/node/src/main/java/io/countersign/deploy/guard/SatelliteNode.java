@@ -31,19 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of a satellite (M28): answers devices' questions and operators' orders on one UDP
- * port. Its state is the fold over its log, and a switch is durable there before it counts or is
- * acknowledged (I7). What nobody of the ring signed or sealed gets no answer, and no answer is
- * longer than what it answers. Secrets: its identity key and what it shares with devices. Thread:
- * one.
+ * The satellite process: a remote on/off switch for devices. It answers devices' queries and operators' orders on one UDP port. Its state is replayed from its audit log, and each change is synced there before it takes effect or is acknowledged (I7). Unauthenticated datagrams get no reply, and no reply is longer than its request. Secrets: its identity key and the keys it shares with devices. Not thread-safe.
  */
 public final class SatelliteNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SatelliteNode.class);
 
-  /** One more than the longest that is read, so that a longer one shows. */
+  /**
+   * One byte more than the longest valid datagram, so that an oversized one is detected.
+   */
   private static final int LONGEST = SignedSatelliteOrder.OCTETS + 1;
 
-  /** With nothing to answer it looks so often whether it was revoked. */
+  /**
+   * The interval at which an idle satellite checks whether it was revoked.
+   */
   private static final Duration LOOK = Duration.ofMillis(250);
 
   private final NodeConfig config;
@@ -58,9 +58,9 @@ public final class SatelliteNode implements AutoCloseable {
   private SatelliteBook.State state;
 
   /**
-   * @param responder knows the devices; closed with this
-   * @param state as the log has it
-   * @param log open; closed with this
+   * @param responder holds the devices' keys; closed with this node
+   * @param state the state replayed from the log
+   * @param log the open audit log; closed with this node
    */
   public SatelliteNode(
       NodeConfig config,
@@ -86,9 +86,8 @@ public final class SatelliteNode implements AutoCloseable {
   }
 
   /**
-   * Answers until the thread is interrupted.
-   *
-   * @throws IOException if the address cannot be had or the log cannot be written
+   * Serves until the thread is interrupted or this satellite is revoked.
+   * @throws IOException if the address cannot be bound or the log cannot be written
    */
   public void run() throws IOException {
     try (DatagramChannel channel = DatagramChannel.open();
@@ -119,7 +118,9 @@ public final class SatelliteNode implements AutoCloseable {
     }
   }
 
-  /** Looks for the ring's next record, too. */
+  /**
+   * Polls for new configuration records, then returns true if this satellite is revoked.
+   */
   private boolean isRevoked() {
     records.look();
     return records.revokes(config.node());
@@ -131,7 +132,7 @@ public final class SatelliteNode implements AutoCloseable {
     } catch (IOException e) {
       BindException failed =
           new BindException(
-              "the satellite cannot be asked at " + config.bind().listen() + ": " + e.getMessage());
+              "the satellite cannot listen at " + config.bind().listen() + ": " + e.getMessage());
       failed.initCause(e);
       throw failed;
     }
@@ -141,14 +142,13 @@ public final class SatelliteNode implements AutoCloseable {
     try {
       channel.send(ByteBuffer.wrap(answer), to);
     } catch (IOException e) {
-      LOG.warn("no answer reached {}: {}", to, e.getMessage());
+      LOG.warn("cannot send a reply to {}: {}", to, e.getMessage());
     }
   }
 
   /**
-   * The answer to a datagram, if it gets one.
-   *
-   * @throws IOException if the log cannot be written: nothing of it counts then
+   * Returns the reply to a datagram, if it gets one.
+   * @throws IOException if the log cannot be written; the datagram then has no effect
    */
   Optional<byte[]> answer(byte[] datagram) throws IOException {
     records.look();
@@ -178,12 +178,16 @@ public final class SatelliteNode implements AutoCloseable {
     return answer.filter(octets -> octets.length <= datagram.length);
   }
 
-  /** For the devices to record, so that this log cannot be cut off unseen. */
+  /**
+   * Returns the signed log head. Devices record it, so that truncation of this log is detected.
+   */
   private HeadStatement head() {
     return speaker.state(log.head(), Duration.ofNanos(System.nanoTime()));
   }
 
-  /** A device that was revoked hears nothing more. */
+  /**
+   * Rejects a query from a revoked device.
+   */
   private void requireInForce(String device) throws BeatRefused {
     if (records.revokes(device)) {
       throw new BeatRefused("satellite:revoked", device + " is revoked");

@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends questions to satellites from a port that the system chooses, and hears answers there; so
- * nothing has to be opened for a device behind a firewall. Thread: safe for concurrent use.
+ * A device's UDP client for querying satellites. It sends and receives on an ephemeral port, so a firewall needs no inbound rule. Thread-safe.
  */
 public final class SatellitePort implements SatelliteLink {
   private static final Logger LOG = LoggerFactory.getLogger(SatellitePort.class);
@@ -32,7 +31,9 @@ public final class SatellitePort implements SatelliteLink {
   private final Map<String, Endpoint> satellites;
   private final Addresses addresses = Addresses.ofThisMachine();
 
-  /** To send may take a while, and the guard must not wait for it. */
+  /**
+   * Sends in the background, because sending may block and the guard must not.
+   */
   private final ThreadPoolExecutor sender =
       new ThreadPoolExecutor(
           1,
@@ -72,7 +73,7 @@ public final class SatellitePort implements SatelliteLink {
     try {
       sender.execute(() -> sendNow(satellite, question));
     } catch (RejectedExecutionException e) {
-      LOG.warn("{} is not asked: too many questions wait, or the port is closed", satellite);
+      LOG.warn("cannot query {}: the send queue is full or the port is closed", satellite);
     }
   }
 
@@ -84,15 +85,15 @@ public final class SatellitePort implements SatelliteLink {
     }
     Optional<InetSocketAddress> address = addresses.of(endpoint);
     if (address.isEmpty()) {
-      LOG.debug("{} is not asked: its host is not known yet: {}", satellite, endpoint);
+      LOG.debug("cannot query {}: {} is not resolved yet", satellite, endpoint);
       return;
     }
     try {
       open.send(ByteBuffer.wrap(question), address.get());
     } catch (ClosedChannelException e) {
-      LOG.debug("{} is not asked any more", satellite);
+      LOG.debug("cannot query {}: the port is closed", satellite);
     } catch (IOException | UnsupportedAddressTypeException e) {
-      LOG.warn("{} is not asked: {}", satellite, e.toString());
+      LOG.warn("cannot query {}: {}", satellite, e.toString());
     }
   }
 }

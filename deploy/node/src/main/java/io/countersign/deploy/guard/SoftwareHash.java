@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SHA-256 of the software that this process runs (M9, M27): of every file on its class path, names
- * and contents, sorted by name. The same installation gives the same value in every place.
+ * The SHA-256 hash of the software that this process runs: the names and contents of all files on its class path, sorted by name. It does not depend on the installation directory.
  */
 public final class SoftwareHash {
   private static final Logger LOG = LoggerFactory.getLogger(SoftwareHash.class);
@@ -30,9 +29,8 @@ public final class SoftwareHash {
   private SoftwareHash() {}
 
   /**
-   * Of this process: read once, for what it runs was loaded from there when it began.
-   *
-   * @throws IOException if a part of it cannot be read
+   * Returns this process's hash. It is computed once, because the running code was loaded at start-up.
+   * @throws IOException if a class path entry cannot be read
    */
   public static synchronized Octets ofThisProcess() throws IOException {
     Octets known = ours;
@@ -43,12 +41,14 @@ public final class SoftwareHash {
     return known;
   }
 
-  /** Reads it for whoever asks later; he meets what is wrong with it. */
+  /**
+   * Computes the hash in advance. Errors are left for {@link #ofThisProcess} to report.
+   */
   public static void readAhead() {
     try {
       Octets unused = ofThisProcess();
     } catch (IOException e) {
-      LOG.debug("the software was not read ahead", e);
+      LOG.debug("could not hash the software in advance", e);
     }
   }
 
@@ -57,8 +57,7 @@ public final class SoftwareHash {
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (entry.isEmpty()) {
         throw new IOException(
-            "the class path has an empty entry, which means the current folder: what runs is not"
-                + " known");
+            "cannot hash the software: the class path has an empty entry, which means the" + " current directory; remove it");
       }
       Path path = Path.of(entry);
       if (Files.isRegularFile(path)) {

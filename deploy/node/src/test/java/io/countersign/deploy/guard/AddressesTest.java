@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** Hosts are looked up by others, and what was found stays in use. */
+/**
+ * Tests that hosts are resolved in the background and that the last good address is kept.
+ */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class AddressesTest {
   private static final Endpoint AMBER = new Endpoint("amber.example", 20001);

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** M29: alarms at a web hook of this test's own. */
+/**
+ * Tests alarm delivery to a local webhook server.
+ */
 class AlarmHookTest {
   private static final Instant NOW = Instant.parse("2026-11-22T08:00:00Z");
   private static final List<Duration> QUICK = List.of(Duration.ofMillis(1), Duration.ofMillis(1));

@@ -9,9 +9,13 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How the port of a guard is read. */
+/**
+ * Tests the receive loop of the heartbeat port.
+ */
 class BeatPortTest {
-  /** Datagrams and faults, and then the end. */
+  /**
+   * Returns a source that yields these datagrams and errors, and then closes.
+   */
   private static BeatPort.Incoming of(List<Object> all) {
     Iterator<Object> left = all.iterator();
     return () -> {

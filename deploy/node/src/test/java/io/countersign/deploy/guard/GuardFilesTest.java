@@ -32,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the guard keeps on disk, and what it destroys there (M27, I5). */
+/**
+ * Tests the guard's state file, which keeps its timer across restarts (I5), and file destruction.
+ */
 class GuardFilesTest {
   private static final Reading NOW =
       new Reading(Duration.ofMillis(123_450), "boot-1", Instant.ofEpochMilli(1_700_000_000_123L));
@@ -225,7 +227,9 @@ class GuardFilesTest {
     assertThat(destruction.run()).isEmpty();
   }
 
-  /** A program that runs cannot be written to, not even by root. */
+  /**
+   * Uses a running executable, which not even root can overwrite.
+   */
   @Test
   void tellsWhatCouldOnlyBeRemoved() throws Exception {
     Path shares = Files.createDirectory(folder.resolve("shares"));

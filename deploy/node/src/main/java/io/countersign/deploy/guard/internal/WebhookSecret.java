@@ -19,9 +19,8 @@ public final class WebhookSecret {
   private WebhookSecret() {}
 
   /**
-   * The key in a guard's folder; it is made if there is none.
-   *
-   * @throws IOException if the file holds no such key
+   * Reads the key from a guard's directory, generating it first if there is none.
+   * @throws IOException if the file holds no valid key
    */
   public static byte[] of(Path folder) throws IOException {
     Path file = folder.resolve(FILE);

@@ -1,4 +1,6 @@
-/** Descriptions of guards for the command line. Internal: not part of the supported API. */
+/**
+ * Storage of the webhook signing key. Not part of the public API.
+ */
 @NullMarked
 package io.countersign.deploy.guard.internal;
 
