@@ -10,14 +10,14 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Believes whoever answers, and so nothing that he says: only for fetching the ring's records,
- * which the swa key signs, from a coordinator whose certificate was renewed. Calls are not answered
- * with it. Thread: safe for concurrent use.
+ * A client trust manager that accepts any server certificate. Use it only to fetch configuration records, which the admin key signs, from a coordinator whose certificate was renewed. It rejects all inbound connections. Thread-safe.
  */
 public final class AnyServer extends EngineTrust {
   private AnyServer() {}
 
-  /** A context that shows own certificate and asks for none in particular. */
+  /**
+   * Returns a context that presents the given identity and accepts any server.
+   */
   public static SSLContext context(TlsIdentity own) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -36,6 +36,6 @@ public final class AnyServer extends EngineTrust {
   public void checkClientTrusted(
       X509Certificate @Nullable [] chain, @Nullable String type, @Nullable SSLEngine engine)
       throws CertificateException {
-    throw new CertificateException("nobody calls here");
+    throw new CertificateException("this trust manager accepts no inbound connections");
   }
 }

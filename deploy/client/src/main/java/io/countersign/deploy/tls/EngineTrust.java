@@ -7,8 +7,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges certificates for {@code SSLEngine}s alone, of which alone it is known who was called.
- * Sockets, and calls that name neither, are refused.
+ * A base for trust managers that support only {@code SSLEngine}, which supplies the address that was dialled. The other overloads reject every certificate.
  */
 abstract class EngineTrust extends X509ExtendedTrustManager {
   @Override
@@ -43,6 +42,6 @@ abstract class EngineTrust extends X509ExtendedTrustManager {
   }
 
   private static CertificateException noEngine() {
-    return new CertificateException("only engines are used here");
+    return new CertificateException("only SSLEngine connections are supported");
   }
 }

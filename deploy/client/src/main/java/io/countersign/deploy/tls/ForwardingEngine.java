@@ -9,7 +9,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
-/** An engine that leaves everything to the one inside. */
+/**
+ * An {@code SSLEngine} that forwards every call to a delegate.
+ */
 public abstract class ForwardingEngine extends SSLEngine {
   private final SSLEngine inside;
 

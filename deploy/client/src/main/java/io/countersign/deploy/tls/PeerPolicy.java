@@ -5,36 +5,32 @@ import io.countersign.protocol.evidence.Role;
 import java.util.function.Consumer;
 
 /**
- * Which party may be at the other end of a connection.
- *
- * <p>The two directions differ: who is called is known by host and port; who calls is known by his
- * certificate alone.
+ * A rule for which parties may be at the other end of a TLS connection.
+ * <p>A server is checked against the host and port that were dialled; a client is identified by its certificate alone.
  */
 public interface PeerPolicy {
   /**
-   * Whether the party may be who answers at this address.
-   *
-   * @throws PinningException with a reason, if not
+   * Checks that the party may be the server at this address.
+   * @throws PinningException if it may not
    */
   void requireAnswering(Ring.Party party, String host, int port);
 
   /**
-   * Whether the party may call.
-   *
-   * @throws PinningException with a reason, if not
+   * Checks that the party may connect as a client.
+   * @throws PinningException if it may not
    */
   void requireCalling(Ring.Party party);
 
   /**
-   * Tells whether an unknown certificate for a pinned key is accepted. Nodes accept one, so that a
-   * node that missed a renewal can still connect and be sent the record. Requesters do not: an
-   * unknown certificate is their signal to fetch new records.
+   * Returns true if an unknown certificate for a pinned key is accepted. Nodes accept one, so that a node that missed a renewal can still connect and be sent the configuration record. Requesters do not: an unknown certificate is their signal to fetch new records.
    */
   default boolean acceptsReissued() {
     return false;
   }
 
-  /** Nodes of the cluster, each at its own address of the ring's record. */
+  /**
+   * Returns the policy between cluster nodes, each of which must be at its configured address.
+   */
   static PeerPolicy cluster(Ring ring) {
     return new PeerPolicy() {
       @Override
@@ -53,19 +49,15 @@ public interface PeerPolicy {
           throw new PinningException(
               "tls:role",
               party.name()
-                  + " has role "
-                  + party.role().label()
-                  + ", which is no node of the cluster");
+                  + " has role " + party.role().label() + ", which does not join the cluster");
         }
       }
     };
   }
 
   /**
-   * The link between a device and its message server, as either of them sees it (M8): the server
-   * calls, the device answers at its address, and nobody else may be there.
-   *
-   * @param device name of the device
+   * Returns the policy for both ends of a device's link: only its message server may connect, and only the device may answer, at its configured address.
+   * @param device the device's name
    */
   static PeerPolicy link(Ring ring, String device) {
     return new PeerPolicy() {
@@ -78,7 +70,7 @@ public interface PeerPolicy {
       public void requireAnswering(Ring.Party party, String host, int port) {
         if (!party.name().equals(device)) {
           throw new PinningException(
-              "tls:role", party.name() + " answers, the message server wants " + device);
+              "tls:role", party.name() + " answered, but the message server expects " + device);
         }
         requireAddress(party, host, port);
       }
@@ -87,15 +79,14 @@ public interface PeerPolicy {
       public void requireCalling(Ring.Party party) {
         if (ring.messageServerOf(device).filter(party::equals).isEmpty()) {
           throw new PinningException(
-              "tls:role", party.name() + " calls, who is not the message server of " + device);
+              "tls:role", party.name() + " connected, but is not the message server of " + device);
         }
       }
     };
   }
 
   /**
-   * The same policy, telling whom it refuses to let call: whoever is refused learns no reason from
-   * TLS, and the node that refused him should say it.
+   * Returns this policy with a callback for rejected clients. TLS gives the client no reason, so the server should log it.
    */
   default PeerPolicy telling(Consumer<PinningException> refused) {
     PeerPolicy policy = this;
@@ -126,32 +117,33 @@ public interface PeerPolicy {
     String called = host + ":" + port;
     if (!party.address().equals(called)) {
       throw new PinningException(
-          "tls:address", party.name() + " answers at " + called + ", which is not his address");
+          "tls:address", party.name() + " answered at " + called + ", which is not its configured address");
     }
   }
 
-  /** The HTTP edge as a coordinator sees it: requesters call it, and it calls nobody. */
+  /**
+   * Returns the HTTP API's server policy: only requesters may connect.
+   */
   static PeerPolicy api() {
     return new PeerPolicy() {
       @Override
       public void requireAnswering(Ring.Party party, String host, int port) {
-        throw new PinningException("tls:role", "a coordinator calls nobody's /v1");
+        throw new PinningException("tls:role", "the API server makes no outbound connections");
       }
 
       @Override
       public void requireCalling(Ring.Party party) {
         if (party.role() != Role.REQUESTER) {
           throw new PinningException(
-              "tls:role", party.name() + " calls, whose role is " + party.role().label());
+              "tls:role", party.name() + " may not use the API, because its role is " + party.role().label());
         }
       }
     };
   }
 
   /**
-   * The HTTP edge as a requester sees it: one coordinator answers, wherever that is.
-   *
-   * @param coordinator name of the party that must answer
+   * Returns the HTTP API's client policy: one coordinator must answer, at any address.
+   * @param coordinator that coordinator's name
    */
   static PeerPolicy apiOf(String coordinator) {
     return new PeerPolicy() {
@@ -161,16 +153,14 @@ public interface PeerPolicy {
           throw new PinningException(
               "tls:role",
               party.name()
-                  + " answers, whose role is "
-                  + party.role().label()
-                  + "; client.conf wants coordinator "
+                  + " answered with role " + party.role().label() + ", but client.conf expects coordinator "
                   + coordinator);
         }
       }
 
       @Override
       public void requireCalling(Ring.Party party) {
-        throw new PinningException("tls:role", "a requester is called by nobody");
+        throw new PinningException("tls:role", "a requester accepts no inbound connections");
       }
     };
   }

@@ -34,8 +34,7 @@ final class PinnedTrust extends EngineTrust {
   }
 
   /**
-   * The party that this certificate is pinned for.
-   *
+   * Returns the party for which this certificate is pinned.
    * @throws CertificateException {@code tls:pin}, {@code tls:revoked} or {@code tls:validity}
    */
   Ring.Party party(X509Certificate certificate) throws CertificateException {
@@ -72,7 +71,9 @@ final class PinnedTrust extends EngineTrust {
     }
   }
 
-  /** A former key is no longer needed once the party has provably had another one for a while. */
+  /**
+   * Returns true for a former key once the party has provably held its new key for 60 days.
+   */
   private static boolean isSuperseded(Ring.Party party, X509Certificate shown, Instant now) {
     X509Certificate current = party.tls();
     return !current.getPublicKey().equals(shown.getPublicKey())
@@ -98,7 +99,7 @@ final class PinnedTrust extends EngineTrust {
       throws CertificateException {
     Ring.Party party = party(only(chain));
     if (engine == null || engine.getPeerHost() == null) {
-      throw new CertificateException("tls:address: it is not known who was called");
+      throw new CertificateException("tls:address: the server's address is unknown");
     }
     try {
       policy.requireAnswering(party, engine.getPeerHost(), engine.getPeerPort());

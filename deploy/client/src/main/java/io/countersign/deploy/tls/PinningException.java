@@ -1,6 +1,8 @@
 package io.countersign.deploy.tls;
 
-/** A certificate that is not the one of the party that must be there. */
+/**
+ * A peer's certificate does not belong to a party that is allowed on this connection.
+ */
 public final class PinningException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +13,9 @@ public final class PinningException extends RuntimeException {
     this.check = check;
   }
 
-  /** {@code tls:pin}, {@code tls:address}, {@code tls:role} or {@code tls:validity}. */
+  /**
+   * Returns the check code, such as {@code tls:pin}, {@code tls:address} or {@code tls:role}.
+   */
   public String check() {
     return check;
   }

@@ -15,11 +15,13 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate with the name, key, start and extensions of another one, and a later end. */
+/**
+ * Copies a certificate with a later expiry, keeping its name, key, start date and extensions.
+ */
 final class ReissuedCertificate {
   private ReissuedCertificate() {}
 
-  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
+  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder requires java.util.Date.
   static X509Certificate of(X509Certificate original, Instant until, PrivateKey signer) {
     try {
       X509CertificateHolder old = new JcaX509CertificateHolder(original);

@@ -17,10 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes TLS 1.3 engines of one party for one purpose. Thread: safe for concurrent use.
- *
- * <p>Session tickets would let a peer come back without showing its certificate, so every session
- * is verified again by {@link #verify} after its handshake, resumed or not.
+ * A factory of mutual TLS 1.3 engines for one party and one {@link PeerPolicy}. Thread-safe.
+ * <p>Session tickets let a peer reconnect without presenting its certificate, so {@link #verify} checks every session after its handshake, resumed or not.
  */
 public final class RingTls {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -35,13 +33,15 @@ public final class RingTls {
   private final PinnedTrust trust;
   private volatile Made made;
 
-  /** A context, and the record under which it was made. */
+  /**
+   * A context, with the sequence number of the configuration record it was created under.
+   */
   private record Made(long sequence, SSLContext context) {}
 
   /**
-   * @param self own keys, of which the record in force pins one
-   * @param policy who may be at the other end
-   * @throws TlsException if the record pins none of them
+   * @param self this party's keys, one of which the configuration must pin
+   * @param policy the parties allowed at the other end
+   * @throws TlsException if none of the keys is pinned
    */
   public RingTls(TlsKeys self, Ring ring, PeerPolicy policy, Clock clock) {
     this.self = self;
@@ -53,15 +53,12 @@ public final class RingTls {
             .orElseThrow(
                 () ->
                     new TlsException(
-                        "no certificate in "
-                            + self.keystore()
-                            + " or beside it is one that the ring's record pins"));
+                        "the ring's configuration pins no certificate in " + self.keystore() + " or beside it: install this party's current TLS key file"));
     this.made = new Made(sequence, made(own));
   }
 
   /**
-   * For libraries that make their own engines; give them {@link #parameters} too. Another one once
-   * another record is in force, so that no session is resumed that was begun before.
+   * Returns a context for libraries that create their own engines; give them {@link #parameters} too. Each configuration record gets a new context, so older sessions cannot be resumed.
    */
   public SSLContext context() {
     Made last = made;
@@ -78,8 +75,7 @@ public final class RingTls {
 
   private SSLContext unpinned() {
     LOG.error(
-        "the ring's record pins no certificate that is in {} or beside it: others refuse this node"
-            + " until the file with its new key is there and it is started again",
+        "the ring's configuration pins no certificate in {} or beside it, so other nodes reject" + " this one: install its new TLS key file and restart it",
         self.keystore());
     return made.context();
   }
@@ -94,16 +90,20 @@ public final class RingTls {
     }
   }
 
-  /** Version 1.3, its suites, and a certificate wanted of whoever calls. */
+  /**
+   * Returns parameters that require TLS 1.3 and a client certificate.
+   */
   public SSLParameters parameters() {
     SSLParameters parameters = new SSLParameters(SUITES.clone(), PROTOCOLS.clone());
     parameters.setNeedClientAuth(true);
     return parameters;
   }
 
-  /** The side that is called. */
+  /**
+   * Creates the server side of a connection.
+   */
   public SSLEngine server() {
-    long sequence = ring.sequence(); // Before the context, which may be of a later record.
+    long sequence = ring.sequence(); // Read first: the context may belong to a later record.
     SSLEngine engine = context().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setSSLParameters(parameters());
@@ -111,9 +111,7 @@ public final class RingTls {
   }
 
   /**
-   * The same for a door at which access tokens count: whoever shows a certificate must show a
-   * pinned one, and who shows none is let in to be asked for his token. Once another record is in
-   * force his connection ends, and he comes back.
+   * Creates a server engine for a port that accepts access tokens. A client certificate is optional, but must be pinned if presented. A connection without one is closed at each configuration change, and the client reconnects.
    */
   public SSLEngine serverOfTokens() {
     SSLEngine engine = server();
@@ -121,7 +119,9 @@ public final class RingTls {
     return engine;
   }
 
-  /** The side that calls this address. */
+  /**
+   * Creates a client engine for this address.
+   */
   public SSLEngine client(String host, int port) {
     long sequence = ring.sequence();
     SSLEngine engine = context().createSSLEngine(host, port);
@@ -130,11 +130,13 @@ public final class RingTls {
     return new WatchedEngine(engine, this, ring::sequence, sequence);
   }
 
-  /** What is wrong with a session after its handshake; empty if nothing is. */
+  /**
+   * Checks a session after its handshake, and returns the violation, if any.
+   */
   public Optional<PinningException> verify(SSLSession session) {
     if (!session.getProtocol().equals(PROTOCOLS[0])) {
       return Optional.of(
-          new PinningException("tls:version", session.getProtocol() + ", want " + PROTOCOLS[0]));
+          new PinningException("tls:version", session.getProtocol() + ", expected " + PROTOCOLS[0]));
     }
     try {
       trust.party((X509Certificate) session.getPeerCertificates()[0]);

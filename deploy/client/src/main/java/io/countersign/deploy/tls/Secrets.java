@@ -9,12 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Passphrases and PINs from files: the first line, without its end. The caller wipes the array. */
+/**
+ * Reads a passphrase or PIN from the first line of a file. The caller wipes the returned array.
+ */
 public final class Secrets {
   private Secrets() {}
 
   /**
-   * @throws TlsException if the file cannot be read, is empty or longer than 4096 octets
+   * @throws TlsException if the file cannot be read, is empty or is longer than 4096 bytes
    */
   public static byte[] octets(Path file) {
     byte[] line;
@@ -30,9 +32,8 @@ public final class Secrets {
   }
 
   /**
-   * The passphrase of a share vault, which never gets onto the heap (I1); the caller closes it.
-   *
-   * @throws TlsException if the file cannot be read, is empty or longer than 4096 octets
+   * Reads a share vault's passphrase without copying it to the heap. The caller closes it.
+   * @throws TlsException if the file cannot be read, is empty or is longer than 4096 bytes
    */
   public static Passphrase passphrase(Path file) {
     try {
@@ -42,7 +43,9 @@ public final class Secrets {
     }
   }
 
-  /** As {@link #octets}, decoded as UTF-8. */
+  /**
+   * Returns the result of {@link #octets}, decoded as UTF-8.
+   */
   public static char[] chars(Path file) {
     byte[] octets = octets(file);
     CharBuffer decoded = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(octets));

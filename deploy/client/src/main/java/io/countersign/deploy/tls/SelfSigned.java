@@ -36,15 +36,16 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * A fresh TLS key with its self-signed certificate, as a PKCS#12 file (DESIGN.md "Decided now" 3).
- *
- * @param keystore octets of the file
- * @param certificate what the ring's record pins
+ * A newly generated TLS key with its self-signed certificate.
+ * @param keystore the contents of the PKCS#12 file
+ * @param certificate the certificate to pin in the ring's configuration
  */
 public record SelfSigned(Octets keystore, X509Certificate certificate) {
   private static final String ALIAS = "tls";
 
-  /** Octets of a file that holds a secret, so that the record prints none. */
+  /**
+   * The bytes of a secret file, wrapped so that {@code toString} does not reveal them.
+   */
   public static final class Octets {
     private final byte[] bytes;
 
@@ -52,7 +53,9 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
       this.bytes = bytes;
     }
 
-    /** A copy; it is encrypted under the passphrase. */
+    /**
+     * Returns a copy of the bytes, which are encrypted with the passphrase.
+     */
     public byte[] toByteArray() {
       return bytes.clone();
     }
@@ -64,24 +67,22 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
   }
 
   /**
-   * Makes one.
-   *
-   * @param name of the party, the common name
-   * @param passphrase of the file; the caller wipes it
-   * @param from start of its validity
-   * @param validity how long it lasts
+   * Generates a key and its certificate.
+   * @param name the party's name, used as the common name
+   * @param passphrase encrypts the file; the caller wipes it
+   * @param from the start of the validity period
+   * @param validity the length of the validity period
    */
   public static SelfSigned create(String name, char[] passphrase, Instant from, Duration validity) {
     return create(name, passphrase, from, validity, List.of(), Optional.empty());
   }
 
   /**
-   * Makes one, like {@link #create(String, char[], Instant, Duration)}.
-   *
-   * @param hosts names and IP addresses at which ordinary TLS clients call the party
+   * Generates a key and its certificate, like {@link #create(String, char[], Instant, Duration)}.
+   * @param hosts names and IP addresses at which ordinary TLS clients reach the party
    * @param identity the party's identity key, to prove in the certificate that it holds the new key
    */
-  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
+  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder requires java.util.Date.
   public static SelfSigned create(
       String name,
       char[] passphrase,
@@ -108,7 +109,7 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
           false,
           new ExtendedKeyUsage(
               new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
-      // For callers who know nothing of the ring's record: they are told this one and its name.
+      // For ordinary TLS clients, which are given this certificate and check its host name.
       GeneralNamesBuilder names =
           new GeneralNamesBuilder().addName(new GeneralName(GeneralName.dNSName, name));
       hosts.stream()

@@ -1,6 +1,8 @@
 package io.countersign.deploy.tls;
 
-/** A TLS key that cannot be used; says which file and what to do. */
+/**
+ * An unusable TLS key or secret file. The message names the file and the remedy.
+ */
 public final class TlsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -32,10 +32,8 @@ public final class TlsIdentity {
   }
 
   /**
-   * Opens the file.
-   *
-   * @throws TlsException if it cannot be read, or the passphrase is wrong, or it has not exactly
-   *     one key
+   * Reads a PKCS#12 file.
+   * @throws TlsException if it cannot be read, the passphrase is wrong, or it does not hold exactly one key
    */
   public static TlsIdentity read(Path keystore, Path passphraseFile) {
     char[] passphrase = Secrets.chars(passphraseFile);
@@ -55,7 +53,9 @@ public final class TlsIdentity {
     }
   }
 
-  /** A fresh key with its self-signed certificate, in memory alone. */
+  /**
+   * Generates a key with a self-signed certificate, in memory only.
+   */
   public static TlsIdentity fresh(String name, Instant from, Duration validity) {
     char[] passphrase = name.toCharArray(); // The file never leaves this method.
     SelfSigned made = SelfSigned.create(name, passphrase, from, validity);
@@ -72,7 +72,7 @@ public final class TlsIdentity {
       throws GeneralSecurityException {
     if (store.size() != 1) {
       throw new TlsException(
-          what + " has " + store.size() + " entries, want one key with its certificate");
+          what + " has " + store.size() + " entries, expected one key with its certificate");
     }
     String alias = store.aliases().nextElement();
     if (!(store.getCertificate(alias) instanceof X509Certificate certificate)
@@ -90,8 +90,7 @@ public final class TlsIdentity {
   }
 
   /**
-   * Returns a copy of a certificate with a later end, signed with this identity's key. The ring
-   * trusts the pin and never the signature, so the certificate may be another party's.
+   * Returns a copy of a certificate with a later expiry, signed with this identity's key. The ring trusts the pin and never the signature, so the certificate may be another party's.
    */
   public X509Certificate reissue(X509Certificate original, Instant until) {
     return ReissuedCertificate.of(original, until, key);

@@ -14,10 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A party's TLS keys: the one in the configured file, and those in files beside it that were made
- * to renew it ({@code tls-*.p12} beside {@code tls.p12}, under the same passphrase). Used is the
- * one that the ring's current record pins, shown under the record's certificate. Thread: safe for
- * concurrent use.
+ * A party's TLS keys: the configured file, plus renewal files beside it ({@code tls-*.p12} beside {@code tls.p12}, with the same passphrase). It selects the key that the current configuration pins, and presents it with the pinned certificate. Thread-safe.
  */
 public final class TlsKeys {
   private static final Logger LOG = LoggerFactory.getLogger(TlsKeys.class);
@@ -34,8 +31,7 @@ public final class TlsKeys {
   }
 
   /**
-   * Opens the files.
-   *
+   * Reads the key files.
    * @throws TlsException as {@link TlsIdentity#read}
    */
   public static TlsKeys read(Path keystore, Path passphraseFile) {
@@ -43,10 +39,8 @@ public final class TlsKeys {
   }
 
   /**
-   * The key whose certificate the record in force pins, else one whose certificate was pinned
-   * before and is believed yet; the files are read again if it is none that was known.
-   *
-   * @return empty if there is none: this party has to be given the file that was made for it
+   * Returns the currently pinned key, or else a former key that is still trusted. Rereads the files if no loaded key is currently pinned.
+   * @return empty if there is neither; the party's new key file must then be installed
    */
   public Optional<TlsIdentity> inForce(Ring ring) {
     Optional<TlsIdentity> found = pinned(ring);
@@ -57,12 +51,16 @@ public final class TlsKeys {
     return pinned(ring).or(() -> former(ring));
   }
 
-  /** The configured file, for messages to people. */
+  /**
+   * Returns the configured file, for error messages.
+   */
   public Path keystore() {
     return keystore;
   }
 
-  /** Where a new key is put: beside the configured file. */
+  /**
+   * Returns the path for a renewal key, beside the configured file.
+   */
   public static Path beside(Path keystore, String word) {
     return keystore.resolveSibling(stem(keystore) + "-" + word + SUFFIX);
   }
@@ -71,12 +69,16 @@ public final class TlsKeys {
     return holding(ring.parties().stream().map(Ring.Party::tls).toList());
   }
 
-  /** One that is believed though another is in its place. */
+  /**
+   * Returns a key that has been replaced but is still trusted.
+   */
   private Optional<TlsIdentity> former(Ring ring) {
     return holding(ring.parties().stream().flatMap(party -> party.formerTls().stream()).toList());
   }
 
-  /** A renewal pins a new certificate for the same key, which is then in the record alone. */
+  /**
+   * Finds a loaded key for one of the certificates. Also matches by public key, because a reissued certificate exists only in the configuration record.
+   */
   private Optional<TlsIdentity> holding(List<X509Certificate> pinned) {
     return known.stream()
         .filter(own -> pinned.contains(own.certificate()))
@@ -97,7 +99,7 @@ public final class TlsKeys {
       try {
         all.add(TlsIdentity.read(file, passphraseFile));
       } catch (TlsException e) {
-        LOG.warn("a TLS key is left out: {}", e.getMessage()); // It may be being written.
+        LOG.warn("skipped a TLS key file: {}", e.getMessage()); // Possibly half written.
       }
     }
     return List.copyOf(all);

@@ -12,19 +12,21 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.3 whose certificates nobody judges: for a ceremony, before which nobody knows anybody. What
- * is said there is signed, what is secret is sealed to its reader, and with whom one speaks is
- * settled by the roster's hash, which people compare. Thread: safe for concurrent use.
+ * TLS 1.3 without certificate validation, for a key ceremony, whose participants have no prior trust. Ceremony messages are signed, secrets are encrypted to their recipient, and people authenticate the participants by comparing the roster's hash. Thread-safe.
  */
 public final class UnjudgedTls extends X509ExtendedTrustManager {
   private UnjudgedTls() {}
 
-  /** The side that is called. */
+  /**
+   * Creates the server side of a connection.
+   */
   public static SSLContext server(TlsIdentity own) {
     return context(own.managers());
   }
 
-  /** The side that calls; it shows no certificate. */
+  /**
+   * Creates the client side, which presents no certificate.
+   */
   public static SSLContext client() {
     return context(new KeyManager[0]);
   }

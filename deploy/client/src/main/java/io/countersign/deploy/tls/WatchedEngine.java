@@ -8,14 +8,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * An engine that ends its connection when the certificate at the other end is in the ring's record
- * no more: whoever is revoked is not let go on with what he had. It looks with the first octets
- * that go either way after another record came into force; from then on none go through. It says so
- * once: Akka asks an engine that failed again and again until it is closed. Thread: as the engine
- * inside.
+ * A TLS engine that closes its connection once the peer's certificate is no longer trusted, so that revocation also ends open connections. It checks on the first read or write after each configuration change. It throws only once, because Akka keeps calling a failed engine until it reports that it is closed. As thread-safe as its delegate.
  */
 final class WatchedEngine extends ForwardingEngine {
-  /** What a session without a handshake says. */
+  /**
+   * The protocol name of a session before its handshake.
+   */
   private static final String NO_PROTOCOL = "NONE";
 
   private final RingTls tls;
@@ -24,8 +22,8 @@ final class WatchedEngine extends ForwardingEngine {
   private boolean ended;
 
   /**
-   * @param sequence of the record in force
-   * @param made the one that was in force when the engine inside was about to be made
+   * @param sequence supplies the current configuration record's sequence number
+   * @param made the sequence number just before the delegate was created
    */
   WatchedEngine(SSLEngine inside, RingTls tls, LongSupplier sequence, long made) {
     super(inside);
@@ -44,7 +42,9 @@ final class WatchedEngine extends ForwardingEngine {
         : super.unwrap(source, targets, offset, length);
   }
 
-  /** Once it is ended the engine inside has only its farewell to say. */
+  /**
+   * Forwards even after a rejection: the closed delegate then emits only its close_notify.
+   */
   @Override
   public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer target)
       throws SSLException {
@@ -59,7 +59,7 @@ final class WatchedEngine extends ForwardingEngine {
     }
     SSLSession session = getSession();
     if (session.getProtocol().equals(NO_PROTOCOL)) {
-      return; // The handshake, which is to come, looks at the record in force.
+      return; // The coming handshake checks the current configuration.
     }
     PinningException wrong = tls.verify(session).orElse(null);
     if (wrong != null) {

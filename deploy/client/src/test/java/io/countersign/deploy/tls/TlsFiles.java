@@ -52,7 +52,9 @@ final class TlsFiles {
     return made.certificate();
   }
 
-  /** Has a certificate pinned in the place of the one before. */
+  /**
+   * Pins a certificate in place of the previous one.
+   */
   void pin(Ring inForce, X509Certificate certificate, boolean keepFormer) {
     ring.take(inForce, RingChange.of(inForce).renew(party, certificate, keepFormer));
   }

@@ -14,7 +14,9 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which of its keys a party shows, before and after its renewal (I3). */
+/**
+ * Tests which key a party presents before and after a renewal.
+ */
 class TlsKeysTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final String DEVICE = "device-1";

@@ -20,8 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What becomes of a connection when a record comes into force (I3): device-2 has called device-1,
- * which hears of the record; who called need not.
+ * Tests the effect of a new configuration record on an open connection. Device-2 is the client; only the server, device-1, needs to learn of the record.
  */
 class WatchedEngineTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
@@ -138,7 +137,9 @@ class WatchedEngineTest {
         .isInstanceOf(SSLException.class);
   }
 
-  /** With a session to resume: its ticket is worth nothing under another record. */
+  /**
+   * A session ticket from before the configuration change must not be accepted.
+   */
   @Test
   void aRevokedPeerDoesNotComeBackWithAnOldSession() throws SSLException {
     pair.handshake();
@@ -169,7 +170,9 @@ class WatchedEngineTest {
       server.beginHandshake();
     }
 
-    /** From where it is to its end. */
+    /**
+     * Completes the handshake from its current state.
+     */
     void handshake() throws SSLException {
       for (int i = 0; i < 12; i++) {
         fly(i);
@@ -180,7 +183,9 @@ class WatchedEngineTest {
       }
     }
 
-    /** All that one end has to say of the handshake; the client if even. */
+    /**
+     * Sends one handshake flight: the client's if the number is even.
+     */
     void fly(int number) throws SSLException {
       SSLEngine from = number % 2 == 0 ? client : server;
       SSLEngine to = number % 2 == 0 ? server : client;
@@ -216,7 +221,9 @@ class WatchedEngineTest {
       return wire.flip();
     }
 
-    /** What the engine makes of all that is on the wire. */
+    /**
+     * Decrypts everything on the wire.
+     */
     private static String read(SSLEngine to, ByteBuffer wire) throws SSLException {
       ByteBuffer plain = ByteBuffer.allocate(ROOM);
       SSLEngineResult last;
