@@ -1,5 +1,6 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.device.GuardSetup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -199,10 +200,7 @@ public final class Destruction implements GuardSetup.Destruction {
 
   private static void removeIfThere(Path file) throws IOException {
     if (Files.deleteIfExists(file)) {
-      try (FileChannel folder =
-          FileChannel.open(file.resolveSibling(""), StandardOpenOption.READ)) {
-        folder.force(true);
-      }
+      DurableFiles.syncParent(file);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.device.MarkStore;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.IdentityVerifier;
@@ -145,22 +146,6 @@ public final class MarkFile implements MarkStore {
             false);
     Jws jws =
         Jws.sign("ES256", TYPE, identity.publicKey().serial(), Json.write(form), identity::sign);
-    Path fresh = file.resolveSibling(NAME + ".new");
-    Files.deleteIfExists(fresh);
-    try (FileChannel channel =
-        FileChannel.open(
-            fresh,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      ByteBuffer left = ByteBuffer.wrap(jws.text().getBytes(StandardCharsets.US_ASCII));
-      while (left.hasRemaining()) {
-        channel.write(left);
-      }
-      channel.force(true);
-    }
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel folder = FileChannel.open(file.resolveSibling(""), StandardOpenOption.READ)) {
-      folder.force(true);
-    }
+    DurableFiles.replace(file, jws.text().getBytes(StandardCharsets.US_ASCII));
   }
 }

@@ -1,5 +1,8 @@
 package io.countersign.deploy.guard;
 
+import java.util.Map;
+import io.countersign.protocol.internal.node.RefusalSummary;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -53,7 +56,7 @@ public final class SatelliteNode implements AutoCloseable {
   private final NodeLog log;
   private final Clock clock;
   private final FolderWatch records;
-  private final SatelliteRefusals refusals = new SatelliteRefusals();
+  private final RefusalSummary refusals = new RefusalSummary("satellite-refused", Map.Entry.comparingByKey());
   private final HeadSpeaker speaker;
   private SatelliteBook.State state;
 
@@ -166,16 +169,20 @@ public final class SatelliteNode implements AutoCloseable {
             Optional.of(obey(SignedSatelliteOrder.authentic(datagram, keys.ring(), config.node())));
       }
     } catch (BeatRefused e) {
-      refusals.add(e.check(), String.valueOf(e.getMessage()));
+      countRefusal(e.check(), String.valueOf(e.getMessage()));
     } catch (EvidenceException e) {
-      refusals.add(e.check(), String.valueOf(e.getMessage()));
+      countRefusal(e.check(), String.valueOf(e.getMessage()));
     }
-    Optional<LogEntry> refused = refusals.due();
+    Optional<LogEntry> refused = refusals.due(Duration.ofNanos(System.nanoTime()));
     if (refused.isPresent()) {
       LOG.warn("refused: {}", refused.get());
       log.commit(List.of(refused.get()));
     }
     return answer.filter(octets -> octets.length <= datagram.length);
+  }
+
+  private void countRefusal(String check, String detail) {
+    refusals.add(check, Name.printable(detail));
   }
 
   /**
@@ -203,7 +210,7 @@ public final class SatelliteNode implements AutoCloseable {
     state = outcome.state();
     SatelliteReceipt receipt = outcome.receipt();
     if (receipt.result().startsWith("order:")) {
-      refusals.add(
+      countRefusal(
           receipt.result(),
           receipt.result() + ": by " + order.order().by() + " for " + receipt.device());
     }
