@@ -46,7 +46,7 @@ final class LinkCodec {
   static final ByteString HERE = ByteString.fromArray(new byte[LENGTH_OCTETS]);
 
   /**
-   * Encodes a frame from the device.
+   * A message from the device, with its recipient and the attempt that it concerns.
    */
   record FromDevice(String to, Subject about, SealedEnvelope message) {}
 

@@ -60,7 +60,7 @@ class FrameBoundTest {
   void endsTheConnectionOfAPeerThatAnnouncesMore() {
     assertThatThrownBy(() -> say(frame(MAXIMUM + 1)))
         .isInstanceOf(SSLException.class)
-        .hasMessageStartingWith("frame:size: the peer announces a frame of 1001 octets");
+        .hasMessageStartingWith("frame:size: the peer announces a frame of 1001 bytes");
   }
 
   /**

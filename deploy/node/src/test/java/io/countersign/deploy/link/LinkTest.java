@@ -213,7 +213,7 @@ class LinkTest {
     for (int length = 0; length < head; length++) {
       byte[] cut = Arrays.copyOf(content, length);
       assertThatThrownBy(() -> LinkCodec.fromDevice(cut))
-          .as("%d octets", length)
+          .as("%d bytes", length)
           .isInstanceOf(WireException.class);
     }
     byte[] badName = content.clone();
