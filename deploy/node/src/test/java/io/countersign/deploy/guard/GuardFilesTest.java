@@ -106,7 +106,7 @@ class GuardFilesTest {
           .hasMessageContaining("damaged or another device's");
       assertThatThrownBy(() -> new MarkFile(folder, "basalt", identity).read())
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("of device amber");
+          .hasMessageContaining("belongs to device amber");
       Path path = folder.resolve("mark.jws");
       byte[] octets = Files.readAllBytes(path);
       for (int at = 0; at < octets.length; at += 7) {
