@@ -31,9 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a heartbeat source over UDP, with the directory that {@code up} creates.
- */
+/** Tests a heartbeat source over UDP, with the directory that {@code up} creates. */
 class HeartbeatSourceTest {
   private static final int LONG = 10_000;
 
@@ -48,14 +46,12 @@ class HeartbeatSourceTest {
     return NodeConfigReader.read(folder.node("pulse-1").config());
   }
 
-  /**
-   * One host is unknown, one lookup never returns, and one address cannot be sent to.
-   */
+  /** One host is unknown, one lookup never returns, and one address cannot be sent to. */
   @Test
   void nothingThatComesOfOneTargetKeepsBeatsFromAnother() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
-    Addresses addresses =
-        new Addresses(
+    DnsCache addresses =
+        new DnsCache(
             host -> {
               if (host.equals("stuck.example")) {
                 awaited(over);
@@ -91,7 +87,7 @@ class HeartbeatSourceTest {
               keys,
               Clock.systemUTC(),
               addresses,
-              Counters.beside(config.log()),
+              CounterReservation.beside(config.log()),
               NodeLog.open(
                   config.log(),
                   LogOwners.of(config.node(), keys.identity()),

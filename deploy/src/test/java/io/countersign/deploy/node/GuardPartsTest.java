@@ -31,17 +31,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests assembling a device's guard from the directory that {@code up} creates.
- */
+/** Tests assembling a device's guard from the directory that {@code up} creates. */
 class GuardPartsTest {
   private static final Clock CLOCK = Clock.systemUTC();
 
   @TempDir private Path home = Path.of("");
 
-  /**
-   * Removes Surefire's empty class path entry, which would make the software hash fail.
-   */
+  /** Removes Surefire's empty class path entry, which would make the software hash fail. */
   @BeforeAll
   static void knowWhatRuns() {
     String path = System.getProperty("java.class.path");
@@ -79,9 +75,7 @@ class GuardPartsTest {
     }
   }
 
-  /**
-   * Editing node.conf must not be enough to remove a guard.
-   */
+  /** Editing node.conf must not be enough to remove a guard. */
   @Test
   void aDeviceThatTheRecordGuardsDoesNotRunWithoutAGuardAndNoneRunsWithOneThatNobodyAsksFor()
       throws Exception {

@@ -15,7 +15,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A malicious coordinator for tests. It uses the real node, keys, transport and envelopes, but runs {@link HostileScript} in place of the coordinator actor.
+ * A malicious coordinator for tests. It uses the real node, keys, transport and envelopes, but runs
+ * {@link HostileScript} in place of the coordinator actor.
  */
 final class HostileCoordinator {
   private HostileCoordinator() {}

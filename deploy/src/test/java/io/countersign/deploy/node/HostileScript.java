@@ -63,7 +63,9 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * A malicious coordinator's attacks, each tried against every device. An honest request comes last, to prove that the script would have seen a partial signature. The report goes to {@code run/hostile.txt}; its last line is {@code PASSED} or {@code BROKEN}.
+ * A malicious coordinator's attacks, each tried against every device. An honest request comes last,
+ * to prove that the script would have seen a partial signature. The report goes to {@code
+ * run/hostile.txt}; its last line is {@code PASSED} or {@code BROKEN}.
  */
 final class HostileScript implements Runnable {
   private static final String MAIN = "main";
@@ -266,9 +268,7 @@ final class HostileScript implements Runnable {
     refused("a document under the swa key", device, prepare(forSwa, document, swa, mine));
   }
 
-  /**
-   * Sends input that must get no reply: misaddressed, forged, replayed or malformed.
-   */
+  /** Sends input that must get no reply: misaddressed, forged, replayed or malformed. */
   private void unreadable(String device, Prepare good) throws InterruptedException {
     String another = device.equals("amber") ? "basalt" : "amber";
     SealedEnvelope forAnother = sealer.seal(another, good);
@@ -363,9 +363,7 @@ final class HostileScript implements Runnable {
     }
   }
 
-  /**
-   * Attacks serial mode, where an unbound input would make a device an oracle for b -> b^a.
-   */
+  /** Attacks serial mode, where an unbound input would make a device an oracle for b -> b^a. */
   private void serial(SignedRequest request, byte[] document, Map<String, List<String>> approvals)
       throws InterruptedException {
     Plan plan = tools.plan(MAIN, SigningMode.SERIAL, 2, List.of(1, 2, 3));
@@ -639,9 +637,7 @@ final class HostileScript implements Runnable {
     return tools.key(MAIN).device(index).name();
   }
 
-  /**
-   * Sends to a device, wrapped for its message server if it has one.
-   */
+  /** Sends to a device, wrapped for its message server if it has one. */
   private void deliver(String to, WireMessage message, SealedEnvelope sealed) {
     Optional<Ring.Party> server = ring.messageServerOf(to);
     if (server.isPresent() && message instanceof DeviceProtocol toDevice) {

@@ -16,9 +16,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * Builds valid requests, plans and session headers, as honest parties do.
- */
+/** Builds valid requests, plans and session headers, as honest parties do. */
 final class HostileTools {
   private final Ring ring;
   private final NodeKeys requester;
@@ -62,9 +60,7 @@ final class HostileTools {
     return new Plan(attempt, mode.label(), record.keyId().octets(), record.epoch(), row, signers);
   }
 
-  /**
-   * Returns the session header as an honest device derives it.
-   */
+  /** Returns the session header as an honest device derives it. */
   SessionHeader header(SignedRequest request, Plan plan) {
     Ring.KeySet key = key(request.request().key());
     SigningMode mode = SigningMode.fromLabel(plan.mode());

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Kills this process with SIGKILL at a chosen write to its log or journal. It is armed at run time by the file {@code run/kill} in the node's directory, containing {@code K POINT}: K counts writes from the moment of arming, and POINT is {@code before-write}, {@code after-write} or {@code after-sync}. The file is deleted before the kill, so the restarted process runs normally.
+ * Kills this process with SIGKILL at a chosen write to its log or journal. It is armed at run time
+ * by the file {@code run/kill} in the node's directory, containing {@code K POINT}: K counts writes
+ * from the moment of arming, and POINT is {@code before-write}, {@code after-write} or {@code
+ * after-sync}. The file is deleted before the kill, so the restarted process runs normally.
  */
 final class KillSwitch {
   private final Path file;

@@ -14,14 +14,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A coordinator for tests that records its traffic and replays it. It uses the real node, keys and transport, but runs {@link ReplayScript} in place of the coordinator actor.
+ * A coordinator for tests that records its traffic and replays it. It uses the real node, keys and
+ * transport, but runs {@link ReplayScript} in place of the coordinator actor.
  */
 final class ReplayCoordinator {
   private ReplayCoordinator() {}
 
-  /**
-   * A received envelope, both opened and as it was on the wire.
-   */
+  /** A received envelope, both opened and as it was on the wire. */
   record Heard(EnvelopeOpener.Opened opened, SealedEnvelope raw) {}
 
   /**

@@ -26,7 +26,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resends once-valid envelopes to running nodes: replayed, reflected, reordered, misdirected or spliced. Only uniquely numbered probes are sent, so any reply that does not match one honest message reveals an accepted replay. Halfway through, a device is killed, restarts and is sent its earlier traffic. The report goes to {@code run/replay.txt}; its last line is {@code PASSED} or {@code BROKEN}.
+ * Resends once-valid envelopes to running nodes: replayed, reflected, reordered, misdirected or
+ * spliced. Only uniquely numbered probes are sent, so any reply that does not match one honest
+ * message reveals an accepted replay. Halfway through, a device is killed, restarts and is sent its
+ * earlier traffic. The report goes to {@code run/replay.txt}; its last line is {@code PASSED} or
+ * {@code BROKEN}.
  */
 final class ReplayScript implements Runnable {
   private static final int KEPT = 4_096;
@@ -237,7 +241,8 @@ final class ReplayScript implements Runnable {
   }
 
   /**
-   * Reads replies until the wanted one arrives. Each must be the first reply to an honest message, and come from that message's recipient.
+   * Reads replies until the wanted one arrives. Each must be the first reply to an honest message,
+   * and come from that message's recipient.
    */
   private boolean take(long millis, long wanted) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

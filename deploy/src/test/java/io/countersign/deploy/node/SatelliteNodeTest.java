@@ -40,9 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a satellite over UDP, with the directory that {@code up --satellites} creates.
- */
+/** Tests a satellite over UDP, with the directory that {@code up --satellites} creates. */
 class SatelliteNodeTest {
   private static final Clock CLOCK = Clock.systemUTC();
   private static final Duration LONG = Duration.ofSeconds(10);
@@ -119,9 +117,7 @@ class SatelliteNodeTest {
     return new SatelliteClient(List.of(LONG)).bring(order, running.satellite()).orElseThrow();
   }
 
-  /**
-   * Queries the satellite as device amber, and returns true if amber is switched on.
-   */
+  /** Queries the satellite as device amber, and returns true if amber is switched on. */
   private static boolean saysOn() throws IOException, InterruptedException, BeatRefused {
     NodeConfig config = NodeConfigReader.read(folder.node("amber").config());
     BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();

@@ -16,7 +16,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The entry point of a node with test hooks. The arguments are a mode and the node's directory. By default the node has a {@link KillSwitch} on its storage. Mode {@code hostile} runs a {@link HostileCoordinator}, {@code "replay TRIES SEED"} a {@link ReplayCoordinator}, and {@code "liar WAY"} a {@link LyingDevice}.
+ * The entry point of a node with test hooks. The arguments are a mode and the node's directory. By
+ * default the node has a {@link KillSwitch} on its storage. Mode {@code hostile} runs a {@link
+ * HostileCoordinator}, {@code "replay TRIES SEED"} a {@link ReplayCoordinator}, and {@code "liar
+ * WAY"} a {@link LyingDevice}.
  */
 public final class TestBuild {
   private TestBuild() {}

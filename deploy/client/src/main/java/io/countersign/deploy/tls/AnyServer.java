@@ -10,14 +10,14 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client trust manager that accepts any server certificate. Use it only to fetch configuration records, which the admin key signs, from a coordinator whose certificate was renewed. It rejects all inbound connections. Thread-safe.
+ * A client trust manager that accepts any server certificate. Use it only to fetch configuration
+ * records, which the admin key signs, from a coordinator whose certificate was renewed. It rejects
+ * all inbound connections. Thread-safe.
  */
 public final class AnyServer extends EngineTrust {
   private AnyServer() {}
 
-  /**
-   * Returns a context that presents the given identity and accepts any server.
-   */
+  /** Returns a context that presents the given identity and accepts any server. */
   public static SSLContext context(TlsIdentity own) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");

@@ -7,7 +7,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A base for trust managers that support only {@code SSLEngine}, which supplies the address that was dialled. The other overloads reject every certificate.
+ * A base for trust managers that support only {@code SSLEngine}, which supplies the address that
+ * was dialled. The other overloads reject every certificate.
  */
 abstract class EngineTrust extends X509ExtendedTrustManager {
   @Override

@@ -9,9 +9,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
-/**
- * An {@code SSLEngine} that forwards every call to a delegate.
- */
+/** An {@code SSLEngine} that forwards every call to a delegate. */
 public abstract class ForwardingEngine extends SSLEngine {
   private final SSLEngine inside;
 

@@ -6,31 +6,35 @@ import java.util.function.Consumer;
 
 /**
  * A rule for which parties may be at the other end of a TLS connection.
- * <p>A server is checked against the host and port that were dialled; a client is identified by its certificate alone.
+ *
+ * <p>A server is checked against the host and port that were dialled; a client is identified by its
+ * certificate alone.
  */
 public interface PeerPolicy {
   /**
    * Checks that the party may be the server at this address.
+   *
    * @throws PinningException if it may not
    */
   void requireAnswering(Ring.Party party, String host, int port);
 
   /**
    * Checks that the party may connect as a client.
+   *
    * @throws PinningException if it may not
    */
   void requireCalling(Ring.Party party);
 
   /**
-   * Returns true if an unknown certificate for a pinned key is accepted. Nodes accept one, so that a node that missed a renewal can still connect and be sent the configuration record. Requesters do not: an unknown certificate is their signal to fetch new records.
+   * Returns true if an unknown certificate for a pinned key is accepted. Nodes accept one, so that
+   * a node that missed a renewal can still connect and be sent the configuration record. Requesters
+   * do not: an unknown certificate is their signal to fetch new records.
    */
   default boolean acceptsReissued() {
     return false;
   }
 
-  /**
-   * Returns the policy between cluster nodes, each of which must be at its configured address.
-   */
+  /** Returns the policy between cluster nodes, each of which must be at its configured address. */
   static PeerPolicy cluster(Ring ring) {
     return new PeerPolicy() {
       @Override
@@ -49,14 +53,18 @@ public interface PeerPolicy {
           throw new PinningException(
               "tls:role",
               party.name()
-                  + " has role " + party.role().label() + ", which does not join the cluster");
+                  + " has role "
+                  + party.role().label()
+                  + ", which does not join the cluster");
         }
       }
     };
   }
 
   /**
-   * Returns the policy for both ends of a device's link: only its message server may connect, and only the device may answer, at its configured address.
+   * Returns the policy for both ends of a device's link: only its message server may connect, and
+   * only the device may answer, at its configured address.
+   *
    * @param device the device's name
    */
   static PeerPolicy link(Ring ring, String device) {
@@ -86,7 +94,8 @@ public interface PeerPolicy {
   }
 
   /**
-   * Returns this policy with a callback for rejected clients. TLS gives the client no reason, so the server should log it.
+   * Returns this policy with a callback for rejected clients. TLS gives the client no reason, so
+   * the server should log it.
    */
   default PeerPolicy telling(Consumer<PinningException> refused) {
     PeerPolicy policy = this;
@@ -117,13 +126,12 @@ public interface PeerPolicy {
     String called = host + ":" + port;
     if (!party.address().equals(called)) {
       throw new PinningException(
-          "tls:address", party.name() + " answered at " + called + ", which is not its configured address");
+          "tls:address",
+          party.name() + " answered at " + called + ", which is not its configured address");
     }
   }
 
-  /**
-   * Returns the HTTP API's server policy: only requesters may connect.
-   */
+  /** Returns the HTTP API's server policy: only requesters may connect. */
   static PeerPolicy api() {
     return new PeerPolicy() {
       @Override
@@ -135,7 +143,8 @@ public interface PeerPolicy {
       public void requireCalling(Ring.Party party) {
         if (party.role() != Role.REQUESTER) {
           throw new PinningException(
-              "tls:role", party.name() + " may not use the API, because its role is " + party.role().label());
+              "tls:role",
+              party.name() + " may not use the API, because its role is " + party.role().label());
         }
       }
     };
@@ -143,6 +152,7 @@ public interface PeerPolicy {
 
   /**
    * Returns the HTTP API's client policy: one coordinator must answer, at any address.
+   *
    * @param coordinator that coordinator's name
    */
   static PeerPolicy apiOf(String coordinator) {
@@ -153,7 +163,9 @@ public interface PeerPolicy {
           throw new PinningException(
               "tls:role",
               party.name()
-                  + " answered with role " + party.role().label() + ", but client.conf expects coordinator "
+                  + " answered with role "
+                  + party.role().label()
+                  + ", but client.conf expects coordinator "
                   + coordinator);
         }
       }

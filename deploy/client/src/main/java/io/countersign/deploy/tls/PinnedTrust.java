@@ -35,6 +35,7 @@ final class PinnedTrust extends EngineTrust {
 
   /**
    * Returns the party for which this certificate is pinned.
+   *
    * @throws CertificateException {@code tls:pin}, {@code tls:revoked} or {@code tls:validity}
    */
   Ring.Party party(X509Certificate certificate) throws CertificateException {
@@ -71,9 +72,7 @@ final class PinnedTrust extends EngineTrust {
     }
   }
 
-  /**
-   * Returns true for a former key once the party has provably held its new key for 60 days.
-   */
+  /** Returns true for a former key once the party has provably held its new key for 60 days. */
   private static boolean isSuperseded(Ring.Party party, X509Certificate shown, Instant now) {
     X509Certificate current = party.tls();
     return !current.getPublicKey().equals(shown.getPublicKey())

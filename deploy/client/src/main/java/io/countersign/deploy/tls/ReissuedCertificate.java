@@ -15,9 +15,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/**
- * Copies a certificate with a later expiry, keeping its name, key, start date and extensions.
- */
+/** Copies a certificate with a later expiry, keeping its name, key, start date and extensions. */
 final class ReissuedCertificate {
   private ReissuedCertificate() {}
 

@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A factory of mutual TLS 1.3 engines for one party and one {@link PeerPolicy}. Thread-safe.
- * <p>Session tickets let a peer reconnect without presenting its certificate, so {@link #verify} checks every session after its handshake, resumed or not.
+ *
+ * <p>Session tickets let a peer reconnect without presenting its certificate, so {@link #verify}
+ * checks every session after its handshake, resumed or not.
  */
 public final class RingTls {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -31,12 +33,10 @@ public final class RingTls {
   private final TlsKeys self;
   private final Ring ring;
   private final PinnedTrust trust;
-  private volatile Made made;
+  private volatile VersionedContext made;
 
-  /**
-   * A context, with the sequence number of the configuration record it was created under.
-   */
-  private record Made(long sequence, SSLContext context) {}
+  /** A context, with the sequence number of the configuration record it was created under. */
+  private record VersionedContext(long sequence, SSLContext context) {}
 
   /**
    * @param self this party's keys, one of which the configuration must pin
@@ -53,29 +53,35 @@ public final class RingTls {
             .orElseThrow(
                 () ->
                     new TlsException(
-                        "the ring's configuration pins no certificate in " + self.keystore() + " or beside it: install this party's current TLS key file"));
-    this.made = new Made(sequence, made(own));
+                        "the ring's configuration pins no certificate in "
+                            + self.keystore()
+                            + " or beside it: install this party's current TLS key file"));
+    this.made = new VersionedContext(sequence, made(own));
   }
 
   /**
-   * Returns a context for libraries that create their own engines; give them {@link #parameters} too. Each configuration record gets a new context, so older sessions cannot be resumed.
+   * Returns a context for libraries that create their own engines; give them {@link #parameters}
+   * too. Each configuration record gets a new context, so older sessions cannot be resumed.
    */
   public SSLContext context() {
-    Made last = made;
+    VersionedContext last = made;
     return last.sequence() == ring.sequence() ? last.context() : renewed();
   }
 
   private synchronized SSLContext renewed() {
     long sequence = ring.sequence();
     if (made.sequence() != sequence) {
-      made = new Made(sequence, self.inForce(ring).map(this::made).orElseGet(this::unpinned));
+      made =
+          new VersionedContext(
+              sequence, self.inForce(ring).map(this::made).orElseGet(this::unpinned));
     }
     return made.context();
   }
 
   private SSLContext unpinned() {
     LOG.error(
-        "the ring's configuration pins no certificate in {} or beside it, so other nodes reject" + " this one: install its new TLS key file and restart it",
+        "the ring's configuration pins no certificate in {} or beside it, so other nodes reject"
+            + " this one: install its new TLS key file and restart it",
         self.keystore());
     return made.context();
   }
@@ -90,28 +96,26 @@ public final class RingTls {
     }
   }
 
-  /**
-   * Returns parameters that require TLS 1.3 and a client certificate.
-   */
+  /** Returns parameters that require TLS 1.3 and a client certificate. */
   public SSLParameters parameters() {
     SSLParameters parameters = new SSLParameters(SUITES.clone(), PROTOCOLS.clone());
     parameters.setNeedClientAuth(true);
     return parameters;
   }
 
-  /**
-   * Creates the server side of a connection.
-   */
+  /** Creates the server side of a connection. */
   public SSLEngine server() {
     long sequence = ring.sequence(); // Read first: the context may belong to a later record.
     SSLEngine engine = context().createSSLEngine();
     engine.setUseClientMode(false);
     engine.setSSLParameters(parameters());
-    return new WatchedEngine(engine, this, ring::sequence, sequence);
+    return new RevocationCheckingEngine(engine, this, ring::sequence, sequence);
   }
 
   /**
-   * Creates a server engine for a port that accepts access tokens. A client certificate is optional, but must be pinned if presented. A connection without one is closed at each configuration change, and the client reconnects.
+   * Creates a server engine for a port that accepts access tokens. A client certificate is
+   * optional, but must be pinned if presented. A connection without one is closed at each
+   * configuration change, and the client reconnects.
    */
   public SSLEngine serverOfTokens() {
     SSLEngine engine = server();
@@ -119,24 +123,21 @@ public final class RingTls {
     return engine;
   }
 
-  /**
-   * Creates a client engine for this address.
-   */
+  /** Creates a client engine for this address. */
   public SSLEngine client(String host, int port) {
     long sequence = ring.sequence();
     SSLEngine engine = context().createSSLEngine(host, port);
     engine.setUseClientMode(true);
     engine.setSSLParameters(parameters());
-    return new WatchedEngine(engine, this, ring::sequence, sequence);
+    return new RevocationCheckingEngine(engine, this, ring::sequence, sequence);
   }
 
-  /**
-   * Checks a session after its handshake, and returns the violation, if any.
-   */
+  /** Checks a session after its handshake, and returns the violation, if any. */
   public Optional<PinningException> verify(SSLSession session) {
     if (!session.getProtocol().equals(PROTOCOLS[0])) {
       return Optional.of(
-          new PinningException("tls:version", session.getProtocol() + ", expected " + PROTOCOLS[0]));
+          new PinningException(
+              "tls:version", session.getProtocol() + ", expected " + PROTOCOLS[0]));
     }
     try {
       trust.party((X509Certificate) session.getPeerCertificates()[0]);

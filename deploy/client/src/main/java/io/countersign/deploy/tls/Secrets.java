@@ -9,9 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/**
- * Reads a passphrase or PIN from the first line of a file. The caller wipes the returned array.
- */
+/** Reads a passphrase or PIN from the first line of a file. The caller wipes the returned array. */
 public final class Secrets {
   private Secrets() {}
 
@@ -33,6 +31,7 @@ public final class Secrets {
 
   /**
    * Reads a share vault's passphrase without copying it to the heap. The caller closes it.
+   *
    * @throws TlsException if the file cannot be read, is empty or is longer than 4096 bytes
    */
   public static Passphrase passphrase(Path file) {
@@ -43,9 +42,7 @@ public final class Secrets {
     }
   }
 
-  /**
-   * Returns the result of {@link #octets}, decoded as UTF-8.
-   */
+  /** Returns the result of {@link #octets}, decoded as UTF-8. */
   public static char[] chars(Path file) {
     byte[] octets = octets(file);
     CharBuffer decoded = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(octets));

@@ -37,15 +37,14 @@ import org.bouncycastle.util.IPAddress;
 
 /**
  * A newly generated TLS key with its self-signed certificate.
+ *
  * @param keystore the contents of the PKCS#12 file
  * @param certificate the certificate to pin in the ring's configuration
  */
 public record SelfSigned(Octets keystore, X509Certificate certificate) {
   private static final String ALIAS = "tls";
 
-  /**
-   * The bytes of a secret file, wrapped so that {@code toString} does not reveal them.
-   */
+  /** The bytes of a secret file, wrapped so that {@code toString} does not reveal them. */
   public static final class Octets {
     private final byte[] bytes;
 
@@ -53,9 +52,7 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
       this.bytes = bytes;
     }
 
-    /**
-     * Returns a copy of the bytes, which are encrypted with the passphrase.
-     */
+    /** Returns a copy of the bytes, which are encrypted with the passphrase. */
     public byte[] toByteArray() {
       return bytes.clone();
     }
@@ -68,6 +65,7 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
 
   /**
    * Generates a key and its certificate.
+   *
    * @param name the party's name, used as the common name
    * @param passphrase encrypts the file; the caller wipes it
    * @param from the start of the validity period
@@ -79,6 +77,7 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
 
   /**
    * Generates a key and its certificate, like {@link #create(String, char[], Instant, Duration)}.
+   *
    * @param hosts names and IP addresses at which ordinary TLS clients reach the party
    * @param identity the party's identity key, to prove in the certificate that it holds the new key
    */

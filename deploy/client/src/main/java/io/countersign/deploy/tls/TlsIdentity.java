@@ -33,7 +33,9 @@ public final class TlsIdentity {
 
   /**
    * Reads a PKCS#12 file.
-   * @throws TlsException if it cannot be read, the passphrase is wrong, or it does not hold exactly one key
+   *
+   * @throws TlsException if it cannot be read, the passphrase is wrong, or it does not hold exactly
+   *     one key
    */
   public static TlsIdentity read(Path keystore, Path passphraseFile) {
     char[] passphrase = Secrets.chars(passphraseFile);
@@ -53,9 +55,7 @@ public final class TlsIdentity {
     }
   }
 
-  /**
-   * Generates a key with a self-signed certificate, in memory only.
-   */
+  /** Generates a key with a self-signed certificate, in memory only. */
   public static TlsIdentity fresh(String name, Instant from, Duration validity) {
     char[] passphrase = name.toCharArray(); // The file never leaves this method.
     SelfSigned made = SelfSigned.create(name, passphrase, from, validity);
@@ -90,7 +90,8 @@ public final class TlsIdentity {
   }
 
   /**
-   * Returns a copy of a certificate with a later expiry, signed with this identity's key. The ring trusts the pin and never the signature, so the certificate may be another party's.
+   * Returns a copy of a certificate with a later expiry, signed with this identity's key. The ring
+   * trusts the pin and never the signature, so the certificate may be another party's.
    */
   public X509Certificate reissue(X509Certificate original, Instant until) {
     return ReissuedCertificate.of(original, until, key);

@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A party's TLS keys: the configured file, plus renewal files beside it ({@code tls-*.p12} beside {@code tls.p12}, with the same passphrase). It selects the key that the current configuration pins, and presents it with the pinned certificate. Thread-safe.
+ * A party's TLS keys: the configured file, plus renewal files beside it ({@code tls-*.p12} beside
+ * {@code tls.p12}, with the same passphrase). It selects the key that the current configuration
+ * pins, and presents it with the pinned certificate. Thread-safe.
  */
 public final class TlsKeys {
   private static final Logger LOG = LoggerFactory.getLogger(TlsKeys.class);
@@ -32,6 +34,7 @@ public final class TlsKeys {
 
   /**
    * Reads the key files.
+   *
    * @throws TlsException as {@link TlsIdentity#read}
    */
   public static TlsKeys read(Path keystore, Path passphraseFile) {
@@ -39,7 +42,9 @@ public final class TlsKeys {
   }
 
   /**
-   * Returns the currently pinned key, or else a former key that is still trusted. Rereads the files if no loaded key is currently pinned.
+   * Returns the currently pinned key, or else a former key that is still trusted. Rereads the files
+   * if no loaded key is currently pinned.
+   *
    * @return empty if there is neither; the party's new key file must then be installed
    */
   public Optional<TlsIdentity> inForce(Ring ring) {
@@ -51,16 +56,12 @@ public final class TlsKeys {
     return pinned(ring).or(() -> former(ring));
   }
 
-  /**
-   * Returns the configured file, for error messages.
-   */
+  /** Returns the configured file, for error messages. */
   public Path keystore() {
     return keystore;
   }
 
-  /**
-   * Returns the path for a renewal key, beside the configured file.
-   */
+  /** Returns the path for a renewal key, beside the configured file. */
   public static Path beside(Path keystore, String word) {
     return keystore.resolveSibling(stem(keystore) + "-" + word + SUFFIX);
   }
@@ -69,15 +70,14 @@ public final class TlsKeys {
     return holding(ring.parties().stream().map(Ring.Party::tls).toList());
   }
 
-  /**
-   * Returns a key that has been replaced but is still trusted.
-   */
+  /** Returns a key that has been replaced but is still trusted. */
   private Optional<TlsIdentity> former(Ring ring) {
     return holding(ring.parties().stream().flatMap(party -> party.formerTls().stream()).toList());
   }
 
   /**
-   * Finds a loaded key for one of the certificates. Also matches by public key, because a reissued certificate exists only in the configuration record.
+   * Finds a loaded key for one of the certificates. Also matches by public key, because a reissued
+   * certificate exists only in the configuration record.
    */
   private Optional<TlsIdentity> holding(List<X509Certificate> pinned) {
     return known.stream()

@@ -12,21 +12,19 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.3 without certificate validation, for a key ceremony, whose participants have no prior trust. Ceremony messages are signed, secrets are encrypted to their recipient, and people authenticate the participants by comparing the roster's hash. Thread-safe.
+ * TLS 1.3 without certificate validation, for a key ceremony, whose participants have no prior
+ * trust. Ceremony messages are signed, secrets are encrypted to their recipient, and people
+ * authenticate the participants by comparing the roster's hash. Thread-safe.
  */
 public final class UnjudgedTls extends X509ExtendedTrustManager {
   private UnjudgedTls() {}
 
-  /**
-   * Creates the server side of a connection.
-   */
+  /** Creates the server side of a connection. */
   public static SSLContext server(TlsIdentity own) {
     return context(own.managers());
   }
 
-  /**
-   * Creates the client side, which presents no certificate.
-   */
+  /** Creates the client side, which presents no certificate. */
   public static SSLContext client() {
     return context(new KeyManager[0]);
   }

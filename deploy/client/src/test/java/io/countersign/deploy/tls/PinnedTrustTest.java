@@ -18,9 +18,7 @@ import javax.net.ssl.SSLEngine;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests which certificates are trusted for which party and direction.
- */
+/** Tests which certificates are trusted for which party and direction. */
 class PinnedTrustTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final String TYPE = "UNKNOWN";
@@ -50,9 +48,7 @@ class PinnedTrustTest {
     refused("tls:pin", () -> cluster.checkClientTrusted(stranger, TYPE, called(DEVICE)));
   }
 
-  /**
-   * Trust follows the current configuration record (I3), for both clients and servers.
-   */
+  /** Trust follows the current configuration record (I3), for both clients and servers. */
   @Test
   void refusesARevokedPartyAndACertificateThatIsPinnedNoMore() {
     Ring ring = RING.freshRing();
@@ -171,9 +167,7 @@ class PinnedTrustTest {
     return new X509Certificate[] {party(name).tls()};
   }
 
-  /**
-   * Returns a client engine for that party's address.
-   */
+  /** Returns a client engine for that party's address. */
   private static SSLEngine called(String name) throws Exception {
     String[] address = party(name).address().split(":", -1);
     return SSLContext.getDefault().createSSLEngine(address[0], Integer.parseInt(address[1]));

@@ -52,9 +52,7 @@ final class TlsFiles {
     return made.certificate();
   }
 
-  /**
-   * Pins a certificate in place of the previous one.
-   */
+  /** Pins a certificate in place of the previous one. */
   void pin(Ring inForce, X509Certificate certificate, boolean keepFormer) {
     ring.take(inForce, RingChange.of(inForce).renew(party, certificate, keepFormer));
   }

@@ -14,9 +14,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests which key a party presents before and after a renewal.
- */
+/** Tests which key a party presents before and after a renewal. */
 class TlsKeysTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final String DEVICE = "device-1";

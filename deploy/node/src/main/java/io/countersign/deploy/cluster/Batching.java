@@ -8,54 +8,52 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Nagle-style batching (RFC 896) of the messages for one peer. While few requests are outstanding, messages are sent at once. At {@link #BUSY} outstanding requests, or {@link #STILL_BUSY} soon afterwards, the connection is busy until all are answered: the requesting side holds new requests and the responding side holds its responses. Under load, each side thus wakes, syncs its log and writes to the network once per batch.
- * <p>Messages are encrypted, so they are only counted: a coordinator's count as requests, all others as responses. Because some are never answered, no message waits longer than {@link #LONGEST}, and the count resets after {@link #BUSIEST} in the busy state or {@link #LONGEST} of silence outside it. Times are monotonic nanoseconds. Not thread-safe.
+ * Nagle-style batching (RFC 896) of the messages for one peer. While few requests are outstanding,
+ * messages are sent at once. At {@link #BUSY} outstanding requests, or {@link #STILL_BUSY} soon
+ * afterwards, the connection is busy until all are answered: the requesting side holds new requests
+ * and the responding side holds its responses. Under load, each side thus wakes, syncs its log and
+ * writes to the network once per batch.
+ *
+ * <p>Messages are encrypted, so they are only counted: a coordinator's count as requests, all
+ * others as responses. Because some are never answered, no message waits longer than {@link
+ * #LONGEST}, and the count resets after {@link #BUSIEST} in the busy state or {@link #LONGEST} of
+ * silence outside it. Times are monotonic nanoseconds. Not thread-safe.
  */
 final class Batching {
   /**
-   * Outstanding requests that start batching. Above chance peaks at half load, where batching would only add latency.
+   * Outstanding requests that start batching. Above chance peaks at half load, where batching would
+   * only add latency.
    */
   static final int BUSY = 12;
 
   /**
-   * The lower threshold that applies for {@link #BUSIEST} after {@link #BUSY} was reached. Above what one signing request and the health probes have outstanding.
+   * The lower threshold that applies for {@link #BUSIEST} after {@link #BUSY} was reached. Above
+   * what one signing request and the health probes have outstanding.
    */
   static final int STILL_BUSY = 5;
 
-  /**
-   * The longest delay of a message, far below every protocol deadline.
-   */
+  /** The longest delay of a message, far below every protocol deadline. */
   static final Duration LONGEST = Duration.ofMillis(200);
 
-  /**
-   * The longest busy period. A batch of exponentiations can outlast {@link #LONGEST}.
-   */
+  /** The longest busy period. A batch of exponentiations can outlast {@link #LONGEST}. */
   static final Duration BUSIEST = Duration.ofSeconds(1);
 
   private final boolean asks;
   private final List<SealedEnvelope> kept = new ArrayList<>();
-  private int octets;
+  private int bytes;
   private int open;
   private boolean busy;
 
-  /**
-   * Start of the busy period, or the time of the last counted message while not busy.
-   */
+  /** Start of the busy period, or the time of the last counted message while not busy. */
   private long since;
 
-  /**
-   * The last time {@link #BUSY} requests were outstanding.
-   */
-  private OptionalLong crowded = OptionalLong.empty();
+  /** The last time {@link #BUSY} requests were outstanding. */
+  private OptionalLong lastPeak = OptionalLong.empty();
 
-  /**
-   * The time at which the oldest held message was queued.
-   */
+  /** The time at which the oldest held message was queued. */
   private long keptSince;
 
-  /**
-   * True if the held messages were ready before this busy period began, so they do not wait.
-   */
+  /** True if the held messages were ready before this busy period began, so they do not wait. */
   private boolean due;
 
   /**
@@ -65,39 +63,31 @@ final class Batching {
     this.asks = asks;
   }
 
-  /**
-   * Returns true if the message fits into one {@link Parcel} with the held messages.
-   */
+  /** Returns true if the message fits into one {@link Parcel} with the held messages. */
   boolean hasRoomFor(SealedEnvelope message) {
     return kept.isEmpty()
-        || (kept.size() < Parcel.MOST_ENVELOPES && octets + message.length() <= Parcel.MOST_OCTETS);
+        || (kept.size() < Parcel.MAX_ENVELOPES && bytes + message.length() <= Parcel.MAX_BYTES);
   }
 
-  /**
-   * Queues a message. Check {@link #hasRoomFor} first.
-   */
+  /** Queues a message. Check {@link #hasRoomFor} first. */
   void keep(SealedEnvelope message, long now) {
     if (kept.isEmpty()) {
       keptSince = now;
     }
     kept.add(message);
-    octets += message.length();
+    bytes += message.length();
     if (!asks) {
       count(-1, now);
     }
   }
 
-  /**
-   * Counts messages received from the peer.
-   */
+  /** Counts messages received from the peer. */
   void arrived(int messages, long now) {
     count(asks ? -messages : messages, now);
   }
 
-  /**
-   * Returns the time until the held messages are due (zero if now), or empty if there are none.
-   */
-  Optional<Duration> patience(long now) {
+  /** Returns the time until the held messages are due (zero if now), or empty if there are none. */
+  Optional<Duration> remainingDelay(long now) {
     expire(now);
     long left = Math.min(LONGEST.toNanos() - (now - keptSince), BUSIEST.toNanos() - (now - since));
     return kept.isEmpty()
@@ -105,14 +95,12 @@ final class Batching {
         : Optional.of(Duration.ofNanos(busy && !due ? Math.max(0, left) : 0));
   }
 
-  /**
-   * Removes and returns the held messages in order, counting them as sent.
-   */
+  /** Removes and returns the held messages in order, counting them as sent. */
   List<SealedEnvelope> take(long now) {
     List<SealedEnvelope> taken = List.copyOf(kept);
     kept.clear();
     due = false;
-    octets = 0;
+    bytes = 0;
     if (asks) {
       count(taken.size(), now);
     }
@@ -126,19 +114,19 @@ final class Batching {
       since = now;
     }
     if (open >= BUSY) {
-      crowded = OptionalLong.of(now);
+      lastPeak = OptionalLong.of(now);
     }
     if (open == 0) {
       busy = false;
-    } else if (!busy && open >= STILL_BUSY && wasCrowded(now)) {
+    } else if (!busy && open >= STILL_BUSY && peakedRecently(now)) {
       busy = true;
 
       due = !kept.isEmpty();
     }
   }
 
-  private boolean wasCrowded(long now) {
-    return crowded.isPresent() && now - crowded.getAsLong() < BUSIEST.toNanos();
+  private boolean peakedRecently(long now) {
+    return lastPeak.isPresent() && now - lastPeak.getAsLong() < BUSIEST.toNanos();
   }
 
   private void expire(long now) {

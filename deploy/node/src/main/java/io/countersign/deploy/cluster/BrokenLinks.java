@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Akka Cluster's unreachability reports as a directed graph. Reports by or about downed members are ignored, because those members are being removed.
+ * Akka Cluster's unreachability reports as a directed graph. Reports by or about downed members are
+ * ignored, because those members are being removed.
+ *
  * @param <M> the member type
  * @param links one for each pair of reporting and unreachable member
  */
 record BrokenLinks<M>(List<Link<M>> links) {
-  /**
-   * A report by {@code from} that {@code to} is unreachable.
-   */
+  /** A report by {@code from} that {@code to} is unreachable. */
   record Link<M>(M from, M to) {
     boolean touches(M member) {
       return from.equals(member) || to.equals(member);
@@ -31,9 +31,7 @@ record BrokenLinks<M>(List<Link<M>> links) {
     links = List.copyOf(links);
   }
 
-  /**
-   * Returns this node's view. Uses an internal Akka API, as the public one omits the reporter.
-   */
+  /** Returns this node's view. Uses an internal Akka API, as the public one omits the reporter. */
   static BrokenLinks<Member> seen(Cluster cluster) {
     Reachability reachability = cluster.readView().reachability();
     List<Member> members = new ArrayList<>();
@@ -53,7 +51,8 @@ record BrokenLinks<M>(List<Link<M>> links) {
   }
 
   /**
-   * Returns the members that may be dead or cut off: those reported unreachable, and those that cannot reach {@code self}.
+   * Returns the members that may be dead or cut off: those reported unreachable, and those that
+   * cannot reach {@code self}.
    */
   Set<M> suspects(M self) {
     Set<M> suspects = new HashSet<>();
@@ -63,9 +62,7 @@ record BrokenLinks<M>(List<Link<M>> links) {
     return suspects;
   }
 
-  /**
-   * Returns the removable member with the most broken links.
-   */
+  /** Returns the removable member with the most broken links. */
   Optional<M> worst(Predicate<M> mayGo) {
     return links.stream()
         .flatMap(link -> List.of(link.from(), link.to()).stream())

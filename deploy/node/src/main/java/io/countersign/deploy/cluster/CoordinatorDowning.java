@@ -8,7 +8,9 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The cluster's downing provider (split-brain policy). Only a coordinator that sees a majority of the ring's coordinators removes unreachable members; all other nodes wait. So at most one side of a partition continues, and a coordinator's death removes no other node.
+ * The cluster's downing provider (split-brain policy). Only a coordinator that sees a majority of
+ * the ring's coordinators removes unreachable members; all other nodes wait. So at most one side of
+ * a partition continues, and a coordinator's death removes no other node.
  */
 public final class CoordinatorDowning extends DowningProvider {
   /** Called by Akka. */

@@ -16,22 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor behind {@link CoordinatorDowning}. It also downs its own node when a peer has quarantined it, so that the supervisor restarts the node.
- * <p>One node's report marks a member unreachable for the whole cluster, and no restarted node can rejoin while any member is so marked. The coordinator therefore probes a member before downing it. A member that answers stays, unless a node is waiting to rejoin: then the member with the most {@link BrokenLinks} is downed. Members that cannot reach the coordinator are probed too, because a node can do no work without it.
+ * The actor behind {@link CoordinatorDowning}. It also downs its own node when a peer has
+ * quarantined it, so that the supervisor restarts the node.
+ *
+ * <p>One node's report marks a member unreachable for the whole cluster, and no restarted node can
+ * rejoin while any member is so marked. The coordinator therefore probes a member before downing
+ * it. A member that answers stays, unless a node is waiting to rejoin: then the member with the
+ * most {@link BrokenLinks} is downed. Members that cannot reach the coordinator are probed too,
+ * because a node can do no work without it.
  */
 final class DowningActor extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(DowningActor.class);
-  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
 
-  private final LostMembers<Member> lost =
-      new LostMembers<>(ClusterSettings.STABLE_AFTER, ClusterSettings.STABLE_AFTER_AWAITED);
+  private final DowningDeadlines<Member> lost =
+      new DowningDeadlines<>(ClusterSettings.STABLE_AFTER, ClusterSettings.STABLE_AFTER_AWAITED);
 
   /**
    * The last time a responsive member was downed. Its links still count until that takes effect.
    */
-  private Duration sacrificed = now().minus(ClusterSettings.STABLE_AFTER);
+  private Duration lastResponsiveDowned = now().minus(ClusterSettings.STABLE_AFTER);
 
   private final Optional<RingSetup> ring =
       getContext().getSystem().settings().setup().get(RingSetup.class);
@@ -40,10 +46,8 @@ final class DowningActor extends AbstractActorWithTimers {
     TICK
   }
 
-  /**
-   * The result of probing a member that is reported unreachable.
-   */
-  private record Asked(Member member, boolean answers) {}
+  /** The result of probing a member that is reported unreachable. */
+  private record Probed(Member member, boolean answers) {}
 
   @Override
   public void preStart() {
@@ -65,7 +69,7 @@ final class DowningActor extends AbstractActorWithTimers {
   public Receive createReceive() {
     return receiveBuilder()
         .match(Tick.class, m -> onTick())
-        .match(Asked.class, this::onAsked)
+        .match(Probed.class, this::onProbed)
         .match(
             ThisActorSystemQuarantinedEvent.class, m -> onQuarantined(m.remoteAddress().address()))
         .build();
@@ -73,10 +77,10 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void onTick() {
     lost.lost(suspects(), isAwaited(), now());
-    if (ring.filter(r -> !r.mayJudge(Coordinators.seen(cluster, r))).isPresent()) {
+    if (ring.filter(r -> !r.mayDown(Coordinators.seen(cluster, r))).isPresent()) {
       lost.hold(now());
     } else {
-      lost.due(now()).forEach(this::ask);
+      lost.due(now()).forEach(this::probe);
     }
     ring.ifPresent(this::removeRevoked);
   }
@@ -85,9 +89,7 @@ final class DowningActor extends AbstractActorWithTimers {
     return BrokenLinks.seen(cluster).suspects(cluster.selfMember());
   }
 
-  /**
-   * Returns true if a restarted node is waiting for the removal of its previous incarnation.
-   */
+  /** Returns true if a restarted node is waiting for the removal of its previous incarnation. */
   private boolean isAwaited() {
     for (Member member : cluster.state().getMembers()) {
       if (member.status() == MemberStatus.down()) {
@@ -97,9 +99,7 @@ final class DowningActor extends AbstractActorWithTimers {
     return false;
   }
 
-  /**
-   * Downs revoked members, reachable or not.
-   */
+  /** Downs revoked members, reachable or not. */
   private void removeRevoked(RingSetup setup) {
     for (Member member : cluster.state().getMembers()) {
       if (member.status() != MemberStatus.down() && setup.isRevoked(member.address())) {
@@ -109,42 +109,43 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  private void ask(Member member) {
-    CompletionStage<Asked> answer =
+  private void probe(Member member) {
+    CompletionStage<Probed> answer =
         getContext()
             .actorSelection(member.address() + ClusterSettings.PRESENCE_PATH)
-            .resolveOne(ANSWER)
-            .handle((found, failure) -> new Asked(member, found != null));
+            .resolveOne(PROBE_TIMEOUT)
+            .handle((found, failure) -> new Probed(member, found != null));
     Patterns.pipe(answer, getContext().dispatcher()).to(getSelf());
   }
 
-  private void onAsked(Asked asked) {
-    if (!suspects().contains(asked.member())) {
+  private void onProbed(Probed probed) {
+    if (!suspects().contains(probed.member())) {
       return; // Reachable again, or removed. Downing the address would hit its next incarnation.
     }
-    if (!asked.answers()) {
-      down(asked.member(), "does not answer");
+    if (!probed.answers()) {
+      down(probed.member(), "does not answer");
     } else if (isAwaited()) {
-      sacrifice();
+      downWorstConnected();
     } else {
-      LOG.warn("{} responds, but has a broken link to another node; check the network", asked.member().address());
+      LOG.warn(
+          "{} responds, but has a broken link to another node; check the network",
+          probed.member().address());
     }
   }
 
-  private void sacrifice() {
-    if (now().minus(sacrificed).compareTo(ClusterSettings.STABLE_AFTER_AWAITED) > 0) {
-      sacrificed = now();
+  private void downWorstConnected() {
+    if (now().minus(lastResponsiveDowned).compareTo(ClusterSettings.STABLE_AFTER_AWAITED) > 0) {
+      lastResponsiveDowned = now();
       BrokenLinks<Member> links = BrokenLinks.seen(cluster);
       links
           .worst(member -> !member.hasRole(Role.COORDINATOR.label()))
           .or(() -> links.worst(this::isSpare))
-          .ifPresent(member -> down(member, "has broken links that keep restarted nodes from rejoining"));
+          .ifPresent(
+              member -> down(member, "has broken links that keep restarted nodes from rejoining"));
     }
   }
 
-  /**
-   * Returns true for another coordinator whose removal would still leave a majority.
-   */
+  /** Returns true for another coordinator whose removal would still leave a majority. */
   private boolean isSpare(Member coordinator) {
     return !coordinator.equals(cluster.selfMember())
         && ring.map(r -> Coordinators.seen(cluster, r))

@@ -4,14 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Tracks frame boundaries in Artery's TCP stream: the four bytes {@code AKKA}, a one-byte stream id, then frames with a little-endian 32-bit length prefix. Akka 2.8.5 buffers a frame of any announced length, so this class detects oversized ones. It passes each frame to an inspector before Akka receives its last byte. Used by one thread at a time.
+ * Tracks frame boundaries in Artery's TCP stream: the four bytes {@code AKKA}, a one-byte stream
+ * id, then frames with a little-endian 32-bit length prefix. Akka 2.8.5 buffers a frame of any
+ * announced length, so this class detects oversized ones. It passes each frame to an inspector
+ * before Akka receives its last byte. Used by one thread at a time.
  */
 final class FrameScanner {
   /** Bytes at the start of a frame that the inspector sees. */
   static final int RETAINED = 256 * 1024;
 
   private static final int PREAMBLE = 5;
-  private static final int LENGTH_OCTETS = 4;
+  private static final int LENGTH_BYTES = 4;
 
   private final int maximum;
   private final ObjIntConsumer<byte[]> inspector;
@@ -35,6 +38,7 @@ final class FrameScanner {
 
   /**
    * Scans bytes {@code from..to-1} of a buffer, ignoring and preserving its position and limit.
+   *
    * @return the announced length of an oversized frame, or -1 if there is none
    */
   long scan(ByteBuffer buffer, int from, int to) {
@@ -59,7 +63,7 @@ final class FrameScanner {
       length |= (buffer.get(at) & 0xffL) << (8 * lengthRead);
       lengthRead++;
       at++;
-      if (lengthRead == LENGTH_OCTETS) {
+      if (lengthRead == LENGTH_BYTES) {
         if (length > maximum) {
           return length;
         }

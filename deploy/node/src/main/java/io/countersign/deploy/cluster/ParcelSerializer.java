@@ -12,7 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Akka serializer for {@link Parcel}. The format is a version byte (1), the sender's name with a one-byte length prefix, then each envelope as {@link SealedEnvelopeSerializer} writes it, with a four-byte big-endian length prefix. Any other input is rejected.
+ * The Akka serializer for {@link Parcel}. The format is a version byte (1), the sender's name with
+ * a one-byte length prefix, then each envelope as {@link SealedEnvelopeSerializer} writes it, with
+ * a four-byte big-endian length prefix. Any other input is rejected.
  */
 public final class ParcelSerializer extends JSerializer {
   static final int IDENTIFIER = 0x0c5f;
@@ -37,8 +39,8 @@ public final class ParcelSerializer extends JSerializer {
     Parcel parcel = (Parcel) object;
     byte[] from = parcel.from().getBytes(StandardCharsets.US_ASCII);
     List<byte[]> envelopes = parcel.envelopes().stream().map(inner::toBinary).toList();
-    int octets = envelopes.stream().mapToInt(envelope -> Integer.BYTES + envelope.length).sum();
-    ByteBuffer out = ByteBuffer.allocate(2 + from.length + octets);
+    int encoded = envelopes.stream().mapToInt(envelope -> Integer.BYTES + envelope.length).sum();
+    ByteBuffer out = ByteBuffer.allocate(2 + from.length + encoded);
     out.put(VERSION).put((byte) from.length).put(from);
     envelopes.forEach(envelope -> out.putInt(envelope.length).put(envelope));
     return out.array();
@@ -59,7 +61,7 @@ public final class ParcelSerializer extends JSerializer {
     require(Name.isValid(from), "invalid sender name");
     List<SealedEnvelope> envelopes = new ArrayList<>();
     do {
-      require(envelopes.size() < Parcel.MOST_ENVELOPES, "too many envelopes");
+      require(envelopes.size() < Parcel.MAX_ENVELOPES, "too many envelopes");
       require(in.remaining() >= Integer.BYTES, "cut short");
       envelopes.add(SealedEnvelopeSerializer.read(take(in, in.getInt())));
     } while (in.hasRemaining());
@@ -68,9 +70,9 @@ public final class ParcelSerializer extends JSerializer {
 
   private static byte[] take(ByteBuffer in, int length) {
     require(length >= 0 && length <= in.remaining(), "cut short");
-    byte[] octets = new byte[length];
-    in.get(octets);
-    return octets;
+    byte[] encoded = new byte[length];
+    in.get(encoded);
+    return encoded;
   }
 
   private static void require(boolean holds, String detail) {

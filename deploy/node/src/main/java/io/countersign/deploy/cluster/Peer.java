@@ -39,9 +39,7 @@ final class Peer {
     this.nextWarning = now;
   }
 
-  /**
-   * Returns the peer's address from the ring's configuration.
-   */
+  /** Returns the peer's address from the ring's configuration. */
   Address address() {
     return address;
   }

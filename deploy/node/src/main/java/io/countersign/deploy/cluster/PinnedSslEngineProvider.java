@@ -12,7 +12,8 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * Provides Artery with mutual TLS that trusts the ring's pinned certificates. Inbound connections are limited in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
+ * Provides Artery with mutual TLS that trusts the ring's pinned certificates. Inbound connections
+ * are limited in number and, in a system that has a {@link RingSetup}, pass a {@link FrameFilter}.
  */
 public final class PinnedSslEngineProvider implements SSLEngineProvider {
   private final RingTls tls;
@@ -41,7 +42,7 @@ public final class PinnedSslEngineProvider implements SSLEngineProvider {
             .flatMap(connection -> connection.system().settings().setup().get(RingSetup.class))
             .<ObjIntConsumer<byte[]>>map(setup -> new PeerInspector(engine, setup.ring(), peers))
             .orElse((start, length) -> {});
-    return new FrameBound(engine, maximumFrame, inspector);
+    return new FrameCheckingEngine(engine, maximumFrame, inspector);
   }
 
   @Override

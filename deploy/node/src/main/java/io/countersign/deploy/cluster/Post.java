@@ -29,7 +29,11 @@ import java.util.Set;
 import scala.Option;
 
 /**
- * The actor that routes encrypted messages to parties by name, at their configured addresses. It resolves each member's party actor and sends to that incarnation only, so queued messages do not reach a restarted node. Messages for an absent party are dropped, and the sender times out. Messages travel in {@link Parcel}s, timed by {@link Batching}.
+ * The actor that routes encrypted messages to parties by name, at their configured addresses. It
+ * resolves each member's party actor and sends to that incarnation only, so queued messages do not
+ * reach a restarted node. Messages for an absent party are dropped, and the sender times out.
+ * Messages travel in {@link Parcel}s, timed by {@link Batching}.
+ *
  * <p>{@link #outbox} may be used from any thread.
  */
 public final class Post {
@@ -47,14 +51,10 @@ public final class Post {
   private final Map<String, Incarnation> incarnations = new HashMap<>();
   private final Map<String, Batching> batches = new HashMap<>();
 
-  /**
-   * Parties for which a {@link Flush} is in the mailbox.
-   */
+  /** Parties for which a {@link Flush} is in the mailbox. */
   private final Set<String> flushing = new HashSet<>();
 
-  /**
-   * The router's message protocol.
-   */
+  /** The router's message protocol. */
   public sealed interface Message {}
 
   private record Arrived(String from, int messages) implements Message {}
@@ -63,13 +63,12 @@ public final class Post {
 
   private record Deliver(String to, SealedEnvelope message) implements Message {}
 
-  /**
-   * The result of resolving a member's party actor, which is absent after a timeout.
-   */
+  /** The result of resolving a member's party actor, which is absent after a timeout. */
   private record Identified(String party, Incarnation incarnation) implements Message {}
 
   /**
    * One run of a party's node.
+   *
    * @param actor empty while it is being resolved
    */
   private record Incarnation(UniqueAddress member, Optional<ActorRef<Parcel>> actor) {}
@@ -88,6 +87,7 @@ public final class Post {
 
   /**
    * Creates a node's router.
+   *
    * @param name the local party's name
    * @param addresses cluster addresses by party name
    */
@@ -98,9 +98,7 @@ public final class Post {
                 timers -> new Post(context, timers, name, Map.copyOf(addresses)).open()));
   }
 
-  /**
-   * Returns an outbox that sends through the router.
-   */
+  /** Returns an outbox that sends through the router. */
   public static Outbox outbox(ActorRef<Message> post) {
     return (to, message) -> post.tell(new Deliver(to, message));
   }
@@ -111,14 +109,12 @@ public final class Post {
   public static Behavior<Parcel> addressee(ActorRef<Message> post, Behavior<SealedEnvelope> party) {
     return Behaviors.intercept(
         () ->
-            new Unpacking(
+            new ParcelUnpacker(
                 parcel -> post.tell(new Arrived(parcel.from(), parcel.envelopes().size()))),
         party);
   }
 
-  /**
-   * Returns a receptionist key for a party, for embedding programs. Nodes do not use it.
-   */
+  /** Returns a receptionist key for a party, for embedding programs. Nodes do not use it. */
   public static ServiceKey<Parcel> key(String party) {
     return ServiceKey.create(Parcel.class, "party-" + party);
   }
@@ -141,9 +137,7 @@ public final class Post {
     return plan(deliver.to());
   }
 
-  /**
-   * Ignores senders that this node has never sent to, because the name is unauthenticated.
-   */
+  /** Ignores senders that this node has never sent to, because the name is unauthenticated. */
   private Behavior<Message> onArrived(Arrived arrived) {
     if (!batches.containsKey(arrived.from())) {
       return Behaviors.same();
@@ -161,15 +155,15 @@ public final class Post {
    * Schedules a flush. A due flush queues behind the mailbox, so waiting messages join the batch.
    */
   private Behavior<Message> plan(String to) {
-    Optional<Duration> patience = batchOf(to).patience(System.nanoTime());
-    if (patience.isEmpty() || flushing.contains(to)) {
+    Optional<Duration> remainingDelay = batchOf(to).remainingDelay(System.nanoTime());
+    if (remainingDelay.isEmpty() || flushing.contains(to)) {
       return Behaviors.same();
     }
-    if (patience.get().isZero()) {
+    if (remainingDelay.get().isZero()) {
       flushing.add(to);
       context.getSelf().tell(new Flush(to));
     } else if (!timers.isTimerActive(to)) {
-      timers.startSingleTimer(to, new Flush(to), patience.get());
+      timers.startSingleTimer(to, new Flush(to), remainingDelay.get());
     }
     return Behaviors.same();
   }
@@ -190,7 +184,8 @@ public final class Post {
   }
 
   /**
-   * Returns the party's actor, or empty if its node may be absent. Akka would queue the message for the next incarnation, which would treat it as a replay.
+   * Returns the party's actor, or empty if its node may be absent. Akka would queue the message for
+   * the next incarnation, which would treat it as a replay.
    */
   private Optional<ActorRef<Parcel>> recipient(String party, Address address) {
     ActorRef<Parcel> any =

@@ -24,8 +24,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The membership monitor of a node. It asks the coordinators whether they are alive and count this node as a member, and restarts the node when {@link RejoinPolicy} finds it in a different cluster. A coordinator that confirms the membership counts as reachable, even if another node reports otherwise.
- * <p>A node that reaches a coordinator but is not admitted tries to join through two other nodes too ({@link Seeds}), and later through all. A node that reaches no coordinator does not, because it would only mark the coordinator unreachable. To answer these queries, every node runs this actor at {@link ClusterSettings#PRESENCE_PATH} and, once it has joined, {@link Membership} at {@link ClusterSettings#MEMBER_PATH}.
+ * The membership monitor of a node. It asks the coordinators whether they are alive and count this
+ * node as a member, and restarts the node when {@link RejoinPolicy} finds it in a different
+ * cluster. A coordinator that confirms the membership counts as reachable, even if another node
+ * reports otherwise.
+ *
+ * <p>A node that reaches a coordinator but is not admitted tries to join through two other nodes
+ * too ({@link Seeds}), and later through all. A node that reaches no coordinator does not, because
+ * it would only mark the coordinator unreachable. To answer these queries, every node runs this
+ * actor at {@link ClusterSettings#PRESENCE_PATH} and, once it has joined, {@link
+ * MembershipResponder} at {@link ClusterSettings#MEMBER_PATH}.
  */
 public final class Presence extends AbstractBehavior<Presence.Message> {
   static final String MEMBER = "member";
@@ -33,13 +41,11 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private static final Duration EVERY = Duration.ofSeconds(3);
   private static final Duration ANSWER = EVERY.minusMillis(500);
 
-  /**
-   * While the membership looks healthy, coordinators are queried once in this many rounds.
-   */
-  private static final int LOOKS_PER_CHECK = 5;
+  /** While the membership looks healthy, coordinators are queried once in this many rounds. */
+  private static final int ROUNDS_PER_CHECK = 5;
 
   private static final int FEW_COMPANIONS = 2;
-  private static final int LOOKS_BEFORE_ALL = 4;
+  private static final int ROUNDS_BEFORE_ALL = 4;
 
   private final Cluster cluster;
   private final RingSetup setup;
@@ -48,41 +54,31 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private final Runnable restart;
 
   private final RejoinPolicy policy = new RejoinPolicy();
-  private long looks;
+  private long rounds;
 
-  /**
-   * Rounds in which a coordinator was alive but this node was not yet admitted.
-   */
+  /** Rounds in which a coordinator was alive but this node was not yet admitted. */
   private int outside;
 
-  /**
-   * True if a coordinator answered. This and the next two fields are reset each round.
-   */
+  /** True if a coordinator answered. This and the next two fields are reset each round. */
   private boolean answered;
 
-  /**
-   * True if a coordinator is a member of another cluster.
-   */
+  /** True if a coordinator is a member of another cluster. */
   private boolean elsewhere;
 
   /** Coordinators that are members of this node's cluster. */
-  private final Set<Address> fellows = new HashSet<>();
+  private final Set<Address> confirmers = new HashSet<>();
 
   private boolean joined;
 
-  /**
-   * The monitor's message protocol.
-   */
-  public sealed interface Message permits Look, Alive, Member, Silent {}
+  /** The monitor's message protocol. */
+  public sealed interface Message permits Tick, Alive, Member, Silent {}
 
-  private record Look() implements Message {}
+  private record Tick() implements Message {}
 
   private record Alive() implements Message {}
 
-  /**
-   * A coordinator's answer; {@code fellow} is true if this node is a member of its cluster.
-   */
-  private record Member(Address coordinator, boolean fellow) implements Message {}
+  /** A coordinator's answer; {@code confirmed} is true if this node is a member of its cluster. */
+  private record Member(Address coordinator, boolean confirmed) implements Message {}
 
   private record Silent() implements Message {}
 
@@ -99,7 +95,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
     this.coordinators = coordinators;
     this.companions = companions;
     this.restart = restart;
-    timers.startTimerWithFixedDelay(new Look(), every);
+    timers.startTimerWithFixedDelay(new Tick(), every);
   }
 
   /**
@@ -141,20 +137,23 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Look.class, message -> look())
+        .onMessage(Tick.class, message -> round())
         .onMessage(Alive.class, message -> onAlive())
         .onMessage(Member.class, this::onMember)
         .onMessage(Silent.class, message -> this)
         .build();
   }
 
-  private Behavior<Message> look() {
-    setup.setFellows(fellows);
+  private Behavior<Message> round() {
+    setup.setConfirmers(confirmers);
     Coordinators seen = Coordinators.seen(cluster, setup);
     if (seen.joined() && !joined) {
       joined = true;
       ActorRef unused =
-          Adapter.actorOf(getContext(), Props.create(Membership.class, Membership::new), MEMBER);
+          Adapter.actorOf(
+              getContext(),
+              Props.create(MembershipResponder.class, MembershipResponder::new),
+              MEMBER);
     }
     RejoinPolicy.View view = view(seen);
     if (view == RejoinPolicy.View.OUTSIDE && answered && !companions.isEmpty()) {
@@ -162,10 +161,10 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
     }
     boolean mustRestart =
         policy.mustRestart(
-            new RejoinPolicy.Round(view, answered, elsewhere, !fellows.isEmpty(), seen.all()));
+            new RejoinPolicy.Round(view, answered, elsewhere, !confirmers.isEmpty(), seen.all()));
     answered = false;
     elsewhere = false;
-    fellows.clear();
+    confirmers.clear();
     if (mustRestart) {
       getContext()
           .getLog()
@@ -173,10 +172,12 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
               "the coordinator is in another cluster; this node ({}) restarts to join it",
               cluster.selfMember().status());
       restart.run();
-    } else if (seen.joined() && policy.isCoordinatorWaiting() && isInTheWay()) {
+    } else if (seen.joined() && policy.isCoordinatorWaiting() && blocksJoins()) {
       getContext()
           .getLog()
-          .warn("leaving the cluster: this node cannot reach a member, which keeps the coordinator from rejoining");
+          .warn(
+              "leaving the cluster: this node cannot reach a member, which keeps the coordinator"
+                  + " from rejoining");
       cluster.down(cluster.selfAddress());
     } else {
       askCoordinators();
@@ -195,28 +196,27 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   /**
-   * Returns true if this node's own unreachability reports block joins. The coordinator that would resolve them is itself waiting to join.
+   * Returns true if this node's own unreachability reports block joins. The coordinator that would
+   * resolve them is itself waiting to join.
    */
-  private boolean isInTheWay() {
+  private boolean blocksJoins() {
     return !companions.isEmpty()
         && BrokenLinks.seen(cluster).links().stream()
             .anyMatch(link -> link.from().equals(cluster.selfMember()));
   }
 
-  /**
-   * Queries all coordinators when in doubt; otherwise only the reachable ones, occasionally.
-   */
+  /** Queries all coordinators when in doubt; otherwise only the reachable ones, occasionally. */
   private void askCoordinators() {
     Coordinators reachable = Coordinators.seen(cluster, setup.ring(), Set.of());
     if (!reachable.isMajority() || policy.isInDoubt()) {
       coordinators.forEach(this::ask);
-    } else if (++looks % LOOKS_PER_CHECK == 0) {
+    } else if (++rounds % ROUNDS_PER_CHECK == 0) {
       coordinators.stream().filter(reachable.there()::contains).forEach(this::ask);
     }
   }
 
-  private void askCompanions(int look) {
-    int many = look == 1 ? FEW_COMPANIONS : look == LOOKS_BEFORE_ALL ? companions.size() : 0;
+  private void askCompanions(int round) {
+    int many = round == 1 ? FEW_COMPANIONS : round == ROUNDS_BEFORE_ALL ? companions.size() : 0;
     if (many > 0) {
       cluster.joinSeedNodes(
           Stream.concat(coordinators.stream(), companions.stream().limit(many)).toList());
@@ -235,8 +235,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
                 system.actorSelection(coordinator + ClusterSettings.MEMBER_PATH),
                 cluster.selfUniqueAddress().longUid(),
                 ANSWER),
-            (fellow, failure) ->
-                fellow instanceof Boolean is ? new Member(coordinator, is) : new Silent());
+            (confirmed, failure) ->
+                confirmed instanceof Boolean is ? new Member(coordinator, is) : new Silent());
   }
 
   private Behavior<Message> onAlive() {
@@ -245,8 +245,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   private Behavior<Message> onMember(Member message) {
-    if (message.fellow()) {
-      fellows.add(message.coordinator());
+    if (message.confirmed()) {
+      confirmers.add(message.coordinator());
     } else {
       elsewhere = true;
     }

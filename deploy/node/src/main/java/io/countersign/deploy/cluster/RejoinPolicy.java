@@ -1,14 +1,17 @@
 package io.countersign.deploy.cluster;
 
 /**
- * Decides when a node must restart in order to join its coordinators' cluster. Akka lets a process join only once, so a node in the wrong cluster has no other way. A node never restarts while no coordinator answers. {@link Presence} reports one {@link Round} every few seconds.
+ * Decides when a node must restart in order to join its coordinators' cluster. Akka lets a process
+ * join only once, so a node in the wrong cluster has no other way. A node never restarts while no
+ * coordinator answers. {@link Presence} reports one {@link Round} every few seconds.
  */
 final class RejoinPolicy {
   /** Rounds after which the only coordinator's "you are no member" is final. */
   static final int DENIED_ROUNDS = 3;
 
   /**
-   * Rounds to wait for a coordinator to join, which it can do only after the previous incarnations of all restarted nodes are removed.
+   * Rounds to wait for a coordinator to join, which it can do only after the previous incarnations
+   * of all restarted nodes are removed.
    */
   static final int PATIENT_ROUNDS = 7;
 
@@ -21,9 +24,7 @@ final class RejoinPolicy {
   enum View {
     /** No cluster has accepted it yet. */
     OUTSIDE,
-    /**
-     * It was accepted but no leader has marked it up yet, or it is leaving.
-     */
+    /** It was accepted but no leader has marked it up yet, or it is leaving. */
     ACCEPTED,
     /** It is up, without a majority of the coordinators. */
     MINORITY,
@@ -70,9 +71,7 @@ final class RejoinPolicy {
     return apart >= DENIED_ROUNDS;
   }
 
-  /**
-   * Returns true if the last round left the node's membership unconfirmed.
-   */
+  /** Returns true if the last round left the node's membership unconfirmed. */
   boolean isInDoubt() {
     return unconfirmed > 0;
   }

@@ -8,26 +8,24 @@ import io.countersign.protocol.evidence.Role;
 import java.util.Set;
 
 /**
- * State that a node's cluster actors share through the actor system's setup: the ring's configuration, the coordinators that recently answered, and whether this coordinator is active. Thread-safe.
+ * State that a node's cluster actors share through the actor system's setup: the ring's
+ * configuration, the coordinators that recently answered, and whether this coordinator is active.
+ * Thread-safe.
  */
 public final class RingSetup extends Setup {
-  /**
-   * Roles that join the cluster. The addresses of other roles are UDP addresses.
-   */
+  /** Roles that join the cluster. The addresses of other roles are UDP addresses. */
   private static final Set<Role> CLUSTERED =
       Set.of(Role.COORDINATOR, Role.AGENTS, Role.MESSAGE_SERVER, Role.DEVICE);
 
   private final Ring ring;
-  private volatile Set<Address> fellows = Set.of();
+  private volatile Set<Address> confirmers = Set.of();
   private volatile boolean serving;
 
   public RingSetup(Ring ring) {
     this.ring = ring;
   }
 
-  /**
-   * Returns the setup with which the node's actor system was created.
-   */
+  /** Returns the setup with which the node's actor system was created. */
   public static RingSetup of(ActorSystem<?> system) {
     return system.settings().setup().get(RingSetup.class).orElseThrow();
   }
@@ -37,33 +35,31 @@ public final class RingSetup extends Setup {
   }
 
   /**
-   * Returns the coordinators that recently confirmed this node's membership, even if another node reports them unreachable.
+   * Returns the coordinators that recently confirmed this node's membership, even if another node
+   * reports them unreachable.
    */
-  Set<Address> fellows() {
-    return fellows;
+  Set<Address> confirmers() {
+    return confirmers;
   }
 
-  void setFellows(Set<Address> now) {
-    fellows = Set.copyOf(now);
+  void setConfirmers(Set<Address> now) {
+    confirmers = Set.copyOf(now);
   }
 
-  /**
-   * Marks this coordinator as the active one among several.
-   */
+  /** Marks this coordinator as the active one among several. */
   public void serve() {
     serving = true;
   }
 
   /**
-   * Returns true if this coordinator may down members: it is the only one, or it is active and sees a majority. A standby could remove nodes that the active coordinator needs.
+   * Returns true if this coordinator may down members: it is the only one, or it is active and sees
+   * a majority. A standby could remove nodes that the active coordinator needs.
    */
-  boolean mayJudge(Coordinators seen) {
+  boolean mayDown(Coordinators seen) {
     return seen.all() <= 1 || serving && seen.isMajority();
   }
 
-  /**
-   * Returns true if the address belongs to a revoked party.
-   */
+  /** Returns true if the address belongs to a revoked party. */
   boolean isRevoked(Address address) {
     String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
     return ring.parties().stream()

@@ -9,14 +9,17 @@ import java.util.stream.IntStream;
 
 /**
  * Chooses and orders a node's Akka Cluster seed nodes.
- * <p>A ring's only coordinator lists itself first, then all other nodes. So only it can form a cluster, and only if no other node answers within the seed timeout; otherwise it rejoins their cluster. With several coordinators none lists itself, and the lease holder forms the cluster. Other nodes list only coordinators, which avoids all-to-all traffic at start-up, and fall back on their {@link #companions}.
+ *
+ * <p>A ring's only coordinator lists itself first, then all other nodes. So only it can form a
+ * cluster, and only if no other node answers within the seed timeout; otherwise it rejoins their
+ * cluster. With several coordinators none lists itself, and the lease holder forms the cluster.
+ * Other nodes list only coordinators, which avoids all-to-all traffic at start-up, and fall back on
+ * their {@link #companions}.
  */
 public final class Seeds {
   private Seeds() {}
 
-  /**
-   * Returns the seed addresses for the named party.
-   */
+  /** Returns the seed addresses for the named party. */
   public static List<Endpoint> of(Ring ring, String self) {
     List<Ring.Party> nodes = ring.parties().stream().filter(ring::isInCluster).toList();
     List<Endpoint> seeds = new ArrayList<>();
@@ -31,7 +34,10 @@ public final class Seeds {
   }
 
   /**
-   * Returns the fallback seeds for when a coordinator answers but does not admit this node: all other non-coordinators, starting with the next in the configuration. A node that stopped just before the only coordinator must contact a surviving member, or its old incarnation blocks the coordinator from rejoining. Empty for a coordinator, which already lists every node.
+   * Returns the fallback seeds for when a coordinator answers but does not admit this node: all
+   * other non-coordinators, starting with the next in the configuration. A node that stopped just
+   * before the only coordinator must contact a surviving member, or its old incarnation blocks the
+   * coordinator from rejoining. Empty for a coordinator, which already lists every node.
    */
   static List<Endpoint> companions(Ring ring, String self) {
     List<Ring.Party> nodes =

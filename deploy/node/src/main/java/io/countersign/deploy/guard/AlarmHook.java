@@ -29,30 +29,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Posts alarms to a webhook, one at a time and with retries. Raising an alarm never blocks. When the queue is full, alarms are dropped and the next post reports their number. Thread-safe.
+ * Posts alarms to a webhook, one at a time and with retries. Raising an alarm never blocks. When
+ * the queue is full, alarms are dropped and the next post reports their number. Thread-safe.
  */
 public final class AlarmHook implements AlarmSink, AutoCloseable {
-  /**
-   * The default delays before each retry.
-   */
+  /** The default delays before each retry. */
   public static final List<Duration> PAUSES =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  /**
-   * The maximum number of queued alarms.
-   */
-  static final int PLACES = 64;
+  /** The maximum number of queued alarms. */
+  static final int QUEUE_CAPACITY = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(AlarmHook.class);
   private static final String HMAC = "HmacSHA256";
-  private static final Duration ANSWER = Duration.ofSeconds(5);
-  private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final URI hook;
 
-  /**
-   * The URL for log messages, without path and query, which often hold a token.
-   */
+  /** The URL for log messages, without path and query, which often hold a token. */
   private final String origin;
 
   private final byte[] secret;
@@ -63,13 +58,12 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong leftOut = new AtomicLong();
 
-  /**
-   * Created lazily, as most processes raise no alarm. Used only on the sender thread.
-   */
+  /** Created lazily, as most processes raise no alarm. Used only on the sender thread. */
   private @Nullable HttpClient client;
 
   /**
    * The JSON body of a post.
+   *
    * @param v the format version, 1
    * @param at when the alarm was raised, in ISO 8601
    * @param leftOut the number of earlier alarms dropped because the queue was full
@@ -86,9 +80,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
       String at,
       long leftOut) {}
 
-  /**
-   * Creates a webhook whose posts are not signed.
-   */
+  /** Creates a webhook whose posts are not signed. */
   public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses) {
     this(hook, ring, clock, pauses, new byte[0]);
   }
@@ -122,7 +114,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
 
   @Override
   public void raise(Alarm alarm) {
-    if (waiting.incrementAndGet() > PLACES) {
+    if (waiting.incrementAndGet() > QUEUE_CAPACITY) {
       waiting.decrementAndGet();
       leftOut.incrementAndGet();
       return;
@@ -147,7 +139,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
   }
 
   private void post(String id, byte[] body, int pausesTaken) {
-    String problem = tried(id, body);
+    String problem = tryPost(id, body);
     if (problem.isEmpty()) {
       waiting.decrementAndGet();
       return;
@@ -165,13 +157,11 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
             TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Posts once, and returns the error, or an empty string on success.
-   */
-  private String tried(String id, byte[] body) {
+  /** Posts once, and returns the error, or an empty string on success. */
+  private String tryPost(String id, byte[] body) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(hook)
-            .timeout(ANSWER)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     if (secret.length > 0) {
@@ -214,21 +204,19 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
           HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)
               .followRedirects(HttpClient.Redirect.NEVER)
-              .connectTimeout(ANSWER)
+              .connectTimeout(TIMEOUT)
               .build();
       client = made;
     }
     return made;
   }
 
-  /**
-   * Waits up to two seconds for queued alarms, which may explain why the node is stopping.
-   */
+  /** Waits up to two seconds for queued alarms, which may explain why the node is stopping. */
   @Override
   public void close() {
     sender.shutdown();
     try {
-      if (!sender.awaitTermination(LAST_WORDS.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!sender.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         sender.shutdownNow();
       }
     } catch (InterruptedException e) {

@@ -16,12 +16,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A UDP listener for heartbeats. Oversized datagrams are truncated and so fail verification.
- */
+/** A UDP listener for heartbeats. Oversized datagrams are truncated and so fail verification. */
 public final class BeatPort implements Beats {
   private static final Logger LOG = LoggerFactory.getLogger(BeatPort.class);
-  private static final int LONGEST = 256;
+  private static final int MAX_DATAGRAM = 256;
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Endpoint listen;
@@ -47,7 +45,8 @@ public final class BeatPort implements Beats {
   }
 
   /**
-   * Binds a channel. An unresolved host is reported as an I/O error rather than a configuration error, because it may resolve later.
+   * Binds a channel. An unresolved host is reported as an I/O error rather than a configuration
+   * error, because it may resolve later.
    */
   static void bind(DatagramChannel channel, Endpoint listen) throws IOException {
     InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
@@ -57,11 +56,9 @@ public final class BeatPort implements Beats {
     channel.bind(address);
   }
 
-  /**
-   * Receives on a new thread until the channel is closed.
-   */
+  /** Receives on a new thread until the channel is closed. */
   static void start(String name, DatagramChannel channel, Consumer<byte[]> sink) {
-    ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
+    ByteBuffer buffer = ByteBuffer.allocate(MAX_DATAGRAM);
     Incoming incoming =
         () -> {
           buffer.clear();
@@ -77,9 +74,7 @@ public final class BeatPort implements Beats {
     thread.start();
   }
 
-  /**
-   * A blocking source of datagrams.
-   */
+  /** A blocking source of datagrams. */
   @FunctionalInterface
   interface Incoming {
     byte[] next() throws IOException;
@@ -87,22 +82,23 @@ public final class BeatPort implements Beats {
 
   /**
    * Receives until the channel is closed. Errors are retried, and logged only when they change.
+   *
    * @param pause waits before a retry
    */
   static void receive(Incoming incoming, Consumer<byte[]> sink, Runnable pause) {
-    String said = "";
+    String lastError = "";
     while (true) {
       try {
         sink.accept(incoming.next());
-        said = "";
+        lastError = "";
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
         String problem = String.valueOf(e.getMessage());
-        if (!problem.equals(said)) {
+        if (!problem.equals(lastError)) {
           LOG.warn("no datagram can be received: {}", problem);
         }
-        said = problem;
+        lastError = problem;
         pause.run();
       }
     }

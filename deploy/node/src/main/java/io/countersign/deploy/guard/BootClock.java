@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * The guard's time source: {@code /proc/uptime}, {@code boot_id} and the wall clock. Uptime keeps counting during suspend, and neither {@code date} nor libfaketime can set it. The resolution is 10 ms. Thread-safe.
+ * The guard's time source: {@code /proc/uptime}, {@code boot_id} and the wall clock. Uptime keeps
+ * counting during suspend, and neither {@code date} nor libfaketime can set it. The resolution is
+ * 10 ms. Thread-safe.
  */
 public final class BootClock implements Supplier<Reading> {
   private static final Path UPTIME = Path.of("/proc/uptime");
@@ -32,6 +34,7 @@ public final class BootClock implements Supplier<Reading> {
 
   /**
    * Opens this machine's clocks.
+   *
    * @throws IOException if they are missing: a guard needs Linux
    */
   public static BootClock ofThisMachine(Clock wall) throws IOException {

@@ -1,7 +1,7 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.device.GuardSetup;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,8 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Securely deletes an erased device's encrypted shares, share passphrase and key agreement key. Each file is overwritten with random bytes, synced and deleted, and then its directory is synced. For a symbolic link, the target is destroyed first. A failure on one file does not stop the others; a file that cannot be overwritten is still deleted, and reported.
- * <p>A copy-on-write disk may keep old blocks. Where that matters, encrypt the disk and make its key one of these files. Idempotent; not thread-safe.
+ * Securely deletes an erased device's encrypted shares, share passphrase and key agreement key.
+ * Each file is overwritten with random bytes, synced and deleted, and then its directory is synced.
+ * For a symbolic link, the target is destroyed first. A failure on one file does not stop the
+ * others; a file that cannot be overwritten is still deleted, and reported.
+ *
+ * <p>A copy-on-write disk may keep old blocks. Where that matters, encrypt the disk and make its
+ * key one of these files. Idempotent; not thread-safe.
  */
 public final class Destruction implements GuardSetup.Destruction {
   private static final int CHUNK = 64 * 1024;
@@ -38,16 +43,15 @@ public final class Destruction implements GuardSetup.Destruction {
   private final SecureRandom random = new SecureRandom();
   private final Set<String> onlyRemoved = new LinkedHashSet<>();
 
-  /**
-   * Lists a directory.
-   */
+  /** Lists a directory. */
   @FunctionalInterface
   interface Listing {
     Stream<Path> of(Path folder) throws IOException;
   }
 
   /**
-   * @param note the marker file for an erased device; written first so that an interrupted erasure is detected, and again at the end if the first write failed
+   * @param note the marker file for an erased device; written first so that an interrupted erasure
+   *     is detected, and again at the end if the first write failed
    * @param shares a directory whose files are all destroyed
    * @param files other files, destroyed before the shares
    */
@@ -62,9 +66,7 @@ public final class Destruction implements GuardSetup.Destruction {
     this.listing = listing;
   }
 
-  /**
-   * Securely deletes a directory tree, without following symbolic links. Idempotent.
-   */
+  /** Securely deletes a directory tree, without following symbolic links. Idempotent. */
   public static void ofTree(Path folder) throws IOException {
     if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -82,7 +84,7 @@ public final class Destruction implements GuardSetup.Destruction {
 
   @Override
   public List<String> run() throws IOException {
-    IOException notNoted = attempted(note, this::say);
+    IOException notNoted = attempted(note, this::writeMarker);
     IOException failed = null;
     for (Path file : files) {
       failed = joined(failed, destroyed(file));
@@ -93,7 +95,7 @@ public final class Destruction implements GuardSetup.Destruction {
       failed = joined(failed, destroyed(file));
     }
     if (notNoted != null || !onlyRemoved.isEmpty()) {
-      failed = joined(failed, attempted(note, this::say));
+      failed = joined(failed, attempted(note, this::writeMarker));
     }
     if (failed != null) {
       throw failed;
@@ -101,9 +103,7 @@ public final class Destruction implements GuardSetup.Destruction {
     return List.copyOf(onlyRemoved);
   }
 
-  /**
-   * Collects the directory's files, keeping those found before any read error.
-   */
+  /** Collects the directory's files, keeping those found before any read error. */
   private void list(Path folder, List<Path> inside) throws IOException {
     if (Files.notExists(folder)) {
       return;
@@ -146,9 +146,7 @@ public final class Destruction implements GuardSetup.Destruction {
     return joined(notOverwritten, notRemoved);
   }
 
-  /**
-   * An operation on one file.
-   */
+  /** An operation on one file. */
   @FunctionalInterface
   private interface Act {
     void on(Path file) throws IOException;
@@ -172,7 +170,7 @@ public final class Destruction implements GuardSetup.Destruction {
     return first;
   }
 
-  private void say(Path file) throws IOException {
+  private void writeMarker(Path file) throws IOException {
     StringBuilder text =
         new StringBuilder("erased by the guard of this device; its log says why\n");
     onlyRemoved.forEach(

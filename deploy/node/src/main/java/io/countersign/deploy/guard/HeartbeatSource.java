@@ -35,48 +35,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The heartbeat source process. It sends each of its devices a datagram every period, and occasionally its log head for the devices to record. It receives nothing. Its audit log records its starts and the configuration records it applied. Secrets: its identity and agreement keys.
+ * The heartbeat source process. It sends each of its devices a datagram every period, and
+ * occasionally its log head for the devices to record. It receives nothing. Its audit log records
+ * its starts and the configuration records it applied. Secrets: its identity and agreement keys.
  */
 public final class HeartbeatSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSource.class);
-  private static final int LIFE = 16;
+  private static final int INCARNATION_BYTES = 16;
 
-  /**
-   * The kind of the log entry written at each start.
-   */
+  /** The kind of the log entry written at each start. */
   private static final String STARTED = "node-started";
 
-  /**
-   * The interval at which the log head is sent.
-   */
-  private static final Duration HEADS = Duration.ofSeconds(10);
+  /** The interval at which the log head is sent. */
+  private static final Duration HEAD_INTERVAL = Duration.ofSeconds(10);
 
-  /**
-   * The interval at which to poll for configuration records between heartbeats.
-   */
-  private static final Duration LOOK = Duration.ofMillis(250);
+  /** The interval at which to poll for configuration records between heartbeats. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final Endpoint listen;
   private final NodeConfig.HeartbeatPart part;
   private final BeatSealer sealer;
   private final String self;
-  private final FolderWatch records;
+  private final ConfigPoller records;
   private final Clock clock;
-  private final Addresses addresses;
-  private final Counters counters;
+  private final DnsCache addresses;
+  private final CounterReservation counters;
 
-  /**
-   * The last time the log head was sent to each target.
-   */
-  private final Map<Endpoint, Duration> headTold = new HashMap<>();
+  /** The last time the log head was sent to each target. */
+  private final Map<Endpoint, Duration> headSent = new HashMap<>();
 
   private final NodeLog log;
   private final HeadSpeaker speaker;
 
-  /**
-   * The last send error for each target; empty after a success.
-   */
-  private final Map<Endpoint, String> unreached = new HashMap<>();
+  /** The last send error for each target; empty after a success. */
+  private final Map<Endpoint, String> sendErrors = new HashMap<>();
 
   HeartbeatSource(
       String self,
@@ -85,14 +77,14 @@ public final class HeartbeatSource implements AutoCloseable {
       BeatSealer sealer,
       NodeKeys keys,
       Clock clock,
-      Addresses addresses,
-      Counters counters,
+      DnsCache addresses,
+      CounterReservation counters,
       NodeLog log) {
     this.self = self;
     this.log = log;
     this.speaker = HeadSpeaker.of(self, keys.identity());
     this.records =
-        new FolderWatch(
+        new ConfigPoller(
             keys.records(),
             keys.ring(),
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
@@ -106,19 +98,21 @@ public final class HeartbeatSource implements AutoCloseable {
 
   /**
    * Opens a source and logs its start.
-   * @throws IOException if its software cannot be read, or its log is damaged, in use or cannot be written
+   *
+   * @throws IOException if its software cannot be read, or its log is damaged, in use or cannot be
+   *     written
    */
   public static HeartbeatSource open(
       NodeConfig config, NodeConfig.HeartbeatPart part, NodeKeys keys, Clock clock)
       throws IOException {
-    byte[] life = new byte[LIFE];
-    new SecureRandom().nextBytes(life);
+    byte[] incarnation = new byte[INCARNATION_BYTES];
+    new SecureRandom().nextBytes(incarnation);
     Ring.Party self = keys.ring().party(config.node()).orElseThrow();
     BeatSealer sealer =
         new BeatSealer(
             config.node(),
             self.serial(),
-            Octets.of(life),
+            Octets.of(incarnation),
             Beat.EPOCH,
             SoftwareHash.ofThisProcess(),
             keys.identity()::sign);
@@ -139,12 +133,12 @@ public final class HeartbeatSource implements AutoCloseable {
       sealer.close();
       throw failed;
     }
-    boolean made = false;
+    boolean opened = false;
     try {
-      Counters counters = Counters.beside(config.log());
+      CounterReservation counters = CounterReservation.beside(config.log());
       sealer.startAbove(counters.reserved());
       NodeLog log = begin(config, keys, clock);
-      made = true;
+      opened = true;
       return new HeartbeatSource(
           config.node(),
           config.bind().listen(),
@@ -152,11 +146,11 @@ public final class HeartbeatSource implements AutoCloseable {
           sealer,
           keys,
           clock,
-          Addresses.ofThisMachine(),
+          DnsCache.ofThisMachine(),
           counters,
           log);
     } finally {
-      if (!made) {
+      if (!opened) {
         sealer.close();
       }
     }
@@ -189,7 +183,8 @@ public final class HeartbeatSource implements AutoCloseable {
   }
 
   /**
-   * Sends heartbeats until the thread is interrupted or this source is revoked. A revoked device gets none, so its guard disarms it, and erases it if so configured.
+   * Sends heartbeats until the thread is interrupted or this source is revoked. A revoked device
+   * gets none, so its guard disarms it, and erases it if so configured.
    */
   public void run() throws IOException {
     LOG.info(
@@ -200,7 +195,7 @@ public final class HeartbeatSource implements AutoCloseable {
       BeatPort.bind(channel, listen);
       long next = System.nanoTime();
       while (!Thread.currentThread().isInterrupted() && !records.revokes(self)) {
-        records.look();
+        records.poll();
         counters.reserve(Math.max(sealer.highest(), clock.millis()));
         part.targets().stream()
             .filter(target -> !records.revokes(target.device()))
@@ -214,21 +209,17 @@ public final class HeartbeatSource implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until the next heartbeat is due, polling for configuration records meanwhile.
-   */
+  /** Waits until the next heartbeat is due, polling for configuration records meanwhile. */
   private void awaitWatching(long next) {
     long pause = next - System.nanoTime();
     while (pause > 0 && !Thread.currentThread().isInterrupted() && !records.revokes(self)) {
-      LockSupport.parkNanos(Math.min(pause, LOOK.toNanos()));
-      records.look();
+      LockSupport.parkNanos(Math.min(pause, POLL_INTERVAL.toNanos()));
+      records.poll();
       pause = next - System.nanoTime();
     }
   }
 
-  /**
-   * Sends to one target. An error does not affect other targets, and is logged when it changes.
-   */
+  /** Sends to one target. An error does not affect other targets, and is logged when it changes. */
   private void send(DatagramChannel channel, NodeConfig.Target target) {
     Optional<InetSocketAddress> address = addresses.of(target.address());
     if (address.isEmpty()) {
@@ -239,24 +230,23 @@ public final class HeartbeatSource implements AutoCloseable {
       try {
         channel.send(ByteBuffer.wrap(datagram), address.get());
       } catch (IOException | UnsupportedAddressTypeException e) {
-        problem = "cannot send a heartbeat to " + target.device() + " at " + address.get() + ": " + e;
+        problem =
+            "cannot send a heartbeat to " + target.device() + " at " + address.get() + ": " + e;
       }
     }
-    String before = unreached.put(target.address(), problem);
+    String before = sendErrors.put(target.address(), problem);
     if (!problem.isEmpty() && !problem.equals(before)) {
       LOG.warn("{}", problem);
     }
   }
 
-  /**
-   * Returns the datagrams in the order of their counters; any other order looks like a replay.
-   */
+  /** Returns the datagrams in the order of their counters; any other order looks like a replay. */
   private List<byte[]> datagrams(NodeConfig.Target target) {
     List<byte[]> all = new ArrayList<>();
     Duration now = Duration.ofNanos(System.nanoTime());
-    Duration told = headTold.get(target.address());
-    if (told == null || now.minus(told).compareTo(HEADS) >= 0) {
-      headTold.put(target.address(), now);
+    Duration sent = headSent.get(target.address());
+    if (sent == null || now.minus(sent).compareTo(HEAD_INTERVAL) >= 0) {
+      headSent.put(target.address(), now);
       all.add(sealer.head(target.device(), speaker.state(log.head(), now), clock.millis()));
     }
     for (Beat.Kind kind : part.kinds()) {

@@ -1,6 +1,5 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.device.MarkStore;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.IdentityVerifier;
@@ -9,24 +8,22 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * The guard's state file, which keeps the heartbeat timer across restarts (I5). It is a compact JWS signed with the device's identity key, replaced atomically and synced. A device does not start if the file is missing, damaged or another device's; otherwise deleting it would reset the timer. Not thread-safe.
+ * The guard's state file, which keeps the heartbeat timer across restarts (I5). It is a compact JWS
+ * signed with the device's identity key, replaced atomically and synced. A device does not start if
+ * the file is missing, damaged or another device's; otherwise deleting it would reset the timer.
+ * Not thread-safe.
  */
 public final class MarkFile implements MarkStore {
   static final String TYPE = "countersign-guard-mark+jws";
@@ -34,9 +31,7 @@ public final class MarkFile implements MarkStore {
   private static final int MAX_CHARS = 64 * 1024;
   private static final String NAME = "mark.jws";
 
-  /**
-   * Added to the stored downtime to keep it positive: see {@link Form}.
-   */
+  /** Added to the stored downtime to keep it positive: see {@link Payload}. */
   private static final Duration OFF_BIAS = Duration.ofMillis(1);
 
   private final Path file;
@@ -52,7 +47,7 @@ public final class MarkFile implements MarkStore {
    * @param bootMillis boot clock, milliseconds
    * @param wallMillis milliseconds since 1970
    */
-  record Form(
+  record Payload(
       int v,
       String device,
       String bootId,
@@ -80,6 +75,7 @@ public final class MarkFile implements MarkStore {
 
   /**
    * Writes the initial state of a new device, starting its heartbeat timer now.
+   *
    * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   public void create(Reading now) throws IOException {
@@ -97,7 +93,8 @@ public final class MarkFile implements MarkStore {
     } catch (NoSuchFileException e) {
       throw new IOException(
           file
-              + " is missing: a guarded device does not start without this state file; restore it from" + " the same backup as the audit log, or give the device new shares",
+              + " is missing: a guarded device does not start without this state file; restore it"
+              + " from the same backup as the audit log, or give the device new shares",
           e);
     }
     try {
@@ -105,24 +102,25 @@ public final class MarkFile implements MarkStore {
       jws.verify(
           "ES256",
           identity.publicKey().serial(),
-          (octets, signature) -> IdentityVerifier.verify(identity.publicKey(), octets, signature),
+          (bytes, signature) -> IdentityVerifier.verify(identity.publicKey(), bytes, signature),
           "guard:mark");
-      Form form = Json.read("guard:mark", jws.payload().toByteArray(), Form.class);
-      if (form.v() != VERSION || !form.device().equals(device)) {
-        throw new IOException(file + " belongs to device " + form.device() + ", version " + form.v());
+      Payload payload = Json.read("guard:mark", jws.payload().toByteArray(), Payload.class);
+      if (payload.v() != VERSION || !payload.device().equals(device)) {
+        throw new IOException(
+            file + " belongs to device " + payload.device() + ", version " + payload.v());
       }
-      Duration silence = Duration.ofMillis(Math.max(0, form.silenceMillis()));
-      Duration off = Duration.ofMillis(Math.max(0, form.offMillis()));
+      Duration silence = Duration.ofMillis(Math.max(0, payload.silenceMillis()));
+      Duration off = Duration.ofMillis(Math.max(0, payload.offMillis()));
       return new Mark(
           new Reading(
-              Duration.ofMillis(form.bootMillis()),
-              form.bootId(),
-              Instant.ofEpochMilli(form.wallMillis())),
-          form.countsRunningTimeOnly() ? silence : Duration.ZERO,
-          form.counters(),
-          form.erased(),
-          Duration.ofMillis(Math.max(0, form.heldMillis())),
-          form.countsRunningTimeOnly() ? off.minus(OFF_BIAS) : off.plus(silence),
+              Duration.ofMillis(payload.bootMillis()),
+              payload.bootId(),
+              Instant.ofEpochMilli(payload.wallMillis())),
+          payload.countsRunningTimeOnly() ? silence : Duration.ZERO,
+          payload.counters(),
+          payload.erased(),
+          Duration.ofMillis(Math.max(0, payload.heldMillis())),
+          payload.countsRunningTimeOnly() ? off.minus(OFF_BIAS) : off.plus(silence),
           false);
     } catch (EvidenceException e) {
       throw new IOException(file + " is damaged or another device's: " + e.getMessage(), e);
@@ -131,8 +129,8 @@ public final class MarkFile implements MarkStore {
 
   @Override
   public void save(Mark mark) throws IOException {
-    Form form =
-        new Form(
+    Payload payload =
+        new Payload(
             VERSION,
             device,
             mark.at().bootId(),
@@ -145,7 +143,7 @@ public final class MarkFile implements MarkStore {
             mark.off().plus(OFF_BIAS).toMillis(),
             false);
     Jws jws =
-        Jws.sign("ES256", TYPE, identity.publicKey().serial(), Json.write(form), identity::sign);
+        Jws.sign("ES256", TYPE, identity.publicKey().serial(), Json.write(payload), identity::sign);
     DurableFiles.replace(file, jws.text().getBytes(StandardCharsets.US_ASCII));
   }
 }

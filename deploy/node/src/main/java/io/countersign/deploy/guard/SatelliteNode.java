@@ -1,17 +1,16 @@
 package io.countersign.deploy.guard;
 
-import java.util.Map;
-import io.countersign.protocol.internal.node.RefusalSummary;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.guard.BeatRefused;
 import io.countersign.protocol.guard.SatelliteBook;
 import io.countersign.protocol.guard.SatelliteQuestion;
 import io.countersign.protocol.guard.SatelliteReceipt;
 import io.countersign.protocol.guard.SatelliteResponder;
 import io.countersign.protocol.guard.SignedSatelliteOrder;
+import io.countersign.protocol.internal.node.RefusalSummary;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.wire.HeadSpeaker;
@@ -29,25 +28,26 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The satellite process: a remote on/off switch for devices. It answers devices' queries and operators' orders on one UDP port. Its state is replayed from its audit log, and each change is synced there before it takes effect or is acknowledged (I7). Unauthenticated datagrams get no reply, and no reply is longer than its request. Secrets: its identity key and the keys it shares with devices. Not thread-safe.
+ * The satellite process: a remote on/off switch for devices. It answers devices' queries and
+ * operators' orders on one UDP port. Its state is replayed from its audit log, and each change is
+ * synced there before it takes effect or is acknowledged (I7). Unauthenticated datagrams get no
+ * reply, and no reply is longer than its request. Secrets: its identity key and the keys it shares
+ * with devices. Not thread-safe.
  */
 public final class SatelliteNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SatelliteNode.class);
 
-  /**
-   * One byte more than the longest valid datagram, so that an oversized one is detected.
-   */
+  /** One byte more than the longest valid datagram, so that an oversized one is detected. */
   private static final int LONGEST = SignedSatelliteOrder.OCTETS + 1;
 
-  /**
-   * The interval at which an idle satellite checks whether it was revoked.
-   */
-  private static final Duration LOOK = Duration.ofMillis(250);
+  /** The interval at which an idle satellite checks whether it was revoked. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final NodeConfig config;
   private final NodeKeys keys;
@@ -55,8 +55,9 @@ public final class SatelliteNode implements AutoCloseable {
   private final SatelliteBook book;
   private final NodeLog log;
   private final Clock clock;
-  private final FolderWatch records;
-  private final RefusalSummary refusals = new RefusalSummary("satellite-refused", Map.Entry.comparingByKey());
+  private final ConfigPoller records;
+  private final RefusalSummary refusals =
+      new RefusalSummary("satellite-refused", Map.Entry.comparingByKey());
   private final HeadSpeaker speaker;
   private SatelliteBook.State state;
 
@@ -76,7 +77,7 @@ public final class SatelliteNode implements AutoCloseable {
     this.config = config;
     this.keys = keys;
     this.records =
-        new FolderWatch(
+        new ConfigPoller(
             keys.records(),
             keys.ring(),
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
@@ -90,6 +91,7 @@ public final class SatelliteNode implements AutoCloseable {
 
   /**
    * Serves until the thread is interrupted or this satellite is revoked.
+   *
    * @throws IOException if the address cannot be bound or the log cannot be written
    */
   public void run() throws IOException {
@@ -104,7 +106,7 @@ public final class SatelliteNode implements AutoCloseable {
         buffer.clear();
         SocketAddress from = channel.receive(buffer);
         if (from == null) {
-          selector.select(LOOK.toMillis());
+          selector.select(POLL_INTERVAL.toMillis());
           selector.selectedKeys().clear();
           continue;
         }
@@ -121,11 +123,9 @@ public final class SatelliteNode implements AutoCloseable {
     }
   }
 
-  /**
-   * Polls for new configuration records, then returns true if this satellite is revoked.
-   */
+  /** Polls for new configuration records, then returns true if this satellite is revoked. */
   private boolean isRevoked() {
-    records.look();
+    records.poll();
     return records.revokes(config.node());
   }
 
@@ -151,22 +151,24 @@ public final class SatelliteNode implements AutoCloseable {
 
   /**
    * Returns the reply to a datagram, if it gets one.
+   *
    * @throws IOException if the log cannot be written; the datagram then has no effect
    */
   Optional<byte[]> answer(byte[] datagram) throws IOException {
-    records.look();
+    records.poll();
     Optional<byte[]> answer = Optional.empty();
     try {
       if (SatelliteResponder.isQuestion(datagram)) {
         SatelliteQuestion question = responder.open(datagram);
         String device = question.device();
-        requireInForce(device);
+        requireNotRevoked(device);
         answer =
             Optional.of(
                 responder.answer(question, state.isOn(device), state.number(device), head()));
       } else {
         answer =
-            Optional.of(obey(SignedSatelliteOrder.authentic(datagram, keys.ring(), config.node())));
+            Optional.of(
+                apply(SignedSatelliteOrder.authentic(datagram, keys.ring(), config.node())));
       }
     } catch (BeatRefused e) {
       countRefusal(e.check(), String.valueOf(e.getMessage()));
@@ -178,30 +180,26 @@ public final class SatelliteNode implements AutoCloseable {
       LOG.warn("refused: {}", refused.get());
       log.commit(List.of(refused.get()));
     }
-    return answer.filter(octets -> octets.length <= datagram.length);
+    return answer.filter(reply -> reply.length <= datagram.length);
   }
 
   private void countRefusal(String check, String detail) {
     refusals.add(check, Name.printable(detail));
   }
 
-  /**
-   * Returns the signed log head. Devices record it, so that truncation of this log is detected.
-   */
+  /** Returns the signed log head. Devices record it, so that truncation of this log is detected. */
   private HeadStatement head() {
     return speaker.state(log.head(), Duration.ofNanos(System.nanoTime()));
   }
 
-  /**
-   * Rejects a query from a revoked device.
-   */
-  private void requireInForce(String device) throws BeatRefused {
+  /** Rejects a query from a revoked device. */
+  private void requireNotRevoked(String device) throws BeatRefused {
     if (records.revokes(device)) {
       throw new BeatRefused("satellite:revoked", device + " is revoked");
     }
   }
 
-  private byte[] obey(SignedSatelliteOrder order) throws IOException {
+  private byte[] apply(SignedSatelliteOrder order) throws IOException {
     SatelliteBook.Outcome outcome = book.take(state, order, clock.instant());
     if (outcome.record().isPresent()) {
       log.commit(List.of(outcome.record().get()));

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A device's UDP client for querying satellites. It sends and receives on an ephemeral port, so a firewall needs no inbound rule. Thread-safe.
+ * A device's UDP client for querying satellites. It sends and receives on an ephemeral port, so a
+ * firewall needs no inbound rule. Thread-safe.
  */
 public final class SatellitePort implements SatelliteLink {
   private static final Logger LOG = LoggerFactory.getLogger(SatellitePort.class);
@@ -29,11 +30,9 @@ public final class SatellitePort implements SatelliteLink {
   private static final int MOST_WAITING = 64;
 
   private final Map<String, Endpoint> satellites;
-  private final Addresses addresses = Addresses.ofThisMachine();
+  private final DnsCache addresses = DnsCache.ofThisMachine();
 
-  /**
-   * Sends in the background, because sending may block and the guard must not.
-   */
+  /** Sends in the background, because sending may block and the guard must not. */
   private final ThreadPoolExecutor sender =
       new ThreadPoolExecutor(
           1,

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The SHA-256 hash of the software that this process runs: the names and contents of all files on its class path, sorted by name. It does not depend on the installation directory.
+ * The SHA-256 hash of the software that this process runs: the names and contents of all files on
+ * its class path, sorted by name. It does not depend on the installation directory.
  */
 public final class SoftwareHash {
   private static final Logger LOG = LoggerFactory.getLogger(SoftwareHash.class);
@@ -29,7 +30,9 @@ public final class SoftwareHash {
   private SoftwareHash() {}
 
   /**
-   * Returns this process's hash. It is computed once, because the running code was loaded at start-up.
+   * Returns this process's hash. It is computed once, because the running code was loaded at
+   * start-up.
+   *
    * @throws IOException if a class path entry cannot be read
    */
   public static synchronized Octets ofThisProcess() throws IOException {
@@ -41,9 +44,7 @@ public final class SoftwareHash {
     return known;
   }
 
-  /**
-   * Computes the hash in advance. Errors are left for {@link #ofThisProcess} to report.
-   */
+  /** Computes the hash in advance. Errors are left for {@link #ofThisProcess} to report. */
   public static void readAhead() {
     try {
       Octets unused = ofThisProcess();
@@ -57,7 +58,8 @@ public final class SoftwareHash {
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (entry.isEmpty()) {
         throw new IOException(
-            "cannot hash the software: the class path has an empty entry, which means the" + " current directory; remove it");
+            "cannot hash the software: the class path has an empty entry, which means the"
+                + " current directory; remove it");
       }
       Path path = Path.of(entry);
       if (Files.isRegularFile(path)) {

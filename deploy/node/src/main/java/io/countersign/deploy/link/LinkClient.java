@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The message server's end of the link. It connects to its device, and reconnects until it is closed. Thread-safe.
+ * The message server's end of the link. It connects to its device, and reconnects until it is
+ * closed. Thread-safe.
  */
 public final class LinkClient implements DeviceLink {
   private static final Logger LOG = LoggerFactory.getLogger(LinkClient.class);
   private static final Duration CONNECT = Duration.ofSeconds(5);
-  private static final Duration AGAIN = Duration.ofMillis(300);
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(300);
 
   private final ActorSystem<?> system;
   private final RingTls tls;
@@ -62,7 +63,7 @@ public final class LinkClient implements DeviceLink {
                 Optional.empty(),
                 List.of(),
                 Optional.of(CONNECT),
-                Optional.of(LinkStreams.GONE),
+                Optional.of(LinkStreams.IDLE_TIMEOUT),
                 session -> tls.verify(session).map(wrong -> (Throwable) wrong),
                 TLSClosing.eagerClose())
             .joinMat(
@@ -81,8 +82,8 @@ public final class LinkClient implements DeviceLink {
       Listener listener) {
     CompletableFuture<Void> unused = own.thenAccept(queue -> linked(queue, listener));
     if (content.length > 0) {
-      LinkCodec.FromDevice said = LinkCodec.fromDevice(content);
-      listener.answered(said.to(), said.message(), said.about());
+      LinkCodec.FromDevice reply = LinkCodec.fromDevice(content);
+      listener.answered(reply.to(), reply.message(), reply.about());
     }
   }
 
@@ -104,7 +105,9 @@ public final class LinkClient implements DeviceLink {
       LOG.debug("no connection with {}: {}", device, failure.getMessage());
     }
     listener.linked(false);
-    system.scheduler().scheduleOnce(AGAIN, () -> open(listener), system.executionContext());
+    system
+        .scheduler()
+        .scheduleOnce(RECONNECT_DELAY, () -> open(listener), system.executionContext());
   }
 
   @Override

@@ -13,41 +13,34 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The link's wire format. Each frame has a four-byte big-endian length prefix, and an empty frame is a keep-alive. A frame to the device is one envelope, as {@link SealedEnvelopeSerializer} writes it. A frame from the device contains:
+ * The link's wire format. Each frame has a four-byte big-endian length prefix, and an empty frame
+ * is a keep-alive. A frame to the device is one envelope, as {@link SealedEnvelopeSerializer}
+ * writes it. A frame from the device contains:
+ *
  * <ol>
- * <li>the recipient's name in ASCII, with a one-byte length prefix;
- * <li>the request id (0 or 32 bytes), with a one-byte length prefix;
- * <li>the attempt number in four bytes;
- * <li>the envelope.
+ *   <li>the recipient's name in ASCII, with a one-byte length prefix;
+ *   <li>the request id (0 or 32 bytes), with a one-byte length prefix;
+ *   <li>the attempt number in four bytes;
+ *   <li>the envelope.
  * </ol>
  */
 final class LinkCodec {
-  /**
-   * The size of a frame's length prefix.
-   */
-  static final int LENGTH_OCTETS = Integer.BYTES;
+  /** The size of a frame's length prefix. */
+  static final int LENGTH_BYTES = Integer.BYTES;
 
   private static final int NAME_MAX = 32;
 
-  /**
-   * The maximum size of the header before the envelope.
-   */
+  /** The maximum size of the header before the envelope. */
   private static final int HEAD_MAX =
       1 + NAME_MAX + 1 + ServerProtocol.Pass.REQUEST_OCTETS + Integer.BYTES;
 
-  /**
-   * The maximum frame size, including length prefix and header.
-   */
-  static final int FRAME_MAX = LENGTH_OCTETS + HEAD_MAX + SealedEnvelope.MAX_OCTETS + 1024;
+  /** The maximum frame size, including length prefix and header. */
+  static final int FRAME_MAX = LENGTH_BYTES + HEAD_MAX + SealedEnvelope.MAX_OCTETS + 1024;
 
-  /**
-   * The empty keep-alive frame.
-   */
-  static final ByteString HERE = ByteString.fromArray(new byte[LENGTH_OCTETS]);
+  /** The empty keep-alive frame. */
+  static final ByteString KEEP_ALIVE = ByteString.fromArray(new byte[LENGTH_BYTES]);
 
-  /**
-   * A message from the device, with its recipient and the attempt that it concerns.
-   */
+  /** A message from the device, with its recipient and the attempt that it concerns. */
   record FromDevice(String to, Subject about, SealedEnvelope message) {}
 
   private LinkCodec() {}
@@ -55,34 +48,32 @@ final class LinkCodec {
   static ByteString frame(SealedEnvelope message) {
     byte[] envelope = new SealedEnvelopeSerializer().toBinary(message);
     return ByteString.fromArray(
-        ByteBuffer.allocate(LENGTH_OCTETS + envelope.length)
+        ByteBuffer.allocate(LENGTH_BYTES + envelope.length)
             .putInt(envelope.length)
             .put(envelope)
             .array());
   }
 
-  static ByteString frame(FromDevice said) {
-    byte[] envelope = new SealedEnvelopeSerializer().toBinary(said.message());
-    byte[] name = said.to().getBytes(StandardCharsets.US_ASCII);
-    byte[] request = said.about().request().toByteArray();
+  static ByteString frame(FromDevice reply) {
+    byte[] envelope = new SealedEnvelopeSerializer().toBinary(reply.message());
+    byte[] name = reply.to().getBytes(StandardCharsets.US_ASCII);
+    byte[] request = reply.about().request().toByteArray();
     int length = 1 + name.length + 1 + request.length + Integer.BYTES + envelope.length;
     return ByteString.fromArray(
-        ByteBuffer.allocate(LENGTH_OCTETS + length)
+        ByteBuffer.allocate(LENGTH_BYTES + length)
             .putInt(length)
             .put((byte) name.length)
             .put(name)
             .put((byte) request.length)
             .put(request)
-            .putInt(said.about().attempt())
+            .putInt(reply.about().attempt())
             .put(envelope)
             .array());
   }
 
-  /**
-   * Returns a frame without its length prefix.
-   */
+  /** Returns a frame without its length prefix. */
   static byte[] content(ByteString frame) {
-    return frame.drop(LENGTH_OCTETS).toArray();
+    return frame.drop(LENGTH_BYTES).toArray();
   }
 
   /**
@@ -97,11 +88,11 @@ final class LinkCodec {
    */
   static FromDevice fromDevice(byte[] content) {
     ByteBuffer in = ByteBuffer.wrap(content);
-    String to = new String(octets(in, NAME_MAX), StandardCharsets.US_ASCII);
+    String to = new String(lengthPrefixed(in, NAME_MAX), StandardCharsets.US_ASCII);
     if (!Name.isValid(to)) {
       throw new WireException("link:form", "'" + Name.printable(to) + "' is not a valid name");
     }
-    byte[] request = octets(in, ServerProtocol.Pass.REQUEST_OCTETS);
+    byte[] request = lengthPrefixed(in, ServerProtocol.Pass.REQUEST_OCTETS);
     if (request.length != 0 && request.length != ServerProtocol.Pass.REQUEST_OCTETS
         || in.remaining() < Integer.BYTES) {
       throw new WireException("link:form", "request id of " + request.length + " bytes");
@@ -112,14 +103,14 @@ final class LinkCodec {
         to, new Subject(Octets.of(request), attempt), SealedEnvelopeSerializer.read(envelope));
   }
 
-  private static byte[] octets(ByteBuffer in, int most) {
+  private static byte[] lengthPrefixed(ByteBuffer in, int most) {
     int length = in.hasRemaining() ? in.get() & 0xff : -1;
     if (length < 0 || length > most || length > in.remaining()) {
       throw new WireException(
           "link:form", length + " bytes announced, " + in.remaining() + " remain, at most " + most);
     }
-    byte[] octets = new byte[length];
-    in.get(octets);
-    return octets;
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return bytes;
   }
 }

@@ -27,14 +27,14 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The device's end of the link. It accepts only its message server's certificate. Replies go to the connection that last delivered a frame, so a stale connection cannot block a restarted message server, and an unauthenticated one displaces nothing. Thread-safe.
+ * The device's end of the link. It accepts only its message server's certificate. Replies go to the
+ * connection that last delivered a frame, so a stale connection cannot block a restarted message
+ * server, and an unauthenticated one displaces nothing. Thread-safe.
  */
 public final class LinkServer implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
 
-  /**
-   * The maximum number of queued replies. Further ones are dropped, and their requests retried.
-   */
+  /** The maximum number of queued replies. Further ones are dropped, and their requests retried. */
   private static final int ANSWERS_WAITING = 512;
 
   private static final int BACKLOG = 100;
@@ -54,6 +54,7 @@ public final class LinkServer implements Outbox {
 
   /**
    * Starts listening.
+   *
    * @param party receives incoming envelopes
    * @return the binding; fails if the address cannot be bound
    */
@@ -66,7 +67,7 @@ public final class LinkServer implements Outbox {
             () -> limits.admit(tls.server()),
             BACKLOG,
             List.of(),
-            Optional.of(LinkStreams.GONE),
+            Optional.of(LinkStreams.IDLE_TIMEOUT),
             session -> tls.verify(session).map(wrong -> (Throwable) wrong),
             TLSClosing.eagerClose())
         .to(Sink.foreach(incoming -> serve(system, incoming, party)))
@@ -98,9 +99,7 @@ public final class LinkServer implements Outbox {
             });
   }
 
-  /**
-   * Handles a frame. Receiving one proves that the peer has authenticated.
-   */
+  /** Handles a frame. Receiving one proves that the peer has authenticated. */
   private void received(
       CompletableFuture<BoundedSourceQueue<ByteString>> own,
       byte[] content,
@@ -141,7 +140,10 @@ public final class LinkServer implements Outbox {
               QueueOfferResult offered =
                   queue.offer(LinkCodec.frame(new LinkCodec.FromDevice(to, about, message)));
               if (!offered.isEnqueued()) {
-                LOG.warn("dropped a reply to {}: {} replies are already queued for the message server", to, ANSWERS_WAITING);
+                LOG.warn(
+                    "dropped a reply to {}: {} replies are already queued for the message server",
+                    to,
+                    ANSWERS_WAITING);
               }
             });
   }

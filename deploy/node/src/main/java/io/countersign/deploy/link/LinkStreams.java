@@ -14,24 +14,20 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * Framing and keep-alives for both ends of a link.
- */
+/** Framing and keep-alives for both ends of a link. */
 final class LinkStreams {
-  /**
-   * The idle time after which a keep-alive is sent.
-   */
-  static final Duration SAY_HERE = Duration.ofSeconds(2);
+  /** The idle time after which a keep-alive is sent. */
+  static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(2);
 
-  /**
-   * The idle time after which the connection is considered dead.
-   */
-  static final Duration GONE = Duration.ofSeconds(8);
+  /** The idle time after which the connection is considered dead. */
+  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(8);
 
   private LinkStreams() {}
 
   /**
-   * Returns the flow that handles one connection. It starts with a keep-alive, because each end knows that the other has authenticated only once it receives a frame.
+   * Returns the flow that handles one connection. It starts with a keep-alive, because each end
+   * knows that the other has authenticated only once it receives a frame.
+   *
    * @param received called with each frame's content, even if empty
    * @param sent the frames to send
    * @return a flow that materializes the value of {@code sent} and the connection's completion
@@ -39,9 +35,9 @@ final class LinkStreams {
   static <Q> Flow<ByteString, ByteString, Pair<Q, CompletionStage<Done>>> frames(
       Consumer<byte[]> received, Source<ByteString, Q> sent) {
     Source<ByteString, Q> out =
-        Source.single(LinkCodec.HERE)
+        Source.single(LinkCodec.KEEP_ALIVE)
             .concatMat(sent, Keep.right())
-            .keepAlive(SAY_HERE, () -> LinkCodec.HERE);
+            .keepAlive(KEEP_ALIVE_INTERVAL, () -> LinkCodec.KEEP_ALIVE);
     Sink<ByteString, CompletionStage<Done>> in =
         unframed().map(LinkCodec::content).toMat(Sink.foreach(received::accept), Keep.right());
     return Flow.fromSinkAndSourceCoupledMat(in, out, (ended, queue) -> Pair.create(queue, ended));
@@ -51,6 +47,6 @@ final class LinkStreams {
     return Flow.of(ByteString.class)
         .via(
             Framing.lengthField(
-                LinkCodec.LENGTH_OCTETS, 0, LinkCodec.FRAME_MAX, ByteOrder.BIG_ENDIAN));
+                LinkCodec.LENGTH_BYTES, 0, LinkCodec.FRAME_MAX, ByteOrder.BIG_ENDIAN));
   }
 }

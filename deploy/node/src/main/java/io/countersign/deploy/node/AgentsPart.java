@@ -19,7 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The role of a node that hosts approvers' cards. Opening it unlocks the cards, and verifies and replays the audit log.
+ * The role of a node that hosts approvers' cards. Opening it unlocks the cards, and verifies and
+ * replays the audit log.
  */
 final class AgentsPart implements NodePart {
   private final String name;

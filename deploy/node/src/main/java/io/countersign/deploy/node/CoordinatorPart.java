@@ -47,21 +47,15 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The coordinator role: its audit log, its request journal and the HTTP API.
- */
+/** The coordinator role: its audit log, its request journal and the HTTP API. */
 final class CoordinatorPart implements NodePart {
-  /**
-   * Interval at which documents of finished requests are deleted from a shared database.
-   */
+  /** Interval at which documents of finished requests are deleted from a shared database. */
   private static final Duration CLEANING = Duration.ofSeconds(15);
 
   private final String name;
   private final NodeConfig.CoordinatorPart config;
 
-  /**
-   * The local bind address of the API; clients connect to {@code config.api()}.
-   */
+  /** The local bind address of the API; clients connect to {@code config.api()}. */
   private final Endpoint bind;
 
   private final NodeKeys keys;
@@ -110,9 +104,7 @@ final class CoordinatorPart implements NodePart {
     return new CoordinatorPart(name, coordinator, bind, keys, log, clock, database);
   }
 
-  /**
-   * Configures the shared journal if there is a database, otherwise the embedded one.
-   */
+  /** Configures the shared journal if there is a database, otherwise the embedded one. */
   @Override
   public Config settings() {
     return database
@@ -129,9 +121,7 @@ final class CoordinatorPart implements NodePart {
                         .formatted(ConfigUtil.quoteString(config.journal().toString()))));
   }
 
-  /**
-   * Returns true on the first start of the ring's only coordinator: no cluster can exist yet.
-   */
+  /** Returns true on the first start of the ring's only coordinator: no cluster can exist yet. */
   @Override
   public boolean foundsCluster() {
     return keys.ring().parties(Role.COORDINATOR).size() == 1 && log.isFirstLife();
@@ -143,15 +133,16 @@ final class CoordinatorPart implements NodePart {
   public Behavior<SealedEnvelope> party(Outbox outbox) {
     return Behaviors.setup(
         context -> {
-          Door door = new Door(context.getSystem());
-          ActorRef<Object> edge = context.spawn(edge(door), "api");
-          context.watch(edge);
+          ApiSwitch api = new ApiSwitch(context.getSystem());
+          ActorRef<Object> listener = context.spawn(listener(api), "api");
+          context.watch(listener);
           if (database.isPresent()) {
-            ActorRef<Succession.Message> succession =
-                context.spawn(Succession.create(parts(database.get(), outbox, door)), "succession");
-            context.watch(succession);
+            ActorRef<LeaderElection.Message> election =
+                context.spawn(
+                    LeaderElection.create(parts(database.get(), outbox, api)), "election");
+            context.watch(election);
             startCleaning(context.getSystem(), database.get());
-            return mailbox(envelope -> succession.tell(new Succession.Arrived(envelope)));
+            return mailbox(envelope -> election.tell(new LeaderElection.Arrived(envelope)));
           }
           JournalFile journal = SyncedJournal.get(context.getSystem()).file();
           CoordinatorSetup setup =
@@ -159,7 +150,7 @@ final class CoordinatorPart implements NodePart {
           ActorRef<CoordinatorCommand> coordinator =
               context.spawn(Coordinator.create(setup), "coordinator");
           context.watch(coordinator);
-          door.serve(coordinator);
+          api.serve(coordinator);
           return mailbox(
               envelope -> coordinator.tell(new CoordinatorCommand.FromNetwork(envelope)));
         });
@@ -175,25 +166,23 @@ final class CoordinatorPart implements NodePart {
             system.dispatchers().lookup(DispatcherSelector.blocking()));
   }
 
-  private Succession.Parts parts(Database shared, Outbox outbox, Door door) {
+  private LeaderElection.Parts parts(Database shared, Outbox outbox, ApiSwitch api) {
     SharedRecords records = new SharedRecords(shared, keys.records());
     Lease lease = new Lease(shared, name, config.api().toString());
-    return new Succession.Parts(
-        new LeaseWatch(shared, lease, records, keys.ring(), InstantSource.system()),
+    return new LeaderElection.Parts(
+        new LeasePoller(shared, lease, records, keys.ring(), InstantSource.system()),
         new SharedJournal(shared),
         Coordinator.create(setup(outbox, List::of, records)),
-        door::serve,
-        door::standBy);
+        api::serve,
+        api::standBy);
   }
 
-  /**
-   * Switches the HTTP API between serving requests and answering as a standby. Thread-safe.
-   */
-  private final class Door {
+  /** Switches the HTTP API between serving requests and answering as a standby. Thread-safe. */
+  private final class ApiSwitch {
     private final ActorSystem<?> system;
     private volatile HttpApi.Answers answers;
 
-    private Door(ActorSystem<?> system) {
+    private ApiSwitch(ActorSystem<?> system) {
       this.system = system;
       this.answers = HttpApi.standingBy(system, () -> "it is starting");
     }
@@ -202,14 +191,12 @@ final class CoordinatorPart implements NodePart {
       answers = HttpApi.serving(system, coordinator, http());
     }
 
-    private void standBy(String who) {
-      answers = HttpApi.standingBy(system, () -> who);
+    private void standBy(String status) {
+      answers = HttpApi.standingBy(system, () -> status);
     }
   }
 
-  /**
-   * Forwards incoming envelopes, and stops the node with the cause if a child actor fails.
-   */
+  /** Forwards incoming envelopes, and stops the node with the cause if a child actor fails. */
   private static Behavior<SealedEnvelope> mailbox(Consumer<SealedEnvelope> party) {
     return Behaviors.receive(SealedEnvelope.class)
         .onAnyMessage(
@@ -261,14 +248,12 @@ final class CoordinatorPart implements NodePart {
         config.tokens());
   }
 
-  /**
-   * Binds the HTTP API, and stops the node if that fails.
-   */
-  private Behavior<Object> edge(Door door) {
+  /** Binds the HTTP API, and stops the node if that fails. */
+  private Behavior<Object> listener(ApiSwitch api) {
     return Behaviors.setup(
         context -> {
           context.pipeToSelf(
-              HttpApi.bind(context.getSystem(), () -> door.answers, http()),
+              HttpApi.bind(context.getSystem(), () -> api.answers, http()),
               (binding, failure) -> new Bound(binding, failure));
           return Behaviors.receive(Object.class)
               .onMessage(

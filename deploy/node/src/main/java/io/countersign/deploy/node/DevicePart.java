@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The signing device role. Opening it verifies and replays the audit log, and loads the shares into the arithmetic engine unless a guard controls them.
+ * The signing device role. Opening it verifies and replays the audit log, and loads the shares into
+ * the arithmetic engine unless a guard controls them.
  */
 final class DevicePart implements NodePart {
   private static final Logger LOG = LoggerFactory.getLogger(DevicePart.class);

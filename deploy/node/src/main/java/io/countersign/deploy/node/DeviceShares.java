@@ -11,6 +11,7 @@ import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 
 /**
  * Opens a device's share directory with the passphrase from its passphrase file.
+ *
  * @param name the device's name
  */
 record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, SecretArithmetic engine)

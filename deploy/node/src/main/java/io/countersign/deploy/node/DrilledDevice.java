@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A disposable device for guard drills. It is opened from its directory like a real node, but runs a {@link GuardDrill} instead of the signing actor and joins no cluster. Secrets: the device's keys and, while armed, its shares.
+ * A disposable device for guard drills. It is opened from its directory like a real node, but runs
+ * a {@link GuardDrill} instead of the signing actor and joins no cluster. Secrets: the device's
+ * keys and, while armed, its shares.
  */
 public final class DrilledDevice implements AutoCloseable {
   private final NodeKeys keys;
@@ -36,8 +38,10 @@ public final class DrilledDevice implements AutoCloseable {
 
   /**
    * Opens the device.
+   *
    * @param conf its node.conf
-   * @param guarded if false, the configured guard is skipped and the shares are opened at once, as a baseline for measuring the guard's cost
+   * @param guarded if false, the configured guard is skipped and the shares are opened at once, as
+   *     a baseline for measuring the guard's cost
    * @return empty if the device is erased; any remaining secrets are then destroyed
    * @throws IOException if its log, its guard state file or the clock cannot be read
    */
@@ -49,7 +53,7 @@ public final class DrilledDevice implements AutoCloseable {
       if (e.erased().isEmpty()) {
         throw e;
       }
-      Erasing.finish(e.erased().get(), clock);
+      DeviceErasure.finish(e.erased().get(), clock);
       return Optional.empty();
     }
   }
@@ -75,23 +79,17 @@ public final class DrilledDevice implements AutoCloseable {
         keys, log, vault, Optional.of(new GuardDrill(guard, keys.ring(), keys.identity())));
   }
 
-  /**
-   * Returns the guard drill, or empty if the device was opened without its guard.
-   */
+  /** Returns the guard drill, or empty if the device was opened without its guard. */
   public Optional<GuardDrill> drill() {
     return drill;
   }
 
-  /**
-   * Returns true if the failure means that the guard has erased the device.
-   */
+  /** Returns true if the failure means that the guard has erased the device. */
   public static boolean isErasing(Throwable failure) {
     return Failures.exitOf(failure) == NodeExit.ERASED || failure instanceof DeviceErased;
   }
 
-  /**
-   * Wipes the shares from memory, then closes the log and the keys.
-   */
+  /** Wipes the shares from memory, then closes the log and the keys. */
   @Override
   public void close() throws IOException {
     vault.close();

@@ -16,15 +16,11 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 
-/**
- * Maps failures to the node's exit codes.
- */
+/** Maps failures to the node's exit codes. */
 public final class Failures {
   private Failures() {}
 
-  /**
-   * Returns the exit code for the first recognised exception in the cause chain.
-   */
+  /** Returns the exit code for the first recognised exception in the cause chain. */
   public static NodeExit exitOf(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NodeStopException stop) {

@@ -25,16 +25,15 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Assembles a device's guard from its configuration.
- */
+/** Assembles a device's guard from its configuration. */
 final class GuardParts {
   private GuardParts() {}
 
   /**
    * @throws IllegalArgumentException if a satellite's address is invalid
    * @throws NodeStopException if the guard state file is missing, damaged or another device's
-   * @throws IOException if this machine has no boot clock, or the software cannot be read for hashing
+   * @throws IOException if this machine has no boot clock, or the software cannot be read for
+   *     hashing
    */
   static GuardSetup open(
       NodeConfig config,
@@ -57,13 +56,13 @@ final class GuardParts {
     }
     Supplier<Reading> readings = BootClock.ofThisMachine(clock);
     GuardPolicy policy = ring.guard(config.node()).orElseThrow();
-    boolean over = isOver(policy, mark, readings.get());
-    Octets software = over ? Octets.EMPTY : SoftwareHash.ofThisProcess();
+    boolean erasing = erasesAtStart(policy, mark, readings.get());
+    Octets software = erasing ? Octets.EMPTY : SoftwareHash.ofThisProcess();
     Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), software);
     // Created last, because they hold secrets that only the guard closes.
-    BeatOpener opener = over ? new BeatOpener(config.node()) : opener(config, keys);
+    BeatOpener opener = erasing ? new BeatOpener(config.node()) : opener(config, keys);
     Optional<SatelliteSetup> satellites =
-        over ? Optional.empty() : satellites(config, keys, opener);
+        erasing ? Optional.empty() : satellites(config, keys, opener);
     return new GuardSetup(
         config.node(),
         ring,
@@ -74,7 +73,7 @@ final class GuardParts {
         vault,
         opening,
         log,
-        Erasing.of(config, device, guard),
+        DeviceErasure.of(config, device, guard),
         new BeatPort(guard.listen()),
         guard.threats(),
         satellites,
@@ -82,9 +81,10 @@ final class GuardParts {
   }
 
   /**
-   * Returns true if the guard will erase the device as soon as it starts. Heartbeat sources and satellites are then not set up, so that an error in them cannot prevent the erasure.
+   * Returns true if the guard will erase the device as soon as it starts. Heartbeat sources and
+   * satellites are then not set up, so that an error in them cannot prevent the erasure.
    */
-  private static boolean isOver(GuardPolicy policy, Mark mark, Reading now) {
+  private static boolean erasesAtStart(GuardPolicy policy, Mark mark, Reading now) {
     Heartbeat heartbeat = new Heartbeat(policy.heartbeat(), Octets.EMPTY);
     Heartbeat.State state = heartbeat.tick(heartbeat.begin(mark, now), now).state();
     return state.phase() == Heartbeat.Phase.ERASED;
@@ -101,7 +101,8 @@ final class GuardParts {
   }
 
   /**
-   * Derives keys for all the ring's heartbeat sources, because a later configuration record may change which of them count.
+   * Derives keys for all the ring's heartbeat sources, because a later configuration record may
+   * change which of them count.
    */
   private static BeatOpener opener(NodeConfig config, NodeKeys keys) {
     Ring ring = keys.ring();

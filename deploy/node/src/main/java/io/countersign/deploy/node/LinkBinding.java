@@ -9,9 +9,7 @@ import io.countersign.deploy.link.LinkServer;
 import io.countersign.protocol.wire.SealedEnvelope;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An actor that binds the port for a device's message server, and stops the node if that fails.
- */
+/** An actor that binds the port for a device's message server, and stops the node if that fails. */
 final class LinkBinding {
   private LinkBinding() {}
 

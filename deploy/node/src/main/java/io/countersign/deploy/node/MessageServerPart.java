@@ -30,9 +30,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The role of a device's message server when it runs as a separate node. It holds no shares.
- */
+/** The role of a device's message server when it runs as a separate node. It holds no shares. */
 final class MessageServerPart implements NodePart {
   private static final Logger LOG = LoggerFactory.getLogger(MessageServerPart.class);
 

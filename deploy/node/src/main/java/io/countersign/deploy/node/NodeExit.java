@@ -1,48 +1,29 @@
 package io.countersign.deploy.node;
 
 /**
- * Exit codes of a node process, which tell its supervisor whether to restart it. They do not overlap with the command line's codes. See docs/reference/codes.md.
+ * Exit codes of a node process, which tell its supervisor whether to restart it. They do not
+ * overlap with the command line's codes. See docs/reference/codes.md.
  */
 public enum NodeExit {
-  /**
-   * The configuration is invalid; an operator must fix it.
-   */
+  /** The configuration is invalid; an operator must fix it. */
   CONFIG(64, false),
-  /**
-   * A log, journal, share or card is damaged or belongs to another node; needs an operator.
-   */
+  /** A log, journal, share or card is damaged or belongs to another node; needs an operator. */
   INTEGRITY(65, false),
-  /**
-   * An address is in use, or a system service failed.
-   */
+  /** An address is in use, or a system service failed. */
   UNAVAILABLE(69, true),
-  /**
-   * An internal error.
-   */
+  /** An internal error. */
   FAULT(70, true),
-  /**
-   * The audit log cannot be written, and a node must log before it acts (I7).
-   */
+  /** The audit log cannot be written, and a node must log before it acts (I7). */
   LOG_UNWRITABLE(74, true),
-  /**
-   * The node left or was removed from the cluster; it rejoins when restarted.
-   */
+  /** The node left or was removed from the cluster; it rejoins when restarted. */
   REJOIN(75, true),
-  /**
-   * The active coordinator lost its lease or its majority; it restarts as a standby.
-   */
+  /** The active coordinator lost its lease or its majority; it restarts as a standby. */
   STANDBY(76, true),
-  /**
-   * Secret files are accessible to other users, or unreadable.
-   */
+  /** Secret files are accessible to other users, or unreadable. */
   PERMISSIONS(77, false),
-  /**
-   * The device has destroyed its shares and cannot start again.
-   */
+  /** The device has destroyed its shares and cannot start again. */
   ERASED(78, false),
-  /**
-   * The ring's configuration revokes this node, so other nodes reject it.
-   */
+  /** The ring's configuration revokes this node, so other nodes reject it. */
   REVOKED(79, false);
 
   private final int code;
@@ -58,7 +39,8 @@ public enum NodeExit {
   }
 
   /**
-   * Returns true if a supervisor should restart a process that exited with this code. Unknown codes are restartable.
+   * Returns true if a supervisor should restart a process that exited with this code. Unknown codes
+   * are restartable.
    */
   public static boolean restartable(int code) {
     for (NodeExit exit : values()) {

@@ -10,10 +10,11 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * The root actor of a node. It starts the role's actor and its transport, and stops the process if either fails or the node is revoked. Restarting is left to the process supervisor.
+ * The root actor of a node. It starts the role's actor and its transport, and stops the process if
+ * either fails or the node is revoked. Restarting is left to the process supervisor.
  */
 final class NodeGuardian {
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration REVOCATION_POLL = Duration.ofMillis(500);
 
   private final BiConsumer<NodeExit, String> stop;
 
@@ -28,7 +29,7 @@ final class NodeGuardian {
   static Behavior<Void> create(
       String name,
       NodePart part,
-      Surroundings surroundings,
+      NodeTransport transport,
       BooleanSupplier revoked,
       BiConsumer<NodeExit, String> ending) {
     return Behaviors.setup(
@@ -37,8 +38,8 @@ final class NodeGuardian {
               .getSystem()
               .scheduler()
               .scheduleWithFixedDelay(
-                  LOOK,
-                  LOOK,
+                  REVOCATION_POLL,
+                  REVOCATION_POLL,
                   () -> {
                     if (revoked.getAsBoolean()) {
                       ending.accept(NodeExit.REVOKED, "the ring's configuration revokes this node");
@@ -52,17 +53,19 @@ final class NodeGuardian {
                     ending.accept(how, why);
                     context.getSystem().terminate();
                   });
-          guardian.start(context, name, part, surroundings);
+          guardian.start(context, name, part, transport);
           return guardian.watching(context);
         });
   }
 
   private void start(
-      ActorContext<Void> context, String name, NodePart part, Surroundings surroundings) {
-    surroundings.admit(
+      ActorContext<Void> context, String name, NodePart part, NodeTransport transport) {
+    transport.admit(
         context,
         part,
-        () -> stop.accept(NodeExit.REJOIN, "the coordinator is in another cluster; restart to join it"));
+        () ->
+            stop.accept(
+                NodeExit.REJOIN, "the coordinator is in another cluster; restart to join it"));
     context.getLog().info("node {} is starting", name);
   }
 

@@ -38,7 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point of {@code countersign node run --conf FILE}, which runs one node of a ring. The node's files are checked before the actor system starts.
+ * The entry point of {@code countersign node run --conf FILE}, which runs one node of a ring. The
+ * node's files are checked before the actor system starts.
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -47,9 +48,7 @@ public final class NodeMain {
   private final Clock clock;
   private final NodeParts parts;
 
-  /**
-   * The exit code. An actor system that stops without setting it has left its cluster.
-   */
+  /** The exit code. An actor system that stops without setting it has left its cluster. */
   private volatile NodeExit exit = NodeExit.REJOIN;
 
   private NodeMain(NodeConfig config, Clock clock, NodeParts parts) {
@@ -60,15 +59,14 @@ public final class NodeMain {
 
   /**
    * Runs a node until it stops.
+   *
    * @return the exit code, one of {@link NodeExit}
    */
   public static int run(Path conf, Clock clock) {
     return run(conf, clock, new NodeParts());
   }
 
-  /**
-   * Runs a node with a custom role factory, for tests.
-   */
+  /** Runs a node with a custom role factory, for tests. */
   static int run(Path conf, Clock clock, NodeParts parts) {
 
     FastPrimitives.install();
@@ -77,7 +75,7 @@ public final class NodeMain {
     } catch (ConfigException e) {
       LOG.error("{}", e.getMessage());
       if (e.erased().isPresent()) {
-        Erasing.finish(e.erased().get(), clock);
+        DeviceErasure.finish(e.erased().get(), clock);
         return NodeExit.ERASED.code();
       }
       return exit(e).code();
@@ -90,9 +88,7 @@ public final class NodeMain {
     }
   }
 
-  /**
-   * Treats a date error as temporary: a machine's clock is often corrected soon after boot.
-   */
+  /** Treats a date error as temporary: a machine's clock is often corrected soon after boot. */
   private static NodeExit exit(ConfigException e) {
     if (e.timeOnly()) {
       return NodeExit.UNAVAILABLE;
@@ -101,7 +97,8 @@ public final class NodeMain {
   }
 
   /**
-   * Preloads Akka's defaults and the software hash in the background, to start faster. Errors surface later, where the value is used.
+   * Preloads Akka's defaults and the software hash in the background, to start faster. Errors
+   * surface later, where the value is used.
    */
   private void readAhead() {
     boolean guarded =
@@ -124,10 +121,10 @@ public final class NodeMain {
         return ended(keys);
       }
       if (config.part() instanceof NodeConfig.HeartbeatPart part) {
-        return beat(part, keys);
+        return runHeartbeatSource(part, keys);
       }
       if (config.part() instanceof NodeConfig.SatellitePart part) {
-        return answer(part, keys);
+        return runSatellite(part, keys);
       }
       NodePart part = part(keys);
       List<Endpoint> seeds =
@@ -144,10 +141,8 @@ public final class NodeMain {
     }
   }
 
-  /**
-   * Runs a heartbeat source, which only sends datagrams and does not join the cluster.
-   */
-  private NodeExit beat(NodeConfig.HeartbeatPart part, NodeKeys keys) {
+  /** Runs a heartbeat source, which only sends datagrams and does not join the cluster. */
+  private NodeExit runHeartbeatSource(NodeConfig.HeartbeatPart part, NodeKeys keys) {
     try (HeartbeatSource source = HeartbeatSource.open(config, part, keys, clock)) {
       source.run();
       return ended(keys);
@@ -174,22 +169,21 @@ public final class NodeMain {
     return exit;
   }
 
-  private Surroundings surroundings(NodeKeys keys, ClusterSettings settings) {
+  private NodeTransport transport(NodeKeys keys, ClusterSettings settings) {
     Ring ring = keys.ring();
     if (config.isBehindMessageServer()) {
       PeerPolicy policy =
           PeerPolicy.link(ring, config.node())
               .telling(refused -> LOG.warn("rejected a connection: {}", refused.getMessage()));
       RingTls tls = new RingTls(keys.tls(), ring, policy, clock);
-      return Surroundings.link(new LinkServer(tls, config.bind().listen()), config.bind().listen());
+      return NodeTransport.link(
+          new LinkServer(tls, config.bind().listen()), config.bind().listen());
     }
-    return Surroundings.cluster(config.node(), settings, ring, coordinators(ring));
+    return NodeTransport.cluster(config.node(), settings, ring, coordinators(ring));
   }
 
-  /**
-   * Runs a satellite, which only answers datagrams and does not join the cluster.
-   */
-  private NodeExit answer(NodeConfig.SatellitePart part, NodeKeys keys) {
+  /** Runs a satellite, which only answers datagrams and does not join the cluster. */
+  private NodeExit runSatellite(NodeConfig.SatellitePart part, NodeKeys keys) {
     try (SatelliteNode satellite = SatelliteParts.node(config, part, keys, clock)) {
       satellite.run();
       return ended(keys);
@@ -212,17 +206,18 @@ public final class NodeMain {
     try {
       return ActorSystem.create(
           NodeGuardian.create(
-              config.node(),
-              part,
-              surroundings(keys, settings),
-              () -> isRevoked(keys),
-              this::ending),
+              config.node(), part, transport(keys, settings), () -> isRevoked(keys), this::ending),
           config.ring(),
           setup);
     } catch (akka.remote.RemoteTransportException | CompletionException e) {
       throw new NodeStopException(
           NodeExit.UNAVAILABLE,
-          "the node cannot listen at " + config.bind().listen() + ": " + e.getMessage() + ". Stop the program that uses the port; or, if the address is not this machine's," + " add bind { host = \"0.0.0.0\" } to node.conf",
+          "the node cannot listen at "
+              + config.bind().listen()
+              + ": "
+              + e.getMessage()
+              + ". Stop the program that uses the port; or, if the address is not this machine's,"
+              + " add bind { host = \"0.0.0.0\" } to node.conf",
           e);
     }
   }

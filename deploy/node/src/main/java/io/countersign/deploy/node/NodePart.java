@@ -6,32 +6,25 @@ import com.typesafe.config.ConfigFactory;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
 
-/**
- * The role-specific part of a node, opened before the actor system starts.
- */
+/** The role-specific part of a node, opened before the actor system starts. */
 interface NodePart {
   /**
    * Returns the role's top-level actor, which closes its resources when it stops.
+   *
    * @param outbox carries its outgoing messages
    */
   Behavior<SealedEnvelope> party(Outbox outbox);
 
-  /**
-   * Returns Akka settings that the role needs in addition to the common ones.
-   */
+  /** Returns Akka settings that the role needs in addition to the common ones. */
   default Config settings() {
     return ConfigFactory.empty();
   }
 
-  /**
-   * Returns true if the ring cannot have a cluster yet, so the node may form one immediately.
-   */
+  /** Returns true if the ring cannot have a cluster yet, so the node may form one immediately. */
   default boolean foundsCluster() {
     return false;
   }
 
-  /**
-   * Flushes pending output. Called after the actor system has terminated.
-   */
+  /** Flushes pending output. Called after the actor system has terminated. */
   default void ended() {}
 }

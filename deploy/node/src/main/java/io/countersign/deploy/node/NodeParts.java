@@ -8,7 +8,8 @@ import java.io.IOException;
 import java.time.Clock;
 
 /**
- * Opens the {@link NodePart} for the configured role. Tests override it to inject storage faults or to substitute a role.
+ * Opens the {@link NodePart} for the configured role. Tests override it to inject storage faults or
+ * to substitute a role.
  */
 class NodeParts {
 
@@ -29,16 +30,12 @@ class NodeParts {
     return CoordinatorPart.open(config, coordinator, keys, clock, this::log);
   }
 
-  /**
-   * Wraps the audit log storage of a device, message server or coordinator.
-   */
+  /** Wraps the audit log storage of a device, message server or coordinator. */
   LogStore log(LogStore disk) {
     return disk;
   }
 
-  /**
-   * Wraps the storage of a coordinator's journal.
-   */
+  /** Wraps the storage of a coordinator's journal. */
   JournalStore journal(JournalStore disk) {
     return disk;
   }

@@ -2,9 +2,7 @@ package io.countersign.deploy.node;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A fatal node error, with the exit code for the process.
- */
+/** A fatal node error, with the exit code for the process. */
 public final class NodeStopException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -24,16 +24,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Assembles a satellite node, and the device-side components that query satellites.
- */
+/** Assembles a satellite node, and the device-side components that query satellites. */
 final class SatelliteParts {
   private static final int NONCE = 16;
 
-  /**
-   * A satellite's state, rebuilt by replaying its audit log.
-   */
-  private static final class Fold {
+  /** A satellite's state, rebuilt by replaying its audit log. */
+  private static final class LogReplay {
     private SatelliteBook.State state = SatelliteBook.State.NEW;
     private final RecordMark records = new RecordMark();
 
@@ -46,7 +42,9 @@ final class SatelliteParts {
   private SatelliteParts() {}
 
   /**
-   * Creates a device's satellite client. It covers all the ring's satellites, because a later configuration record may change which are queried. The guard closes its secrets.
+   * Creates a device's satellite client. It covers all the ring's satellites, because a later
+   * configuration record may change which are queried. The guard closes its secrets.
+   *
    * @return empty if the ring has no satellites
    * @throws IllegalArgumentException if a satellite's address is invalid
    */
@@ -86,6 +84,7 @@ final class SatelliteParts {
 
   /**
    * Opens a satellite, which the caller must close.
+   *
    * @throws IllegalArgumentException if an operator is not an agent of the ring
    * @throws IOException if its log is damaged, in use or cannot be opened
    */
@@ -99,9 +98,10 @@ final class SatelliteParts {
             "satellite.operators: the ring has no agent " + name + " with a card");
       }
     }
-    Fold fold = new Fold();
+    LogReplay replay = new LogReplay();
     NodeLog log =
-        NodeLog.open(config.log(), LogOwners.of(config.node(), keys.identity()), clock, fold::take);
+        NodeLog.open(
+            config.log(), LogOwners.of(config.node(), keys.identity()), clock, replay::take);
     SatelliteResponder responder =
         new SatelliteResponder(
             config.node(),
@@ -109,9 +109,9 @@ final class SatelliteParts {
             ring.genesis(),
             keys.identity()::sign,
             new SecureRandom());
-    boolean made = false;
+    boolean opened = false;
     try {
-      fold.records.agree(ring, log);
+      replay.records.agree(ring, log);
       for (Ring.Party device : ring.parties(Role.DEVICE)) {
         responder.add(device, PairSecret.of(ring.name(), keys.agreement(), device.agreement()));
       }
@@ -121,13 +121,13 @@ final class SatelliteParts {
               keys,
               responder,
               new SatelliteBook(config.node(), ring, part.operators()),
-              fold.state,
+              replay.state,
               log,
               clock);
-      made = true;
+      opened = true;
       return node;
     } finally {
-      if (!made) {
+      if (!opened) {
         responder.close();
         log.close();
       }

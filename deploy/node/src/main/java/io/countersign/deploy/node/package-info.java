@@ -1,11 +1,17 @@
 /**
  * The node process: start-up, wiring of the configured role, and exit codes.
+ *
  * <ul>
- * <li>{@link io.countersign.deploy.node.NodeMain} reads the configuration, opens the keys and starts {@code NodeGuardian}, the root actor.
- * <li>{@code NodePart} has one implementation for each role that runs actors; {@code NodeParts} selects it. {@code GuardParts} and {@code SatelliteParts} assemble the guard and satellites.
- * <li>{@code Surroundings} connects the role to the cluster or to its message server.
- * <li>{@code Succession}, {@code Tenure} and {@code LeaseWatch} elect the active coordinator.
- * <li>{@link io.countersign.deploy.node.Failures} maps errors to a {@link io.countersign.deploy.node.NodeExit}.
+ *   <li>{@link io.countersign.deploy.node.NodeMain} reads the configuration, opens the keys and
+ *       starts {@code NodeGuardian}, the root actor.
+ *   <li>{@code NodePart} has one implementation for each role that runs actors; {@code NodeParts}
+ *       selects it. {@code GuardParts} and {@code SatelliteParts} assemble the guard and
+ *       satellites.
+ *   <li>{@code NodeTransport} connects the role to the cluster or to its message server.
+ *   <li>{@code LeaderElection}, {@code LeadershipState} and {@code LeasePoller} elect the active
+ *       coordinator.
+ *   <li>{@link io.countersign.deploy.node.Failures} maps errors to a {@link
+ *       io.countersign.deploy.node.NodeExit}.
  * </ul>
  */
 @NullMarked

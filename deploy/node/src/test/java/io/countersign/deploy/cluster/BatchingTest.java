@@ -13,20 +13,20 @@ class BatchingTest {
   private final Batching asking = new Batching(/* asks= */ true);
   private final Batching answering = new Batching(/* asks= */ false);
 
-  static SealedEnvelope envelope(long sequence, int octets) {
+  static SealedEnvelope envelope(long sequence, int bytes) {
     return new SealedEnvelope(
         Octets.of(new byte[3]),
         Octets.of(new byte[64]),
         sequence,
         1,
         2,
-        Octets.of(new byte[octets]));
+        Octets.of(new byte[bytes]));
   }
 
   private void ask(int questions, long now) {
     for (int i = 0; i < questions; i++) {
       asking.keep(envelope(i, 1), now);
-      assertThat(asking.patience(now)).contains(Duration.ZERO);
+      assertThat(asking.remainingDelay(now)).contains(Duration.ZERO);
       assertThat(asking.take(now)).hasSize(1);
     }
   }
@@ -39,7 +39,7 @@ class BatchingTest {
     }
     answering.arrived(Batching.BUSY - 1, 0);
     answering.keep(envelope(1, 1), 0);
-    assertThat(answering.patience(0)).contains(Duration.ZERO);
+    assertThat(answering.remainingDelay(0)).contains(Duration.ZERO);
   }
 
   @Test
@@ -48,13 +48,13 @@ class BatchingTest {
     asking.keep(envelope(8, 1), 1);
     asking.keep(envelope(9, 1), 1);
     asking.arrived(Batching.BUSY - 1, 2);
-    assertThat(asking.patience(2)).contains(Batching.LONGEST.minusNanos(1));
+    assertThat(asking.remainingDelay(2)).contains(Batching.LONGEST.minusNanos(1));
 
     asking.arrived(1, 3);
 
-    assertThat(asking.patience(3)).contains(Duration.ZERO);
+    assertThat(asking.remainingDelay(3)).contains(Duration.ZERO);
     assertThat(asking.take(3)).containsExactly(envelope(8, 1), envelope(9, 1));
-    assertThat(asking.patience(3)).isEmpty();
+    assertThat(asking.remainingDelay(3)).isEmpty();
   }
 
   @Test
@@ -62,7 +62,7 @@ class BatchingTest {
     answering.arrived(Batching.BUSY, 0);
     for (int i = 1; i <= Batching.BUSY; i++) {
       answering.keep(envelope(i, 1), 0);
-      assertThat(answering.patience(0))
+      assertThat(answering.remainingDelay(0))
           .contains(i < Batching.BUSY ? Batching.LONGEST : Duration.ZERO);
     }
   }
@@ -81,7 +81,7 @@ class BatchingTest {
     asking.arrived(Batching.BUSY, 0);
     ask(Batching.STILL_BUSY, later - 1);
     asking.keep(envelope(1, 1), later - 1);
-    assertThat(asking.patience(later - 1)).contains(Batching.LONGEST);
+    assertThat(asking.remainingDelay(later - 1)).contains(Batching.LONGEST);
 
     asking.arrived(Batching.STILL_BUSY, later);
     assertThat(asking.take(later)).hasSize(1);
@@ -92,22 +92,22 @@ class BatchingTest {
   void answersThatTakeLongStillLeaveTogether() {
     answering.arrived(Batching.BUSY, 0);
     answering.keep(envelope(1, 1), 0);
-    assertThat(answering.patience(LATE)).contains(Duration.ZERO);
+    assertThat(answering.remainingDelay(LATE)).contains(Duration.ZERO);
     assertThat(answering.take(LATE)).hasSize(1);
 
     answering.keep(envelope(2, 1), LATE + 1);
 
-    assertThat(answering.patience(LATE + 1)).contains(Batching.LONGEST);
+    assertThat(answering.remainingDelay(LATE + 1)).contains(Batching.LONGEST);
   }
 
   @Test
   void noFloodKeepsAnAnswerForLong() {
-    answering.arrived(Parcel.MOST_ENVELOPES, 0);
+    answering.arrived(Parcel.MAX_ENVELOPES, 0);
     answering.keep(envelope(1, 1), 0);
-    answering.arrived(Parcel.MOST_ENVELOPES, LATE - 1);
-    answering.arrived(Parcel.MOST_ENVELOPES, LATE);
+    answering.arrived(Parcel.MAX_ENVELOPES, LATE - 1);
+    answering.arrived(Parcel.MAX_ENVELOPES, LATE);
 
-    assertThat(answering.patience(LATE)).contains(Duration.ZERO);
+    assertThat(answering.remainingDelay(LATE)).contains(Duration.ZERO);
   }
 
   @Test
@@ -117,7 +117,7 @@ class BatchingTest {
     asking.keep(longest, 0);
     assertThat(asking.hasRoomFor(envelope(2, 1))).isFalse();
 
-    for (int i = 0; i < Parcel.MOST_ENVELOPES; i++) {
+    for (int i = 0; i < Parcel.MAX_ENVELOPES; i++) {
       assertThat(answering.hasRoomFor(envelope(i, 1))).isTrue();
       answering.keep(envelope(i, 1), 0);
     }

@@ -129,9 +129,7 @@ class ClusterPortTest {
     }
   }
 
-  /**
-   * Artery fails an outbound stream when the server writes to it, and counts such failures.
-   */
+  /** Artery fails an outbound stream when the server writes to it, and counts such failures. */
   @Test
   void aMemberThatBreaksTheNodesOwnConnectionsDoesNotEndIt() throws IOException {
     try (ServerSocket hostile =
@@ -168,9 +166,7 @@ class ClusterPortTest {
     return socket;
   }
 
-  /**
-   * Returns a client that sends its ClientHello, reads the reply and then stalls.
-   */
+  /** Returns a client that sends its ClientHello, reads the reply and then stalls. */
   private Socket stalledHandshake() throws IOException {
     SSLEngine engine = KEYS.tls(OTHER).createSSLEngine();
     engine.setUseClientMode(true);

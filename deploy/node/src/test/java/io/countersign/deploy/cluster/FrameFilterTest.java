@@ -183,9 +183,7 @@ class FrameFilterTest {
     }
   }
 
-  /**
-   * Returns an Identify whose correlation id is an Option of the given size.
-   */
+  /** Returns an Identify whose correlation id is an Option of the given size. */
   private static byte[] identify(int bytes) {
     return ContainerFormats.Identify.newBuilder()
         .setMessageId(

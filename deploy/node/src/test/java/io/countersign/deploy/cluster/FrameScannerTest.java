@@ -31,9 +31,7 @@ class FrameScannerTest {
         .isEqualTo(0xffffffffL);
   }
 
-  /**
-   * Returns a preamble and frames of these lengths; the last frame's body may be missing.
-   */
+  /** Returns a preamble and frames of these lengths; the last frame's body may be missing. */
   private static byte[] stream(int... lengths) {
     int size = 5;
     for (int length : lengths) {

@@ -118,9 +118,7 @@ record Frames(Ring ring, String from, String to) {
         .build();
   }
 
-  /**
-   * Returns the given number of zero bytes, compressed.
-   */
+  /** Returns the given number of zero bytes, compressed. */
   static byte[] gzip(int bytes) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (OutputStream zip = new GZIPOutputStream(out)) {

@@ -72,9 +72,7 @@ final class LoopbackCluster implements AutoCloseable {
     this.ring = forged(p -> with(p, addresses.getOrDefault(p.name(), p.address()), p.tls()));
   }
 
-  /**
-   * Makes nodes started from now on pin a reissued certificate for this party's key.
-   */
+  /** Makes nodes started from now on pin a reissued certificate for this party's key. */
   void pinReissued(String name) throws CertificateEncodingException {
     Instant now = Instant.now();
     X509Certificate reissued =
@@ -109,9 +107,7 @@ final class LoopbackCluster implements AutoCloseable {
     return Endpoint.parse(ring.party(name).orElseThrow().address());
   }
 
-  /**
-   * Sets the handshake timeout of nodes started from now on.
-   */
+  /** Sets the handshake timeout of nodes started from now on. */
   void handshakeTimeout(Duration timeout) {
     handshakeTimeout = timeout;
   }

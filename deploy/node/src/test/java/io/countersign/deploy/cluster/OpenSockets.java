@@ -10,17 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * Detects which of a test's client sockets the server has closed.
- */
+/** Detects which of a test's client sockets the server has closed. */
 public final class OpenSockets {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private OpenSockets() {}
 
-  /**
-   * Waits until at most {@code limit} sockets are open, and returns them.
-   */
+  /** Waits until at most {@code limit} sockets are open, and returns them. */
   public static List<Socket> awaitAtMost(int limit, List<? extends Socket> sockets) {
     return awaitAtMost(limit, sockets, OpenSockets::isClosed);
   }

@@ -27,9 +27,9 @@ class ParcelTest {
   void isReadAsItWasWrittenAndFitsAFrame() {
     Parcel longest = new Parcel("a".repeat(32), List.of(envelope(1, SealedEnvelope.MAX_OCTETS)));
     for (Parcel parcel : List.of(THREE, longest)) {
-      byte[] octets = serializer.toBinary(parcel);
-      assertThat(ParcelSerializer.read(octets)).isEqualTo(parcel);
-      assertThat(octets.length).isLessThan(ClusterSettings.MAXIMUM_FRAME - 4096);
+      byte[] encoded = serializer.toBinary(parcel);
+      assertThat(ParcelSerializer.read(encoded)).isEqualTo(parcel);
+      assertThat(encoded.length).isLessThan(ClusterSettings.MAXIMUM_FRAME - 4096);
     }
   }
 
@@ -38,23 +38,23 @@ class ParcelTest {
     refused(serializer.toBinary(new Parcel("amber", List.of())));
     refused(
         serializer.toBinary(
-            new Parcel("amber", Collections.nCopies(Parcel.MOST_ENVELOPES + 1, envelope(1, 1)))));
+            new Parcel("amber", Collections.nCopies(Parcel.MAX_ENVELOPES + 1, envelope(1, 1)))));
     refused(serializer.toBinary(new Parcel("a\nb", THREE.envelopes())));
   }
 
   @Test
   void refusesWhatIsCutOrClaimsMoreThanItHas() {
-    byte[] octets = serializer.toBinary(new Parcel("a", List.of(envelope(1, 20))));
-    for (int length = 0; length < octets.length; length++) {
-      refused(Arrays.copyOf(octets, length));
+    byte[] encoded = serializer.toBinary(new Parcel("a", List.of(envelope(1, 20))));
+    for (int length = 0; length < encoded.length; length++) {
+      refused(Arrays.copyOf(encoded, length));
     }
     for (int claimed : new int[] {-1, Integer.MAX_VALUE}) {
-      refused(ByteBuffer.wrap(octets).putInt(3, claimed).array());
+      refused(ByteBuffer.wrap(encoded).putInt(3, claimed).array());
     }
   }
 
-  private static void refused(byte[] octets) {
-    assertThatThrownBy(() -> ParcelSerializer.read(octets)).isInstanceOf(WireException.class);
+  private static void refused(byte[] encoded) {
+    assertThatThrownBy(() -> ParcelSerializer.read(encoded)).isInstanceOf(WireException.class);
   }
 
   @Test
@@ -82,7 +82,7 @@ class ParcelTest {
 
   private BehaviorTestKit<Parcel> unpacking(Behavior<SealedEnvelope> party) {
     return BehaviorTestKit.create(
-        Behaviors.intercept(() -> new Unpacking(parcel -> seen.add(parcel.from())), party));
+        Behaviors.intercept(() -> new ParcelUnpacker(parcel -> seen.add(parcel.from())), party));
   }
 
   private Behavior<SealedEnvelope> noting(String who, Behavior<SealedEnvelope> next) {

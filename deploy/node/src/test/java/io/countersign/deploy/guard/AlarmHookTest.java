@@ -40,9 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tests alarm delivery to a local webhook server.
- */
+/** Tests alarm delivery to a local webhook server. */
 class AlarmHookTest {
   private static final Instant NOW = Instant.parse("2026-11-22T08:00:00Z");
   private static final List<Duration> QUICK = List.of(Duration.ofMillis(1), Duration.ofMillis(1));
@@ -139,18 +137,18 @@ class AlarmHookTest {
   void whoeverRaisesWaitsForNothingAndWhatHasNoPlaceIsCounted() throws InterruptedException {
     holding = true;
     try (AlarmHook hook = hook()) {
-      for (int i = 0; i < AlarmHook.PLACES + 7; i++) {
+      for (int i = 0; i < AlarmHook.QUEUE_CAPACITY + 7; i++) {
         hook.raise(alarm(i));
       }
       holding = false;
       held.countDown();
       List<Integer> counts = new ArrayList<>();
-      for (int i = 0; i < AlarmHook.PLACES; i++) {
+      for (int i = 0; i < AlarmHook.QUEUE_CAPACITY; i++) {
         JsonNode body = next();
         counts.add(body.get("count").asInt());
         assertThat(body.get("leftOut").asInt()).isZero();
       }
-      assertThat(counts).hasSize(AlarmHook.PLACES).isSorted().startsWith(0);
+      assertThat(counts).hasSize(AlarmHook.QUEUE_CAPACITY).isSorted().startsWith(0);
       hook.raise(alarm(1_000));
       assertThat(next().get("leftOut").asInt()).isEqualTo(7);
     }

@@ -9,13 +9,9 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the receive loop of the heartbeat port.
- */
+/** Tests the receive loop of the heartbeat port. */
 class BeatPortTest {
-  /**
-   * Returns a source that yields these datagrams and errors, and then closes.
-   */
+  /** Returns a source that yields these datagrams and errors, and then closes. */
   private static BeatPort.Incoming of(List<Object> all) {
     Iterator<Object> left = all.iterator();
     return () -> {

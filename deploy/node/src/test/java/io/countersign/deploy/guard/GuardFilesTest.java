@@ -227,9 +227,7 @@ class GuardFilesTest {
     assertThat(destruction.run()).isEmpty();
   }
 
-  /**
-   * Uses a running executable, which not even root can overwrite.
-   */
+  /** Uses a running executable, which not even root can overwrite. */
   @Test
   void tellsWhatCouldOnlyBeRemoved() throws Exception {
     Path shares = Files.createDirectory(folder.resolve("shares"));

@@ -43,9 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests both ends of a device's link, over TLS on loopback.
- */
+/** Tests both ends of a device's link, over TLS on loopback. */
 class LinkTest {
   private static final TestRing RING = TestRing.split(2, 3);
   private static final String DEVICE = "device-1";
@@ -64,12 +62,12 @@ class LinkTest {
   private record Said(String to, SealedEnvelope message, Subject about) {}
 
   private static final class Heard implements DeviceLink.Listener {
-    private final BlockingQueue<Said> said = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Said> reply = new LinkedBlockingQueue<>();
     private final BlockingQueue<Boolean> linked = new LinkedBlockingQueue<>();
 
     @Override
     public void answered(String to, SealedEnvelope message, Subject about) {
-      said.add(new Said(to, message, about));
+      reply.add(new Said(to, message, about));
     }
 
     @Override
@@ -134,7 +132,7 @@ class LinkTest {
       assertThat(client.send(ONE).toCompletableFuture().get()).isTrue();
       device.expectMessage(PATIENCE, ONE);
       server().send(TestRing.COORDINATOR, TWO, ABOUT);
-      assertThat(heard.said.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
+      assertThat(heard.reply.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
           .isEqualTo(new Said(TestRing.COORDINATOR, TWO, ABOUT));
     }
   }
@@ -161,7 +159,7 @@ class LinkTest {
         }
       }
       server().send(TestRing.COORDINATOR, TWO, ABOUT);
-      assertThat(heard.said.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isNotNull();
+      assertThat(heard.reply.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isNotNull();
       device.expectNoMessage(Duration.ofMillis(100));
     }
   }
@@ -200,10 +198,10 @@ class LinkTest {
   void framesAreReadAsTheyWereWrittenAndNothingElseIs() {
     byte[] toDevice = LinkCodec.content(LinkCodec.frame(ONE));
     assertThat(LinkCodec.toDevice(toDevice)).isEqualTo(ONE);
-    LinkCodec.FromDevice said = new LinkCodec.FromDevice("coordinator", ABOUT, TWO);
-    ByteString frame = LinkCodec.frame(said);
+    LinkCodec.FromDevice reply = new LinkCodec.FromDevice("coordinator", ABOUT, TWO);
+    ByteString frame = LinkCodec.frame(reply);
     byte[] content = LinkCodec.content(frame);
-    assertThat(LinkCodec.fromDevice(content)).isEqualTo(said);
+    assertThat(LinkCodec.fromDevice(content)).isEqualTo(reply);
     assertThat(
             LinkCodec.fromDevice(
                 LinkCodec.content(

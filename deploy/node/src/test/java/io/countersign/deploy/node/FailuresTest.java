@@ -12,9 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the mapping from failures to exit codes.
- */
+/** Tests the mapping from failures to exit codes. */
 class FailuresTest {
   @Test
   void aTakenPortOfTheHeartbeatIsUnavailableAndNoFaultOfTheDisk() throws IOException {

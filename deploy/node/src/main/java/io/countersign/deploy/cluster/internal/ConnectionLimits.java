@@ -28,9 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionLimits {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
-  /**
-   * The maximum number of connections in each of the two handshake stages.
-   */
+  /** The maximum number of connections in each of the two handshake stages. */
   public static final int MAX_PENDING = 64;
 
   /**
@@ -47,9 +45,7 @@ public final class ConnectionLimits {
   private final Set<TlsConnection> silent = new LinkedHashSet<>();
   private final Set<TlsConnection> handshaking = new LinkedHashSet<>();
 
-  /**
-   * Grouped by public key, because a node can issue any number of certificates for its key.
-   */
+  /** Grouped by public key, because a node can issue any number of certificates for its key. */
   private final Map<PublicKey, Set<TlsConnection>> established = new HashMap<>();
 
   private final Map<TlsConnection, Cancellable> timeouts = new HashMap<>();

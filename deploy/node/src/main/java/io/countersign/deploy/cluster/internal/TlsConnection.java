@@ -27,9 +27,7 @@ public final class TlsConnection {
     this.actor = actor;
   }
 
-  /**
-   * Returns the connection whose engine is being created on this thread; empty outside Akka.
-   */
+  /** Returns the connection whose engine is being created on this thread; empty outside Akka. */
   public static Optional<TlsConnection> current() {
     for (ActorContext context : CollectionConverters.asJava(ActorCell.contextStack().get())) {
       if (context instanceof ActorCell cell) {
@@ -39,9 +37,7 @@ public final class TlsConnection {
     return Optional.empty();
   }
 
-  /**
-   * Returns the actor system that serves the connection.
-   */
+  /** Returns the actor system that serves the connection. */
   public ActorSystem system() {
     return ((ActorContext) actor).system();
   }

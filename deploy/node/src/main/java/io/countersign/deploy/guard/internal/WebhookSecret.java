@@ -20,6 +20,7 @@ public final class WebhookSecret {
 
   /**
    * Reads the key from a guard's directory, generating it first if there is none.
+   *
    * @throws IOException if the file holds no valid key
    */
   public static byte[] of(Path folder) throws IOException {

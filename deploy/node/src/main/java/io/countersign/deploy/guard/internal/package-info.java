@@ -1,6 +1,4 @@
-/**
- * Storage of the webhook signing key. Not part of the public API.
- */
+/** Storage of the webhook signing key. Not part of the public API. */
 @NullMarked
 package io.countersign.deploy.guard.internal;
 

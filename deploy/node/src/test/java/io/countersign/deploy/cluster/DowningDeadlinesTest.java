@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class LostMembersTest {
-  private final LostMembers<String> lost =
-      new LostMembers<>(Duration.ofSeconds(60), Duration.ofSeconds(5));
+class DowningDeadlinesTest {
+  private final DowningDeadlines<String> lost =
+      new DowningDeadlines<>(Duration.ofSeconds(60), Duration.ofSeconds(5));
 
   private static Duration at(int second) {
     return Duration.ofSeconds(second);

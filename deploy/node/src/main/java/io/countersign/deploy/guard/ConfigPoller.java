@@ -9,56 +9,57 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls a node's directory for new configuration records, for nodes outside the cluster. A record is applied only if the admin key signed it (I3). An invalid file is logged once and left in place. Not thread-safe.
+ * Polls a node's directory for new configuration records, for nodes outside the cluster. A record
+ * is applied only if the admin key signed it (I3). An invalid file is logged once and left in
+ * place. Not thread-safe.
  */
-final class FolderWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(FolderWatch.class);
+final class ConfigPoller {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigPoller.class);
   private static final Duration EVERY = Duration.ofMillis(200);
 
   private final RecordFolder folder;
   private final Ring ring;
   private final RecordFolder.Sink sink;
-  private long looked = System.nanoTime();
-  private String said = "";
+  private long lastPoll = System.nanoTime();
+  private String lastError = "";
 
   /**
    * @param sink called for each record before it takes effect
    */
-  FolderWatch(RecordFolder folder, Ring ring, RecordFolder.Sink sink) {
+  ConfigPoller(RecordFolder folder, Ring ring, RecordFolder.Sink sink) {
     this.folder = folder;
     this.ring = ring;
     this.sink = sink;
     try {
       folder.announceReaderVersion();
     } catch (IOException e) {
-      LOG.warn("cannot write this node's supported record version to {}: {}", folder.path(), e.toString());
+      LOG.warn(
+          "cannot write this node's supported record version to {}: {}",
+          folder.path(),
+          e.toString());
     }
   }
 
-  /**
-   * Returns true if the current configuration revokes the party.
-   */
+  /** Returns true if the current configuration revokes the party. */
   boolean revokes(String party) {
     return ring.revokes(party);
   }
 
-  /**
-   * Applies new records, unless the last poll was too recent.
-   */
-  void look() {
+  /** Applies new records, unless the last poll was too recent. */
+  void poll() {
     long now = System.nanoTime();
-    if (now - looked < EVERY.toNanos()) {
+    if (now - lastPoll < EVERY.toNanos()) {
       return;
     }
-    looked = now;
+    lastPoll = now;
     try {
       if (folder.obey(ring, sink) > 0) {
         LOG.info("applied configuration record {}", ring.sequence());
       }
     } catch (EvidenceException | IOException e) {
       String problem = String.valueOf(e.getMessage());
-      if (!problem.equals(said)) {
-        said = problem;
+      if (!problem.equals(lastError)) {
+        lastError = problem;
         LOG.error("cannot apply a configuration record: {}", problem);
       }
     }

@@ -31,52 +31,50 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader election actor of a coordinator that shares a database with others. As a standby, its {@link Coordinator} applies configuration records and tracks the devices. Once it holds the {@link Lease} it serves requests, until {@link Tenure} decides that the process must exit.
+ * The leader election actor of a coordinator that shares a database with others. As a standby, its
+ * {@link Coordinator} applies configuration records and tracks the devices. Once it holds the
+ * {@link Lease} it serves requests, until {@link LeadershipState} decides that the process must
+ * exit.
  */
-final class Succession extends AbstractBehavior<Succession.Message> {
-  private static final Duration LOOK = Duration.ofMillis(700);
+final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
+  private static final Duration POLL = Duration.ofMillis(700);
 
-  /**
-   * Appended to the status of a standby that could not take over now.
-   */
+  /** Appended to the status of a standby that could not take over now. */
   private static final String NOT_READY = "; this one is not yet among its coordinators";
 
-  /**
-   * New configuration records are fetched once in this many polls.
-   */
-  private static final int LOOKS_PER_RECORDS = 6;
+  /** New configuration records are fetched once in this many polls. */
+  private static final int POLLS_PER_RECORD_FETCH = 6;
 
   sealed interface Message {}
 
-  /**
-   * An envelope to forward to the coordinator.
-   */
+  /** An envelope to forward to the coordinator. */
   record Arrived(SealedEnvelope envelope) implements Message {}
 
-  private record Look() implements Message {}
+  private record Poll() implements Message {}
 
   /**
    * The result of a database poll, or its failure.
+   *
    * @param asked when the poll began; the lease may have expired since
    */
-  private record Seen(Duration asked, LeaseWatch.@Nullable Found found, @Nullable Throwable failure)
+  private record Polled(
+      Duration asked, LeasePoller.@Nullable Result result, @Nullable Throwable failure)
       implements Message {}
 
-  /**
-   * The result of a journal read: a command for the coordinator, or the failure.
-   */
-  private record Listed(@Nullable CoordinatorCommand told, @Nullable Throwable failure)
+  /** The result of a journal read: a command for the coordinator, or the failure. */
+  private record JournalRead(@Nullable CoordinatorCommand command, @Nullable Throwable failure)
       implements Message {}
 
   /**
    * The election's collaborators.
+   *
    * @param journal lists the stored requests
    * @param coordinator stays on standby until it is told to serve
    * @param serving called to open the HTTP API
    * @param standing called to put the HTTP API on standby, with the explanation for clients
    */
   record Parts(
-      LeaseWatch watch,
+      LeasePoller watch,
       SharedJournal journal,
       Behavior<CoordinatorCommand> coordinator,
       Consumer<ActorRef<CoordinatorCommand>> serving,
@@ -84,29 +82,24 @@ final class Succession extends AbstractBehavior<Succession.Message> {
 
   private final TimerScheduler<Message> timers;
   private final Parts parts;
-  private final Tenure tenure = new Tenure();
+  private final LeadershipState leadership = new LeadershipState();
   private final Executor disk;
   private final ActorRef<CoordinatorCommand> coordinator;
 
-  /**
-   * True once this coordinator has been elected.
-   */
+  /** True once this coordinator has been elected. */
   private boolean serving;
 
-  /**
-   * True once the journal is loaded, or while a standby is loading recently finished requests.
-   */
-  private boolean remembers;
+  /** True once the journal is loaded, or while a standby is loading recently finished requests. */
+  private boolean journalLoaded;
 
-  /**
-   * True while the HTTP API serves requests.
-   */
+  /** True while the HTTP API serves requests. */
   private boolean answering;
 
-  private long looks;
-  private String said = "";
+  private long polls;
+  private String lastStatus = "";
 
-  private Succession(ActorContext<Message> context, TimerScheduler<Message> timers, Parts parts) {
+  private LeaderElection(
+      ActorContext<Message> context, TimerScheduler<Message> timers, Parts parts) {
     super(context);
     this.timers = timers;
     this.parts = parts;
@@ -114,21 +107,21 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     Persistence unused = Persistence.get(Adapter.toClassic(context.getSystem())); // Connect early.
     this.coordinator = context.spawn(parts.coordinator(), "coordinator");
     context.watch(coordinator);
-    context.getSelf().tell(new Look());
+    context.getSelf().tell(new Poll());
   }
 
   static Behavior<Message> create(Parts parts) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new Succession(context, timers, parts)));
+        context -> Behaviors.withTimers(timers -> new LeaderElection(context, timers, parts)));
   }
 
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Arrived.class, this::onArrived)
-        .onMessage(Look.class, look -> onLook())
-        .onMessage(Seen.class, this::onSeen)
-        .onMessage(Listed.class, this::onListed)
+        .onMessage(Poll.class, poll -> onPoll())
+        .onMessage(Polled.class, this::onPolled)
+        .onMessage(JournalRead.class, this::onJournalRead)
         .onSignal(ChildFailed.class, this::onFailed)
         .onSignal(PostStop.class, stop -> onStop())
         .build();
@@ -139,33 +132,32 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return this;
   }
 
-  private Behavior<Message> onLook() {
+  private Behavior<Message> onPoll() {
     Duration asked = Duration.ofNanos(System.nanoTime());
-    Tenure.Wish wish = tenure.wish(seen(), asked);
-    boolean askRecords = looks++ % LOOKS_PER_RECORDS == 0;
+    LeadershipState.LeaseAction leaseAction = leadership.leaseAction(seen(), asked);
+    boolean askRecords = polls++ % POLLS_PER_RECORD_FETCH == 0;
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(away(() -> parts.watch().look(wish, askRecords)), disk),
-            (found, failure) -> new Seen(asked, found, failure));
+            CompletableFuture.supplyAsync(
+                unchecked(() -> parts.watch().poll(leaseAction, askRecords)), disk),
+            (result, failure) -> new Polled(asked, result, failure));
     return this;
   }
 
-  /**
-   * Reads the journal on the blocking dispatcher, for a command to the coordinator.
-   */
-  private void list(Reading<CoordinatorCommand> reading) {
+  /** Reads the journal on the blocking dispatcher, for a command to the coordinator. */
+  private void list(BlockingCall<CoordinatorCommand> reading) {
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(away(reading), disk),
-            (told, failure) -> new Listed(told, failure));
+            CompletableFuture.supplyAsync(unchecked(reading), disk),
+            (command, failure) -> new JournalRead(command, failure));
   }
 
-  private static <T> Supplier<T> away(Reading<T> work) {
+  private static <T> Supplier<T> unchecked(BlockingCall<T> work) {
     return () -> {
       try {
         return work.read();
       } catch (SQLException e) {
-        throw new DatabaseAway(e);
+        throw new DatabaseOutage(e);
       } catch (IOException e) {
         throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
       }
@@ -176,38 +168,39 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return Coordinators.seen(getContext().getSystem());
   }
 
-  private Behavior<Message> onSeen(Seen message) {
-    requireAway(message.failure());
-    LeaseWatch.Found found = message.found();
-    if (found != null && !found.records().isEmpty()) {
+  private Behavior<Message> onPolled(Polled message) {
+    requireOutage(message.failure());
+    LeasePoller.Result result = message.result();
+    if (result != null && !result.records().isEmpty()) {
       // One record per poll. The coordinator trusts only the admin key's signature on it (I3).
       coordinator.tell(
           new CoordinatorCommand.TakeRecord(
-              found.records().get(0), getContext().getSystem().ignoreRef()));
+              result.records().get(0), getContext().getSystem().ignoreRef()));
     }
-    Tenure.Answer answer =
-        found == null
-            ? Tenure.Answer.NONE
-            : found.ours() ? Tenure.Answer.OURS : Tenure.Answer.ANOTHERS;
-    move(tenure.after(answer, seen(), message.asked()));
+    LeadershipState.LeaseOwner answer =
+        result == null
+            ? LeadershipState.LeaseOwner.NONE
+            : result.ours() ? LeadershipState.LeaseOwner.OURS : LeadershipState.LeaseOwner.ANOTHERS;
+    carryOut(leadership.after(answer, seen(), message.asked()));
     if (serving) {
-      answerWhileOurs(answer == Tenure.Answer.OURS);
+      answerWhileOurs(answer == LeadershipState.LeaseOwner.OURS);
     } else {
-      if (found != null && !remembers) {
-        remembers = true;
+      if (result != null && !journalLoaded) {
+        journalLoaded = true;
         list(() -> new CoordinatorCommand.Remember(parts.journal().lastEnded()));
       }
-      say(message);
+      reportStandby(message);
     }
-    timers.startSingleTimer(new Look(), LOOK);
+    timers.startSingleTimer(new Poll(), POLL);
     return this;
   }
 
   /**
-   * Serves the HTTP API only while the lease is confirmed. If the database session was lost, another coordinator may have accepted requests that this one does not know.
+   * Serves the HTTP API only while the lease is confirmed. If the database session was lost,
+   * another coordinator may have accepted requests that this one does not know.
    */
   private void answerWhileOurs(boolean ours) {
-    if (ours && !answering && remembers) {
+    if (ours && !answering && journalLoaded) {
       answering = true;
       parts.serving().accept(coordinator);
     } else if (!ours && answering) {
@@ -216,40 +209,38 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     }
   }
 
-  private Behavior<Message> onListed(Listed message) {
-    requireAway(message.failure());
-    if (message.told() != null) {
-      coordinator.tell(message.told());
-      if (message.told() instanceof CoordinatorCommand.Serve) {
+  private Behavior<Message> onJournalRead(JournalRead message) {
+    requireOutage(message.failure());
+    if (message.command() != null) {
+      coordinator.tell(message.command());
+      if (message.command() instanceof CoordinatorCommand.Serve) {
         getContext().getLog().info("this coordinator is now the active one");
-        remembers = true;
+        journalLoaded = true;
         answerWhileOurs(true);
       }
     } else if (serving) {
       throw ended("the journal cannot be read: " + cause(message.failure()));
     } else {
-      remembers = false;
+      journalLoaded = false;
     }
     return this;
   }
 
-  /**
-   * Stops the node on any failure other than a database outage, which is retried.
-   */
-  private static void requireAway(@Nullable Throwable failure) {
-    if (failure != null && !isAway(failure)) {
+  /** Stops the node on any failure other than a database outage, which is retried. */
+  private static void requireOutage(@Nullable Throwable failure) {
+    if (failure != null && !isOutage(failure)) {
       throw new NodeStopException(Failures.exitOf(failure), cause(failure), failure);
     }
   }
 
-  private static boolean isAway(Throwable failure) {
-    return failure instanceof DatabaseAway || failure.getCause() instanceof DatabaseAway;
+  private static boolean isOutage(Throwable failure) {
+    return failure instanceof DatabaseOutage || failure.getCause() instanceof DatabaseOutage;
   }
 
-  private void move(Tenure.Move move) {
-    switch (move) {
+  private void carryOut(LeadershipState.Decision decision) {
+    switch (decision) {
       case NOTHING -> {}
-      case FOUND -> {
+      case FORM_CLUSTER -> {
         getContext().getLog().info("no cluster found: this coordinator forms one");
         Cluster cluster = Cluster.get(getContext().getSystem());
         cluster.join(cluster.selfAddress());
@@ -257,13 +248,13 @@ final class Succession extends AbstractBehavior<Succession.Message> {
       case SERVE -> {
         serving = true;
         RingSetup.of(getContext().getSystem()).serve();
-        remembers = false; // Until it knows every open request.
+        journalLoaded = false; // Until it knows every open request.
         list(() -> new CoordinatorCommand.Serve(parts.journal().requests()));
       }
       case LEAVE -> parts.watch().leave();
-      case END_DEPOSED -> throw ended("another coordinator holds the lease");
-      case END_UNREACHED -> throw ended("the coordinators' database cannot be reached");
-      case END_ALONE -> throw ended("it sees no majority of the ring's coordinators");
+      case EXIT_LEASE_LOST -> throw ended("another coordinator holds the lease");
+      case EXIT_LEASE_EXPIRED -> throw ended("the coordinators' database cannot be reached");
+      case EXIT_NO_MAJORITY -> throw ended("it sees no majority of the ring's coordinators");
     }
   }
 
@@ -273,33 +264,31 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return new NodeStopException(NodeExit.STANDBY, what, null);
   }
 
-  /**
-   * Updates the standby's explanation for API clients, and logs it when it changes.
-   */
-  private void say(Seen message) {
+  /** Updates the standby's explanation for API clients, and logs it when it changes. */
+  private void reportStandby(Polled message) {
     Coordinators seen = seen();
-    String who;
-    if (message.found() == null) {
-      who = "the coordinators' database cannot be used: " + cause(message.failure());
-    } else if (message.found().other().isPresent()) {
-      Lease.Holder holder = message.found().other().get();
-      who =
+    String status;
+    if (message.result() == null) {
+      status = "the coordinators' database cannot be used: " + cause(message.failure());
+    } else if (message.result().other().isPresent()) {
+      Lease.Holder holder = message.result().other().get();
+      status =
           holder.coordinator()
               + " answers for the ring, at "
               + holder.api()
               + (seen.isMajority() ? "" : NOT_READY);
     } else if (!seen.isMajority()) {
-      who =
+      status =
           "it sees %d of %d coordinators, and needs a majority"
               .formatted(Math.max(1, seen.there().size()), seen.all());
     } else {
-      who = message.found().unfit().orElse("no coordinator is active yet");
+      status = message.result().ineligible().orElse("no coordinator is active yet");
     }
-    if (!who.equals(said)) {
-      said = who;
-      getContext().getLog().info("this coordinator stands by: {}", who);
+    if (!status.equals(lastStatus)) {
+      lastStatus = status;
+      getContext().getLog().info("this coordinator stands by: {}", status);
     }
-    parts.standing().accept(who);
+    parts.standing().accept(status);
   }
 
   private static String cause(@Nullable Throwable failure) {
@@ -322,21 +311,17 @@ final class Succession extends AbstractBehavior<Succession.Message> {
     return this;
   }
 
-  /**
-   * A blocking database call.
-   */
+  /** A blocking database call. */
   @FunctionalInterface
-  private interface Reading<T> {
+  private interface BlockingCall<T> {
     T read() throws SQLException, IOException;
   }
 
-  /**
-   * An unchecked wrapper for a failed database call.
-   */
-  private static final class DatabaseAway extends RuntimeException {
+  /** An unchecked wrapper for a failed database call. */
+  private static final class DatabaseOutage extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    DatabaseAway(SQLException cause) {
+    DatabaseOutage(SQLException cause) {
       super(cause);
     }
   }

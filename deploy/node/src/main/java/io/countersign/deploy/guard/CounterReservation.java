@@ -12,15 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A persistent upper bound on the counters that a heartbeat source has used, in a file beside its log. Counters follow the wall clock. Without the bound, a source restarted after its clock ran fast would send lower counters, which devices reject as replays until they erase themselves. Not thread-safe. Once started, a slow or full disk never delays a heartbeat.
+ * A persistent upper bound on the counters that a heartbeat source has used, in a file beside its
+ * log. Counters follow the wall clock. Without the bound, a source restarted after its clock ran
+ * fast would send lower counters, which devices reject as replays until they erase themselves. Not
+ * thread-safe. Once started, a slow or full disk never delays a heartbeat.
  */
-final class Counters {
-  private static final Logger LOG = LoggerFactory.getLogger(Counters.class);
+final class CounterReservation {
+  private static final Logger LOG = LoggerFactory.getLogger(CounterReservation.class);
   private static final String NAME = "counters";
 
-  /**
-   * The size of each reservation, in milliseconds.
-   */
+  /** The size of each reservation, in milliseconds. */
   private static final long AHEAD = Duration.ofMinutes(1).toMillis();
 
   private final Path file;
@@ -29,31 +30,31 @@ final class Counters {
   private boolean begun;
   private @Nullable Thread writing;
 
-  private Counters(Path file, long reserved) {
+  private CounterReservation(Path file, long reserved) {
     this.file = file;
     this.reserved = reserved;
   }
 
-  static Counters beside(Path log) throws IOException {
+  static CounterReservation beside(Path log) throws IOException {
     Path file = log.toAbsolutePath().resolveSibling(NAME);
     try {
-      return new Counters(file, Long.parseLong(Files.readString(file).strip()));
+      return new CounterReservation(file, Long.parseLong(Files.readString(file).strip()));
     } catch (NoSuchFileException e) {
-      return new Counters(file, 0);
+      return new CounterReservation(file, 0);
     } catch (NumberFormatException e) {
-      throw new IOException(file + " does not contain a number: check this machine's clock, then delete the file", e);
+      throw new IOException(
+          file + " does not contain a number: check this machine's clock, then delete the file", e);
     }
   }
 
-  /**
-   * Returns a counter that no earlier incarnation has exceeded.
-   */
+  /** Returns a counter that no earlier incarnation has exceeded. */
   long reserved() {
     return reserved;
   }
 
   /**
-   * Ensures that the next incarnation starts above this counter. The first write is synchronous; later ones run in the background, half a minute before the reservation runs out.
+   * Ensures that the next incarnation starts above this counter. The first write is synchronous;
+   * later ones run in the background, half a minute before the reservation runs out.
    */
   void reserve(long counter) {
     if (counter + AHEAD / 2 <= reserved || (writing != null && writing.isAlive())) {

@@ -52,10 +52,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the cluster port accepts only TLS 1.3 with a pinned certificate.
- */
-class ClusterDoorTest {
+/** Tests that the cluster port accepts only TLS 1.3 with a pinned certificate. */
+class ClusterTlsTest {
   private static final char[] PASSPHRASE = "of a test".toCharArray();
   private static final int PATIENCE_MILLIS = 20_000;
   private static final int SILENCE_MILLIS = 500;
@@ -155,7 +153,8 @@ class ClusterDoorTest {
   }
 
   /**
-   * Also reads, because in TLS 1.3 a client may finish its handshake before its certificate is checked.
+   * Also reads, because in TLS 1.3 a client may finish its handshake before its certificate is
+   * checked.
    */
   private static void assertRefused(SSLSocket caller) {
     assertThatThrownBy(
@@ -192,14 +191,12 @@ class ClusterDoorTest {
     return factory.getKeyManagers();
   }
 
-  /**
-   * Returns a ring in which the test holds the TLS keys of device-1, device-2 and the operator.
-   */
+  /** Returns a ring in which the test holds the TLS keys of device-1, device-2 and the operator. */
   private static Ring ring() {
     RingForge forge = new RingForge(TestRing.of(2, 2, 2, 2));
     return forge.open(
         forge.withParties(
-            parties -> parties.stream().map(ClusterDoorTest::withOurCertificate).toList()));
+            parties -> parties.stream().map(ClusterTlsTest::withOurCertificate).toList()));
   }
 
   private static RingRecord.PartyEntry withOurCertificate(RingRecord.PartyEntry party) {

@@ -17,10 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that an interrupted erasure is completed at the next start.
- */
-class ErasingTest {
+/** Tests that an interrupted erasure is completed at the next start. */
+class DeviceErasureTest {
   private static final String CONF =
       """
       version = 1

@@ -9,9 +9,10 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
 /**
- * A server-side TLS engine that closes the connection when an authenticated peer announces an oversized frame or sends one that the inspector rejects.
+ * A server-side TLS engine that closes the connection when an authenticated peer announces an
+ * oversized frame or sends one that the inspector rejects.
  */
-final class FrameBound extends ForwardingEngine {
+final class FrameCheckingEngine extends ForwardingEngine {
   private final int maximum;
   private final FrameScanner scanner;
   private boolean ended;
@@ -19,7 +20,7 @@ final class FrameBound extends ForwardingEngine {
   /**
    * @param inspector as for {@link FrameScanner}; rejects with {@link ForbiddenFrameException}
    */
-  FrameBound(SSLEngine inside, int maximum, ObjIntConsumer<byte[]> inspector) {
+  FrameCheckingEngine(SSLEngine inside, int maximum, ObjIntConsumer<byte[]> inspector) {
     super(inside);
     this.maximum = maximum;
     this.scanner = new FrameScanner(maximum, inspector);
@@ -56,7 +57,9 @@ final class FrameBound extends ForwardingEngine {
       return tooLong < 0
           ? Optional.empty()
           : Optional.of(
-              "frame:size: the peer announces a frame of " + tooLong + " bytes, at most "
+              "frame:size: the peer announces a frame of "
+                  + tooLong
+                  + " bytes, at most "
                   + maximum);
     } catch (ForbiddenFrameException e) {
       return Optional.of("frame:forbidden: the peer sent " + e.getMessage());

@@ -12,19 +12,17 @@ import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that hosts are resolved in the background and that the last good address is kept.
- */
+/** Tests that hosts are resolved in the background and that the last good address is kept. */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
-class AddressesTest {
+class DnsCacheTest {
   private static final Endpoint AMBER = new Endpoint("amber.example", 20001);
   private static final Endpoint BASALT = new Endpoint("basalt.example", 20001);
 
   private final Map<String, InetAddress> resolver = new HashMap<>();
   private final Queue<Runnable> waiting = new ArrayDeque<>();
-  private final Addresses addresses = new Addresses(this::lookUp, waiting::add);
+  private final DnsCache addresses = new DnsCache(this::resolver, waiting::add);
 
-  private InetAddress lookUp(String host) throws UnknownHostException {
+  private InetAddress resolver(String host) throws UnknownHostException {
     InetAddress known = resolver.get(host);
     if (known == null) {
       throw new UnknownHostException(host);
@@ -73,7 +71,7 @@ class AddressesTest {
 
   @Test
   void aLiteralAddressNeedsNoResolver() {
-    Addresses real = Addresses.ofThisMachine();
+    DnsCache real = DnsCache.ofThisMachine();
     assertThat(real.of(new Endpoint("127.0.0.1", 20001)))
         .contains(new InetSocketAddress("127.0.0.1", 20001));
     assertThat(real.of(new Endpoint("::1", 20001))).isPresent();

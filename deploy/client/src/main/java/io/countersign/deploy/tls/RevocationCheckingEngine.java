@@ -8,12 +8,13 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * A TLS engine that closes its connection once the peer's certificate is no longer trusted, so that revocation also ends open connections. It checks on the first read or write after each configuration change. It throws only once, because Akka keeps calling a failed engine until it reports that it is closed. As thread-safe as its delegate.
+ * A TLS engine that closes its connection once the peer's certificate is no longer trusted, so that
+ * revocation also ends open connections. It checks on the first read or write after each
+ * configuration change. It throws only once, because Akka keeps calling a failed engine until it
+ * reports that it is closed. As thread-safe as its delegate.
  */
-final class WatchedEngine extends ForwardingEngine {
-  /**
-   * The protocol name of a session before its handshake.
-   */
+final class RevocationCheckingEngine extends ForwardingEngine {
+  /** The protocol name of a session before its handshake. */
   private static final String NO_PROTOCOL = "NONE";
 
   private final RingTls tls;
@@ -25,7 +26,7 @@ final class WatchedEngine extends ForwardingEngine {
    * @param sequence supplies the current configuration record's sequence number
    * @param made the sequence number just before the delegate was created
    */
-  WatchedEngine(SSLEngine inside, RingTls tls, LongSupplier sequence, long made) {
+  RevocationCheckingEngine(SSLEngine inside, RingTls tls, LongSupplier sequence, long made) {
     super(inside);
     this.tls = tls;
     this.sequence = sequence;
@@ -42,9 +43,7 @@ final class WatchedEngine extends ForwardingEngine {
         : super.unwrap(source, targets, offset, length);
   }
 
-  /**
-   * Forwards even after a rejection: the closed delegate then emits only its close_notify.
-   */
+  /** Forwards even after a rejection: the closed delegate then emits only its close_notify. */
   @Override
   public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer target)
       throws SSLException {

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CountersTest {
+class CounterReservationTest {
   @Test
   void theNextLifeBeginsAboveWhateverWasCounted(@TempDir Path folder) throws IOException {
-    Counters first = Counters.beside(folder.resolve("log"));
+    CounterReservation first = CounterReservation.beside(folder.resolve("log"));
     assertThat(first.reserved()).isZero();
     long ahead = 2_000_000_000_000L;
     for (long counter = ahead; counter < ahead + 100_000; counter += 1_000) {
@@ -22,10 +22,11 @@ class CountersTest {
       while (first.reserved() < counter + 30_000 && System.nanoTime() < end) {
         Thread.onSpinWait();
       }
-      assertThat(Counters.beside(folder.resolve("log")).reserved()).isGreaterThan(counter);
+      assertThat(CounterReservation.beside(folder.resolve("log")).reserved())
+          .isGreaterThan(counter);
     }
 
     Files.writeString(folder.resolve("counters"), "x");
-    assertThatIOException().isThrownBy(() -> Counters.beside(folder.resolve("log")));
+    assertThatIOException().isThrownBy(() -> CounterReservation.beside(folder.resolve("log")));
   }
 }

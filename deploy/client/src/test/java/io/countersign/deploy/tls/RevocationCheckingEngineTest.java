@@ -20,9 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the effect of a new configuration record on an open connection. Device-2 is the client; only the server, device-1, needs to learn of the record.
+ * Tests the effect of a new configuration record on an open connection. Device-2 is the client;
+ * only the server, device-1, needs to learn of the record.
  */
-class WatchedEngineTest {
+class RevocationCheckingEngineTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private static final String CALLER = "device-2";
   private static final URI ADDRESS =
@@ -34,7 +35,7 @@ class WatchedEngineTest {
   private final RingTls called;
   private EnginePair pair;
 
-  WatchedEngineTest(@TempDir Path folder) {
+  RevocationCheckingEngineTest(@TempDir Path folder) {
     this.caller = new TlsFiles(RING, CALLER, folder);
     this.calling = tls(caller, RING.freshRing());
     this.called = tls(new TlsFiles(RING, "device-1", folder), ring);
@@ -137,9 +138,7 @@ class WatchedEngineTest {
         .isInstanceOf(SSLException.class);
   }
 
-  /**
-   * A session ticket from before the configuration change must not be accepted.
-   */
+  /** A session ticket from before the configuration change must not be accepted. */
   @Test
   void aRevokedPeerDoesNotComeBackWithAnOldSession() throws SSLException {
     pair.handshake();
@@ -170,9 +169,7 @@ class WatchedEngineTest {
       server.beginHandshake();
     }
 
-    /**
-     * Completes the handshake from its current state.
-     */
+    /** Completes the handshake from its current state. */
     void handshake() throws SSLException {
       for (int i = 0; i < 12; i++) {
         fly(i);
@@ -183,9 +180,7 @@ class WatchedEngineTest {
       }
     }
 
-    /**
-     * Sends one handshake flight: the client's if the number is even.
-     */
+    /** Sends one handshake flight: the client's if the number is even. */
     void fly(int number) throws SSLException {
       SSLEngine from = number % 2 == 0 ? client : server;
       SSLEngine to = number % 2 == 0 ? server : client;
@@ -221,9 +216,7 @@ class WatchedEngineTest {
       return wire.flip();
     }
 
-    /**
-     * Decrypts everything on the wire.
-     */
+    /** Decrypts everything on the wire. */
     private static String read(SSLEngine to, ByteBuffer wire) throws SSLException {
       ByteBuffer plain = ByteBuffer.allocate(ROOM);
       SSLEngineResult last;

@@ -8,15 +8,16 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.function.Consumer;
 
 /**
- * An interceptor that delivers the envelopes of a {@link Parcel} one by one inside the party's own actor, so that no extra mailbox can grow ahead of the party's admission limits.
+ * An interceptor that delivers the envelopes of a {@link Parcel} one by one inside the party's own
+ * actor, so that no extra mailbox can grow ahead of the party's admission limits.
  */
-final class Unpacking extends BehaviorInterceptor<Parcel, SealedEnvelope> {
+final class ParcelUnpacker extends BehaviorInterceptor<Parcel, SealedEnvelope> {
   private final Consumer<Parcel> arrived;
 
   /**
    * @param arrived called for each batch before the party can reply to it
    */
-  Unpacking(Consumer<Parcel> arrived) {
+  ParcelUnpacker(Consumer<Parcel> arrived) {
     super(Parcel.class);
     this.arrived = arrived;
   }

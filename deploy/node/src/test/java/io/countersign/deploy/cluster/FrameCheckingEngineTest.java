@@ -21,16 +21,14 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that an authenticated peer cannot make a node buffer an oversized frame.
- */
-class FrameBoundTest {
+/** Tests that an authenticated peer cannot make a node buffer an oversized frame. */
+class FrameCheckingEngineTest {
   private static final int MAXIMUM = 1000;
 
   private final SSLContext context = context();
   private final SSLEngine caller = context.createSSLEngine("localhost", 1);
   private final SSLEngine called =
-      new FrameBound(context.createSSLEngine(), MAXIMUM, (start, length) -> {});
+      new FrameCheckingEngine(context.createSSLEngine(), MAXIMUM, (start, length) -> {});
   private final ByteBuffer toCalled = ByteBuffer.allocate(1 << 17);
   private final ByteBuffer toCaller = ByteBuffer.allocate(1 << 17);
   private final ByteBuffer received = ByteBuffer.allocate(1 << 17);
@@ -63,9 +61,7 @@ class FrameBoundTest {
         .hasMessageStartingWith("frame:size: the peer announces a frame of 1001 bytes");
   }
 
-  /**
-   * Delivers all of one engine's pending output to the other.
-   */
+  /** Delivers all of one engine's pending output to the other. */
   private void carry(SSLEngine from, SSLEngine to, ByteBuffer wire, ByteBuffer said)
       throws SSLException {
     runTasks(from);

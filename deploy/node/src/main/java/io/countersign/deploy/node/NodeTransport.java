@@ -12,21 +12,21 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.List;
 
-/**
- * The transport between a node's role actor and other nodes: the cluster or a direct link.
- */
-interface Surroundings {
+/** The transport between a node's role actor and other nodes: the cluster or a direct link. */
+interface NodeTransport {
   /**
    * Starts the role's actor and its transport as watched children of the guardian.
+   *
    * @param rejoin stops this process so that its supervisor restarts it
    */
   void admit(ActorContext<Void> guardian, NodePart part, Runnable rejoin);
 
   /**
    * Returns the transport of a cluster member: message delivery and the membership monitor.
+   *
    * @param coordinators addresses of the ring's coordinators other than this node
    */
-  static Surroundings cluster(
+  static NodeTransport cluster(
       String name, ClusterSettings settings, Ring ring, List<Endpoint> coordinators) {
     return (guardian, part, rejoin) -> {
       ActorRef<Post.Message> post =
@@ -39,10 +39,8 @@ interface Surroundings {
     };
   }
 
-  /**
-   * Returns the transport of a device that talks only to its message server.
-   */
-  static Surroundings link(LinkServer link, Endpoint listen) {
+  /** Returns the transport of a device that talks only to its message server. */
+  static NodeTransport link(LinkServer link, Endpoint listen) {
     return (guardian, part, rejoin) -> {
       ActorRef<SealedEnvelope> party = guardian.spawn(part.party(link), Post.PARTY);
       guardian.watch(party);

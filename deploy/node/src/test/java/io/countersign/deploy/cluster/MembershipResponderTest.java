@@ -15,10 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a node can ask another whether both are in the same cluster.
- */
-class MembershipTest {
+/** Tests that a node can ask another whether both are in the same cluster. */
+class MembershipResponderTest {
   private static final Config CONFIG =
       ConfigFactory.parseString(
               """
@@ -47,7 +45,8 @@ class MembershipTest {
   void knowsAMemberByItsPresentLife() throws InterruptedException {
     join(coordinator, coordinator);
     ActorRef membership =
-        coordinator.actorOf(Props.create(Membership.class, Membership::new), "membership");
+        coordinator.actorOf(
+            Props.create(MembershipResponder.class, MembershipResponder::new), "membership");
     String path = membership.path().toStringWithAddress(Cluster.get(coordinator).selfAddress());
     long life = Cluster.get(device).selfUniqueAddress().longUid();
 

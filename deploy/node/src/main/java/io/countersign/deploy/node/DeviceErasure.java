@@ -12,13 +12,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Selects and destroys the secret files of an erased device.
- */
-final class Erasing {
-  private static final Logger LOG = LoggerFactory.getLogger(Erasing.class);
+/** Selects and destroys the secret files of an erased device. */
+final class DeviceErasure {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceErasure.class);
 
-  private Erasing() {}
+  private DeviceErasure() {}
 
   static Destruction of(
       NodeConfig config, NodeConfig.DevicePart device, NodeConfig.GuardPart guard) {
@@ -29,7 +27,9 @@ final class Erasing {
   }
 
   /**
-   * Completes an interrupted erasure. The process may have stopped after marking the device as erased, but before destroying every file or writing the audit entry.
+   * Completes an interrupted erasure. The process may have stopped after marking the device as
+   * erased, but before destroying every file or writing the audit entry.
+   *
    * @param config the configuration of an erased device
    */
   static void finish(NodeConfig config, Clock clock) {
@@ -40,7 +40,8 @@ final class Erasing {
           LOG.error("removed without being overwritten: {}", onlyRemoved);
         }
       } catch (IOException e) {
-        LOG.error("some secret files could not be destroyed; delete them by hand: {}", e.getMessage());
+        LOG.error(
+            "some secret files could not be destroyed; delete them by hand: {}", e.getMessage());
         return;
       }
       record(config, clock);
@@ -58,7 +59,8 @@ final class Erasing {
         Arrays.fill(pem, (byte) 0);
       }
     } catch (IOException e) {
-      LOG.error("cannot record the erasure in the audit log of {}: {}", config.node(), e.getMessage());
+      LOG.error(
+          "cannot record the erasure in the audit log of {}: {}", config.node(), e.getMessage());
     }
   }
 }

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Polls the shared database on behalf of {@link Succession}: takes or renews the lease and fetches new configuration records. Calls block, and must not overlap.
+ * Polls the shared database on behalf of {@link LeaderElection}: takes or renews the lease and
+ * fetches new configuration records. Calls block, and must not overlap.
  */
-final class LeaseWatch {
+final class LeasePoller {
   private final Database database;
   private final Lease lease;
   private final SharedRecords records;
@@ -23,7 +24,7 @@ final class LeaseWatch {
   private final InstantSource clock;
   private boolean prepared;
 
-  LeaseWatch(
+  LeasePoller(
       Database database, Lease lease, SharedRecords records, Ring ring, InstantSource clock) {
     this.database = database;
     this.lease = lease;
@@ -34,13 +35,18 @@ final class LeaseWatch {
 
   /**
    * The result of one poll.
+   *
    * @param other the lease holder, if it is another coordinator
-   * @param records configuration records not yet applied here, in order; a coordinator must apply them all before it can take the lease
-   * @param unfit the reason why this coordinator may not take a free lease
+   * @param records configuration records not yet applied here, in order; a coordinator must apply
+   *     them all before it can take the lease
+   * @param ineligible the reason why this coordinator may not take a free lease
    */
-  record Found(
-      boolean ours, Optional<Lease.Holder> other, List<String> records, Optional<String> unfit) {
-    Found {
+  record Result(
+      boolean ours,
+      Optional<Lease.Holder> other,
+      List<String> records,
+      Optional<String> ineligible) {
+    Result {
       records = List.copyOf(records);
     }
   }
@@ -50,35 +56,37 @@ final class LeaseWatch {
    * @throws SQLException if the database does not answer
    * @throws IOException if this coordinator's own configuration records cannot be read
    */
-  Found look(Tenure.Wish wish, boolean askRecords) throws SQLException, IOException {
+  Result poll(LeadershipState.LeaseAction leaseAction, boolean askRecords)
+      throws SQLException, IOException {
     if (!prepared) {
       database.prepare(ring.name(), ring.genesis());
       prepared = true;
     }
-    if (wish == Tenure.Wish.RENEW && lease.renew()) {
-      return new Found(true, Optional.empty(), missing(askRecords), Optional.empty());
+    if (leaseAction == LeadershipState.LeaseAction.RENEW && lease.renew()) {
+      return new Result(true, Optional.empty(), missing(askRecords), Optional.empty());
     }
     Optional<Lease.Holder> other = lease.holder();
-    if (wish != Tenure.Wish.TAKE || other.isPresent()) {
-      return new Found(false, other, missing(askRecords), Optional.empty());
+    if (leaseAction != LeadershipState.LeaseAction.TAKE || other.isPresent()) {
+      return new Result(false, other, missing(askRecords), Optional.empty());
     }
-    Optional<String> unfit = wrongClock();
-    if (unfit.isPresent()) {
-      return new Found(false, Optional.empty(), missing(askRecords), unfit);
+    Optional<String> ineligible = wrongClock();
+    if (ineligible.isPresent()) {
+      return new Result(false, Optional.empty(), missing(askRecords), ineligible);
     }
     List<String> missing = missing(true);
     if (missing.isEmpty() && lease.take()) {
       missing = missing(true); // The previous holder may have added records in the meantime.
       if (missing.isEmpty()) {
-        return new Found(true, Optional.empty(), missing, Optional.empty());
+        return new Result(true, Optional.empty(), missing, Optional.empty());
       }
       lease.leave();
     }
-    return new Found(false, Optional.empty(), missing, Optional.empty());
+    return new Result(false, Optional.empty(), missing, Optional.empty());
   }
 
   /**
-   * Reports excessive clock skew against the database. The active coordinator expires requests by its own clock, irreversibly, so a wrong clock would lose requests (I6).
+   * Reports excessive clock skew against the database. The active coordinator expires requests by
+   * its own clock, irreversibly, so a wrong clock would lose requests (I6).
    */
   private Optional<String> wrongClock() throws SQLException {
     Duration ahead = lease.ahead(clock);
@@ -93,9 +101,7 @@ final class LeaseWatch {
     return ask ? records.exchange(ring.sequence()) : List.of();
   }
 
-  /**
-   * Releases the lease.
-   */
+  /** Releases the lease. */
   void leave() {
     lease.leave();
   }

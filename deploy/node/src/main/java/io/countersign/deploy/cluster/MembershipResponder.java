@@ -7,9 +7,10 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 
 /**
- * An actor that tells another node whether it is a member of this node's cluster. The query carries the sender's incarnation id, because all its incarnations share one address.
+ * An actor that tells another node whether it is a member of this node's cluster. The query carries
+ * the sender's incarnation id, because all its incarnations share one address.
  */
-final class Membership extends AbstractActor {
+final class MembershipResponder extends AbstractActor {
   private final Cluster cluster = Cluster.get(getContext().getSystem());
 
   @Override
@@ -17,13 +18,14 @@ final class Membership extends AbstractActor {
     return receiveBuilder()
         .match(
             Long.class,
-            life -> getSender().tell(isMember(getSender().path().address(), life), getSelf()))
+            incarnation ->
+                getSender().tell(isMember(getSender().path().address(), incarnation), getSelf()))
         .build();
   }
 
-  private boolean isMember(Address address, long life) {
+  private boolean isMember(Address address, long incarnation) {
     for (Member member : cluster.state().getMembers()) {
-      if (member.address().equals(address) && member.uniqueAddress().longUid() == life) {
+      if (member.address().equals(address) && member.uniqueAddress().longUid() == incarnation) {
         return member.status() != MemberStatus.down();
       }
     }

@@ -16,43 +16,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A non-blocking DNS cache. Every query refreshes its host in the background and returns the last good address, so a slow or failed resolver neither delays callers nor loses known hosts. Thread-safe.
+ * A non-blocking DNS cache. Every query refreshes its host in the background and returns the last
+ * good address, so a slow or failed resolver neither delays callers nor loses known hosts.
+ * Thread-safe.
  */
-final class Addresses {
-  private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
+final class DnsCache {
+  private static final Logger LOG = LoggerFactory.getLogger(DnsCache.class);
   private static final Pattern LITERAL = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|.*:.*");
 
-  private final LookUp lookUp;
+  private final Resolver resolver;
   private final Executor threads;
-  private final Map<Endpoint, Place> places = new ConcurrentHashMap<>();
+  private final Map<Endpoint, Entry> entries = new ConcurrentHashMap<>();
 
-  /**
-   * A host name resolver, which may block.
-   */
+  /** A host name resolver, which may block. */
   @FunctionalInterface
-  interface LookUp {
+  interface Resolver {
     InetAddress of(String host) throws UnknownHostException;
   }
 
-  /**
-   * The cached state of one endpoint.
-   */
-  private static final class Place {
-    private final AtomicBoolean looking = new AtomicBoolean();
+  /** The cached state of one endpoint. */
+  private static final class Entry {
+    private final AtomicBoolean resolving = new AtomicBoolean();
     private volatile @Nullable InetSocketAddress address;
     private volatile boolean unknown;
   }
 
-  Addresses(LookUp lookUp, Executor threads) {
-    this.lookUp = lookUp;
+  DnsCache(Resolver resolver, Executor threads) {
+    this.resolver = resolver;
     this.threads = threads;
   }
 
-  /**
-   * Creates a cache that uses the system resolver.
-   */
-  static Addresses ofThisMachine() {
-    return new Addresses(
+  /** Creates a cache that uses the system resolver. */
+  static DnsCache ofThisMachine() {
+    return new DnsCache(
         InetAddress::getByName,
         Executors.newCachedThreadPool(
             task -> {
@@ -62,41 +58,39 @@ final class Addresses {
             }));
   }
 
-  /**
-   * Returns the last good address immediately, or empty if there is none yet.
-   */
+  /** Returns the last good address immediately, or empty if there is none yet. */
   Optional<InetSocketAddress> of(Endpoint endpoint) {
-    Place place = places.computeIfAbsent(endpoint, any -> new Place());
+    Entry entry = entries.computeIfAbsent(endpoint, any -> new Entry());
     if (LITERAL.matcher(endpoint.host()).matches()) {
-      if (place.address == null) {
-        look(endpoint, place); // An IP literal needs no DNS query.
+      if (entry.address == null) {
+        resolve(endpoint, entry); // An IP literal needs no DNS query.
       }
-    } else if (place.looking.compareAndSet(false, true)) {
+    } else if (entry.resolving.compareAndSet(false, true)) {
       threads.execute(
           () -> {
-            look(endpoint, place);
-            place.looking.set(false);
+            resolve(endpoint, entry);
+            entry.resolving.set(false);
           });
     }
-    return Optional.ofNullable(place.address);
+    return Optional.ofNullable(entry.address);
   }
 
-  private void look(Endpoint endpoint, Place place) {
+  private void resolve(Endpoint endpoint, Entry entry) {
     try {
-      place.address = new InetSocketAddress(lookUp.of(endpoint.host()), endpoint.port());
-      if (place.unknown) {
+      entry.address = new InetSocketAddress(resolver.of(endpoint.host()), endpoint.port());
+      if (entry.unknown) {
         LOG.info("{} resolves again", endpoint);
       }
-      place.unknown = false;
+      entry.unknown = false;
     } catch (UnknownHostException e) {
-      if (!place.unknown) {
-        InetSocketAddress last = place.address;
+      if (!entry.unknown) {
+        InetSocketAddress last = entry.address;
         LOG.warn(
             "cannot resolve the host of {}: {}",
             endpoint,
             last == null ? "nothing is sent there" : last + " stays in use");
       }
-      place.unknown = true;
+      entry.unknown = true;
     }
   }
 }
