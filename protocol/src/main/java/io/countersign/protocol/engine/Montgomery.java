@@ -142,7 +142,7 @@ final class Montgomery {
     return expectedBase;
   }
 
-  /** N. */
+  /** The modulus N. */
   BigInteger modulus() {
     return n;
   }

@@ -4,12 +4,12 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 
 /**
- * Raises a base to a share without showing the engine the base (CRYPTO.md 7, row 21; A5): {@code
- * (base v^rho)^a v_s^-rho} with a fresh rho of 128 bits.
+ * Base blinding: computes {@code base^a} as {@code (base v^rho)^a v_s^-rho} with a fresh 128-bit
+ * rho, so that the secret exponentiation never runs on a base that an attacker knows.
  *
- * <p>Secrets: the share, inside its engine; rho, used once. Timing: the two powers with rho are the
- * engine's public ones, so their time may show rho; it is worthless afterwards, and with a
- * constant-time engine the blinding is a second line only.
+ * <p>Secrets: the share, inside its engine; rho, used once. Timing: the two powers of rho are not
+ * constant-time and may reveal rho, which is worthless afterwards. With a constant-time engine,
+ * blinding is only a second line of defence.
  */
 final class BaseBlinding {
   private static final int RHO_BITS = 128;
@@ -23,11 +23,11 @@ final class BaseBlinding {
   }
 
   /**
-   * {@code base^a} in the group.
+   * Returns {@code base^a} in the group.
    *
-   * @param share a
-   * @param v the base of verification values
-   * @param vs {@code |v^a|}
+   * @param share the secret exponent a
+   * @param v the verification base
+   * @param vs the share's verification value {@code |v^a|}
    */
   BigInteger pow(BigInteger base, SecretInteger share, BigInteger v, BigInteger vs) {
     BigInteger rho = new BigInteger(RHO_BITS, random);

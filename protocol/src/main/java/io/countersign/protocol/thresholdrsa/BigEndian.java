@@ -4,20 +4,18 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * I2OSP and OS2IP of RFC 8017 section 4: non-negative integers as big-endian octets of a fixed
- * length. {@link BigInteger#toByteArray()} is not that: it may carry a sign octet and drops leading
- * zeros.
+ * Fixed-length big-endian encoding of non-negative integers: I2OSP and OS2IP of RFC 8017, section
+ * 4. Unlike {@link BigInteger#toByteArray()}, it adds no sign byte and keeps leading zeros.
  *
- * <p>Timing: not constant; for public numbers, and for the dealer's shares inside the lead device.
+ * <p>Timing: not constant. Use it only for public numbers, and for shares inside the dealer.
  */
 public final class BigEndian {
   private BigEndian() {}
 
   /**
-   * I2OSP.
+   * Encodes a value in exactly {@code length} bytes (I2OSP).
    *
-   * @param length octets wanted
-   * @throws IllegalArgumentException if the value is negative or needs more octets
+   * @throws IllegalArgumentException if the value is negative or does not fit
    */
   public static byte[] encode(BigInteger value, int length) {
     if (value.signum() < 0 || value.bitLength() > 8L * length) {
@@ -32,7 +30,7 @@ public final class BigEndian {
     return octets;
   }
 
-  /** OS2IP: the octets as a non-negative integer, whatever their first bit. */
+  /** Decodes bytes as an unsigned integer (OS2IP). */
   public static BigInteger decode(byte[] octets) {
     return new BigInteger(1, octets);
   }

@@ -3,10 +3,10 @@ package io.countersign.protocol.thresholdrsa;
 import java.util.List;
 
 /**
- * What the proofs of a failed attempt say.
+ * The result of checking the proofs of a failed attempt.
  *
- * @param culprits devices that gave an invalid value or proof: exactly the cheats (CRYPTO.md 3.5)
- * @param unproven devices that gave no proof: unresponsive, never cheats (A3)
+ * @param culprits devices that sent an invalid value or proof; an honest device is never among them
+ * @param unproven devices that sent no proof; they count as unresponsive, not as cheaters
  */
 public record Blame(List<Culprit> culprits, List<Integer> unproven) {
   /** Copies the lists. */

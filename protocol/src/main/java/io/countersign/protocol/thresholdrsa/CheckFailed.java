@@ -3,9 +3,9 @@ package io.countersign.protocol.thresholdrsa;
 import java.util.OptionalInt;
 
 /**
- * A check of CRYPTO.md did not hold. {@link #check()} is the name CRYPTO.md gives it ({@code
- * hop:release}, {@code proof:range}, ...); the detail gives the value seen and the value wanted,
- * never a secret. Whoever catches it refuses and changes nothing (I8).
+ * Thrown when a cryptographic check fails. {@link #check()} is its code, such as {@code
+ * hop:release} or {@code proof:range}. The detail gives the actual and the expected value, never a
+ * secret. Code that catches it rejects the input and changes nothing else (I8).
  */
 public final class CheckFailed extends RuntimeException {
   private static final int NOBODY = 0;
@@ -14,15 +14,15 @@ public final class CheckFailed extends RuntimeException {
   private final String detail;
   private final int culprit;
 
-  /** A failed check that accuses nobody. */
+  /** Creates a failure that blames no device. */
   public CheckFailed(String check, String detail) {
     this(check, detail, NOBODY);
   }
 
   /**
-   * A failed check that is the fault of one device.
+   * Creates a failure that blames one device.
    *
-   * @param culprit index of the device, from 1; 0 accuses nobody
+   * @param culprit index of the device, from 1; 0 for none
    */
   public CheckFailed(String check, String detail, int culprit) {
     super(check + ": " + detail);
@@ -31,17 +31,17 @@ public final class CheckFailed extends RuntimeException {
     this.culprit = culprit;
   }
 
-  /** Name of the check in CRYPTO.md. */
+  /** Returns the check code. */
   public String check() {
     return check;
   }
 
-  /** What was seen and what was wanted. */
+  /** Returns a description of the actual and the expected value. */
   public String detail() {
     return detail;
   }
 
-  /** The device whose contribution failed, where the check itself shows it. */
+  /** Returns the index of the device at fault, if the check identifies one. */
   public OptionalInt culprit() {
     return culprit == NOBODY ? OptionalInt.empty() : OptionalInt.of(culprit);
   }

@@ -2,15 +2,15 @@ package io.countersign.protocol.thresholdrsa;
 
 import java.util.List;
 
-/** What came of combining. */
+/** The result of combining partial signatures. */
 public sealed interface CombineResult {
   /** A verified signature. */
   record Combined(Signature signature) implements CombineResult {}
 
-  /** All values lie in G, but some of them is wrong: ask every signer for its proof. */
+  /** All values are in the group, but at least one is wrong. Ask every signer for its proof. */
   record NeedsProofs() implements CombineResult {}
 
-  /** Values that are wrong by themselves; who sent them is known without proofs. */
+  /** Some values are invalid on their own, so their senders can be blamed without proofs. */
   record BadPartials(List<Culprit> culprits) implements CombineResult {
     /** Copies the list. */
     public BadPartials {

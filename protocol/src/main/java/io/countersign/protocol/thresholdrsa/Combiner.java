@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Combines partial signatures and hops into a signature, first hoping that all are right; only when
- * the result fails are proofs asked for (CRYPTO.md 3.2). Needs no secret. A wrong signature cannot
- * leave it (I4). Thread: safe for concurrent use.
+ * Combines partial signatures or serial hops into an RSA signature. It is optimistic: proofs are
+ * needed only if the result fails to verify. It uses no secret and never returns an unverified
+ * signature (I4). Thread-safe.
  */
 public final class Combiner {
   private final PublicRecord record;
@@ -22,19 +22,19 @@ public final class Combiner {
   private final ValueGroup group;
 
   /**
-   * A combiner.
+   * Creates a combiner that exponentiates with {@link BigInteger}.
    *
-   * @param record a checked record
+   * @param record the key's public data, already checked
    */
   public Combiner(PublicRecord record) {
     this(record, ModularPower.JAVA);
   }
 
   /**
-   * A combiner with a faster exponentiation.
+   * Creates a combiner with a faster exponentiation.
    *
-   * @param record a checked record
-   * @param power how to exponentiate public values
+   * @param record the key's public data, already checked
+   * @param power exponentiation of public values
    */
   public Combiner(PublicRecord record, ModularPower power) {
     this.record = record;
@@ -45,7 +45,7 @@ public final class Combiner {
   /**
    * Combines the partial signatures of one parallel attempt.
    *
-   * @param partials exactly one per signer of the header, each signed by its device (A3)
+   * @param partials exactly one per signer, with identity signatures verified by the caller
    * @throws CheckFailed {@code header:*}; {@code partial:signers} if the devices are not exactly
    *     the signers
    */
@@ -66,12 +66,12 @@ public final class Combiner {
   }
 
   /**
-   * Names the cheats of a parallel attempt. In family {@code plain} there may be none though the
-   * signature fails: a factor of small order passes the proofs, and nobody is blamed on squares
-   * alone (A22).
+   * Identifies the devices that cheated in a parallel attempt. In family {@code plain} there may be
+   * none although the signature fails, because a value that is wrong by a factor of small order can
+   * pass its proof.
    *
    * @param partials exactly one per signer of the header
-   * @param proofs by device; devices without an entry are unproven
+   * @param proofs by device index; devices without an entry are unproven
    * @throws CheckFailed as {@link #combine}
    */
   public Blame blame(
@@ -98,11 +98,11 @@ public final class Combiner {
   }
 
   /**
-   * Finishes a serial attempt from its last hop.
+   * Derives the signature from the last hop of a serial attempt.
    *
-   * @param hops all t hops in order, each signed by its device (A4)
-   * @return the signature, or the last device as culprit: an honest one releases nothing but the
-   *     right value
+   * @param hops all t hops in order, with identity signatures verified by the caller
+   * @return the signature, or the last device as culprit, since an honest last device releases only
+   *     the correct value
    * @throws CheckFailed {@code header:*}, {@code hop:devices}, {@code hop:input}
    */
   public CombineResult finish(SessionHeader header, EncodedMessage em, List<Hop> hops) {
@@ -122,7 +122,7 @@ public final class Combiner {
   }
 
   /**
-   * Names the cheats among the hops that carry a proof, of a chain that may be unfinished.
+   * Identifies the devices that cheated in a serial attempt, which may be unfinished.
    *
    * @throws CheckFailed {@code header:*}, {@code hop:devices}, {@code hop:input}
    */
@@ -130,7 +130,7 @@ public final class Combiner {
     return chain(header, em, hops).blame();
   }
 
-  /** {@code W}, the product of the weighted partial signatures in the group (CRYPTO.md 2.5). */
+  /** Returns W, the product of the weighted partial signatures in the group. */
   BigInteger product(Collection<PartialSignature> partials, Interpolation weights) {
     return group.product(
         partials.stream()
@@ -140,7 +140,7 @@ public final class Combiner {
         weights.weights());
   }
 
-  /** The signature that W gives, if it verifies (CRYPTO.md 1.5; I4). */
+  /** Derives the RSA signature from W and returns it only if it verifies (I4). */
   private Optional<Signature> signature(BigInteger w, EncodedMessage em, RsaRoot root) {
     BigInteger s = root.candidate(group, w, em.x());
     return Signature.ifVerifies(em, exponent(), s, group)

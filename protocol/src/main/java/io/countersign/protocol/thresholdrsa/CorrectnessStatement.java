@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a proof of correctness states (CRYPTO.md 3.5; Chaum and Pedersen, Shoup 2000): {@code v_s =
- * v^a} and {@code y = h^a} for one and the same share a, bound to key, session, device, row, colour
- * and hop. A statement is public; only {@link #prove} meets the share.
+ * The statement of a Chaum-Pedersen proof as in Shoup 2000: {@code v_s = v^a} and {@code y = h^a}
+ * for the same share a. It is bound to key, session, device, row, colour and hop. A statement is
+ * public; only proving uses the share.
  *
- * <p>Timing: verification handles public values only; proving does what the engine's {@link
- * SecretInteger} does.
+ * <p>Timing: verification handles only public values; proving has the timing of the engine's {@link
+ * SecretInteger}.
  *
- * @param group G, or the units modulo N; h and y are squares there (A22)
- * @param keyId the record
- * @param context H of the session, or what stands in its place for the dealer's chain (A12)
- * @param label device, row, colour, hop, in this order
- * @param shareBits B: {@code 0 <= a < 2^B}
- * @param v the base of verification values
- * @param vs the verification value of the share
- * @param h the base that was exponentiated
- * @param y what came of it
+ * @param group the signed quadratic residues, or the units modulo N, where h and y must be squares
+ * @param keyId the id of the key's public data
+ * @param context the header hash H, or {@link DealChain#context} for the dealer's proofs
+ * @param label device, row, colour and hop, in this order
+ * @param shareBits B, such that {@code 0 <= a < 2^B}
+ * @param v the verification base
+ * @param vs the share's verification value
+ * @param h the base that was raised to the share
+ * @param y the result
  */
 record CorrectnessStatement(
     ValueGroup group,
@@ -33,12 +33,12 @@ record CorrectnessStatement(
     BigInteger h,
     BigInteger y) {
 
-  /** T1 and T2. */
+  /** The prover's commitments {@code T1 = v^r} and {@code T2 = h^r}. */
   record Commitments(BigInteger t1, BigInteger t2) {}
 
   /**
-   * The statement about one device's value in one session. Parallel mode counts as hop 0. That the
-   * value lies in the group is for the caller to check: its square always does.
+   * Returns the statement about one device's value in one session. Parallel mode counts as hop 0.
+   * The caller must check that the value is in the group, since its square always is.
    */
   static CorrectnessStatement ofSession(
       ValueGroup group,
@@ -62,8 +62,8 @@ record CorrectnessStatement(
   }
 
   /**
-   * Verifies a proof. Membership of h and y is tested before anything is exponentiated, range
-   * before Jacobi (CRYPTO.md 7, rows 4 and 22).
+   * Verifies a proof. To make invalid input cheap to reject, it checks that h and y are in the
+   * group before any exponentiation, and their range before their Jacobi symbol.
    *
    * @throws CheckFailed {@code base:range}, {@code base:jacobi}, {@code partial:range}, {@code
    *     partial:jacobi}, {@code proof:range}, {@code proof:challenge}
@@ -73,13 +73,16 @@ record CorrectnessStatement(
     group.check("partial", y);
     proof.checkRange(shareBits);
     Commitments t = commitments(proof);
-    // Rows 2, 3 and 5 of CRYPTO.md 7: any other context, value or share gives another challenge.
+    // A proof for any other context, value or share yields a different challenge.
     if (!challenge(encoding(), t).equals(proof.c())) {
       throw new CheckFailed("proof:challenge", "the challenge is not that of the statement");
     }
   }
 
-  /** {@code T1 = v^z v_s^-c, T2 = h^z y^-c}; v and v_s stay the same as long as the key does. */
+  /**
+   * Recomputes {@code T1 = v^z v_s^-c} and {@code T2 = h^z y^-c}. The bases v and v_s are fixed for
+   * a key.
+   */
   Commitments commitments(ProofOfCorrectness proof) {
     BigInteger minusC = proof.c().negate();
     return new Commitments(
@@ -88,22 +91,22 @@ record CorrectnessStatement(
   }
 
   /**
-   * Proves the statement and verifies the proof before it is returned (CRYPTO.md 7, row 20).
+   * Creates a proof and verifies it before returning it, as a defence against computation faults.
    *
-   * @param share a
-   * @throws CheckFailed {@code proof:own} if the own proof does not verify: a fault
+   * @param share the secret exponent a
+   * @throws CheckFailed {@code proof:own} if the new proof does not verify
    */
   ProofOfCorrectness prove(SecretInteger share, SecretArithmetic engine) {
     return verified(
         make(share, octets -> NoncePool.fresh(v, group, engine, share, octets, shareBits)));
   }
 
-  /** As {@link #prove(SecretInteger, SecretArithmetic)} with a nonce that is prepared already. */
+  /** Like {@link #prove(SecretInteger, SecretArithmetic)}, but takes the nonce from a pool. */
   ProofOfCorrectness prove(SecretInteger share, NoncePool nonces) {
     return verified(make(share, octets -> nonces.draw(share, octets)));
   }
 
-  /** The proof as it is made; it must go nowhere before it was verified. */
+  /** Creates a proof, which must not be released until it has been verified. */
   ProofOfCorrectness make(SecretInteger share, Function<byte[], NoncePool.Drawn> nonces) {
     int responseBits = shareBits + ProofOfCorrectness.SLACK_BITS;
     Enc encoding = encoding();

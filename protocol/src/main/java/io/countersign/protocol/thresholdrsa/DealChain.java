@@ -4,9 +4,9 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * The dealer's proof that the parts of every row of a {@code mult} key multiply to d (CRYPTO.md
- * 2.6, A12): {@code V_0 = v, V_{c+1} = V_c^(a_{j,c})} with a proof per step, and {@code V_t^e = v}.
- * Public.
+ * The dealer's public proof that the parts of every row of a {@code mult} key multiply to d: a
+ * chain {@code V_0 = v, V_{c+1} = V_c^(a_{j,c})} with a proof for each step, ending in {@code V_t^e
+ * = v}.
  *
  * @param rows one list of t steps per row of the perfect hash family
  */
@@ -14,10 +14,10 @@ public record DealChain(List<List<Step>> rows) {
   private static final int NO_DEVICE = 0;
 
   /**
-   * One step.
+   * One step of the chain.
    *
    * @param y {@code V_{c+1}}
-   * @param proof that the exponent is the share behind {@code v_{j,c}}
+   * @param proof shows that the exponent is the share whose verification value is {@code v_{j,c}}
    */
   public record Step(BigInteger y, ProofOfCorrectness proof) {}
 
@@ -31,7 +31,7 @@ public record DealChain(List<List<Step>> rows) {
   }
 
   /**
-   * Verifies all steps and ends.
+   * Verifies every step, and that each row ends in the e-th root of v.
    *
    * @throws CheckFailed {@code deal:chain}
    */
@@ -51,12 +51,14 @@ public record DealChain(List<List<Step>> rows) {
     }
   }
 
-  /** A12: what stands in the place of H. */
+  /** Returns the value that replaces the header hash in the dealer's proofs. */
   static Octets context(KeyId keyId) {
     return new Enc().text("trsa1/deal").octets(keyId.octets()).sha256();
   }
 
-  /** A12: device 0, hop = colour from 0, base V_c. */
+  /**
+   * Returns the statement of one step: the device is 0, the hop is the colour and the base is V_c.
+   */
   static CorrectnessStatement statement(
       PublicRecord record,
       ValueGroup group,

@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deals a key to its devices (CRYPTO.md 1.1, 2.3 to 2.6). Runs in the lead device only, once.
+ * The trusted dealer: splits an RSA private key into shares and computes their public verification
+ * data. It runs once per key, on the lead device.
  *
- * <p>Secrets: p, q, lambda, d and all shares while it runs. BigIntegers cannot be wiped: the
- * process that deals must end afterwards. Timing: arithmetic modulo lambda is not constant; powers
- * with shares are the engine's.
+ * <p>Secrets: p, q, lambda, d and all shares. BigIntegers cannot be wiped, so the dealing process
+ * must exit afterwards. Timing: arithmetic modulo lambda is not constant-time; exponentiation with
+ * shares has the engine's timing.
  */
 public final class Dealer {
   /** The public exponent of every dealt key. */
@@ -28,10 +29,10 @@ public final class Dealer {
   private final SecureRandom random;
 
   /**
-   * A dealer.
+   * Creates a dealer.
    *
-   * @param engine for verification values and the chain's proofs
-   * @param random for the parts
+   * @param engine computes the verification values and the dealer's proofs
+   * @param random the source of the shares
    */
   public Dealer(SecretArithmetic engine, SecureRandom random) {
     this.engine = engine;
@@ -39,12 +40,12 @@ public final class Dealer {
   }
 
   /**
-   * Deals the same (N, d) in each family (A16), same t and n, and checks every record before it
-   * returns. The primes can be dealt once only: of two thresholds for one key the lower one rules
-   * (CRYPTO.md 7, row 13).
+   * Splits one key in each of the families, with the same t and n, and checks the public data.
+   * Primes can be dealt only once, because the lower of two thresholds would be the effective one.
    *
-   * @param families some of {@code add}, {@code mult} and {@code poly}
-   * @throws IllegalArgumentException if no family is named or {@code plain} is, or e has no inverse
+   * @param families any of {@code add}, {@code mult} and {@code poly}
+   * @throws IllegalArgumentException if families is empty or contains {@code plain}, or e has no
+   *     inverse
    * @throws IllegalStateException if these primes were dealt before
    */
   public Dealing deal(SafePrimes primes, Threshold threshold, Set<Family> families) {
@@ -56,10 +57,11 @@ public final class Dealer {
   }
 
   /**
-   * Deals a key that existed before, and checks every record before it returns.
+   * Splits an imported key and checks the public data.
    *
-   * @param families some of those that its primes allow, {@link ImportedKey#families()}
-   * @throws IllegalArgumentException if no family is named, or one that they do not allow
+   * @param families a subset of {@link ImportedKey#families()}
+   * @throws IllegalArgumentException if families is empty or contains one that the primes do not
+   *     allow
    * @throws IllegalStateException if this key was dealt before
    */
   public Dealing deal(ImportedKey key, Threshold threshold, Set<Family> families) {
@@ -78,14 +80,14 @@ public final class Dealer {
     if (!e.gcd(lambda).equals(BigInteger.ONE)) {
       throw new IllegalArgumentException("p or q is 1 modulo e");
     }
-    BigInteger d = e.modInverse(lambda); // KG2
+    BigInteger d = e.modInverse(lambda);
     Map<Family, PublicRecord> records = new EnumMap<>(Family.class);
     Map<Family, List<DealtShare>> shares = new EnumMap<>(Family.class);
     for (Family family : families) {
       List<List<byte[]>> parts = parts(family, modulus, d, lambda, threshold);
       try {
         PublicRecord record = record(family, modulus, threshold, parts);
-        record.check(engine.publicPower()); // KG4
+        record.check(engine.publicPower());
         records.put(family, record);
         shares.put(family, devices(record, parts));
       } finally {
@@ -95,7 +97,7 @@ public final class Dealer {
     return new Dealing(records, shares);
   }
 
-  /** The parts of all rows, independent of each other, at the length of N. */
+  /** Splits d afresh for each row, and encodes every part at the length of N. */
   private List<List<byte[]>> parts(
       Family family, BigInteger modulus, BigInteger d, BigInteger lambda, Threshold threshold) {
     int length = (modulus.bitLength() + 7) / 8;
@@ -109,7 +111,7 @@ public final class Dealer {
     return rows;
   }
 
-  /** KG3: the epoch-0 record (A10), for mult with its chain (2.6). */
+  /** Computes the public data of a sharing, including the dealer's proofs for {@code mult}. */
   private PublicRecord record(
       Family family, BigInteger modulus, Threshold threshold, List<List<byte[]>> parts) {
     ValueGroup group = ValueGroup.of(family, modulus, engine.publicPower());
@@ -144,7 +146,7 @@ public final class Dealer {
     }
   }
 
-  /** 2.6: {@code V_0 = v, V_{c+1} = V_c^(a_{j,c})}, each step proved (A12). */
+  /** Computes the chain {@code V_0 = v, V_{c+1} = V_c^(a_{j,c})} with a proof for each step. */
   private DealChain chain(PublicRecord record, ValueGroup group, List<List<byte[]>> parts) {
     Octets context = DealChain.context(record.keyId());
     List<List<DealChain.Step>> rows = new ArrayList<>();
@@ -165,7 +167,7 @@ public final class Dealer {
     return new DealChain(rows);
   }
 
-  /** Device i holds the part of its colour in every row (2.1, 2.5), in arrays of its own. */
+  /** Gives each device its own copy of the part of its colour in every row. */
   private static List<DealtShare> devices(PublicRecord record, List<List<byte[]>> parts) {
     List<DealtShare> shares = new ArrayList<>();
     for (int device = 1; device <= record.threshold().n(); device++) {

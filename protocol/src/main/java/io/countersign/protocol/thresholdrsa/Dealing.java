@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a dealer made: the public records, one per family over one N, and every device's shares.
+ * The dealer's output for one key: the public data of each family, and every device's shares.
  *
  * <p>Secrets: the shares, wiped by {@link #close()}.
  */
@@ -17,13 +17,13 @@ public final class Dealing implements AutoCloseable {
     this.shares = Map.copyOf(shares);
   }
 
-  /** The records by family. */
+  /** Returns the public data by family. */
   public Map<Family, PublicRecord> records() {
     return records;
   }
 
   /**
-   * The record of one family.
+   * Returns the public data of one family.
    *
    * @throws IllegalArgumentException if that family was not dealt
    */
@@ -36,7 +36,7 @@ public final class Dealing implements AutoCloseable {
   }
 
   /**
-   * The family that was dealt for a mode.
+   * Returns the family that was dealt for a signing mode.
    *
    * @throws IllegalArgumentException if there is none
    */
@@ -48,9 +48,9 @@ public final class Dealing implements AutoCloseable {
   }
 
   /**
-   * The share of one device.
+   * Returns one device's share.
    *
-   * @param device from 1
+   * @param device index from 1
    * @throws IllegalArgumentException if that family was not dealt
    */
   public DealtShare share(Family family, int device) {

@@ -4,17 +4,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One device's share as the dealer made it, on its way to that device: octets that the ceremony
- * seals, then wipes.
+ * One device's share as raw bytes, in transit from the dealer to that device. The ceremony encrypts
+ * the bytes and then wipes them.
  *
- * <p>Secrets: the octets, wiped by {@link #close()}.
+ * <p>Secrets: the bytes, wiped by {@link #close()}.
  */
 public final class DealtShare implements AutoCloseable {
   private final PublicRecord record;
   private final int device;
   private final List<byte[]> rows;
 
-  /** Takes the arrays over. */
+  /** Takes ownership of the arrays. */
   DealtShare(PublicRecord record, int device, List<byte[]> rows) {
     this.record = record;
     this.device = device;
@@ -22,44 +22,45 @@ public final class DealtShare implements AutoCloseable {
   }
 
   /**
-   * What a device received, a claim until {@link KeyShare#checkAgainst} held.
+   * Wraps a received share, which is unverified until {@link KeyShare#checkAgainst} passes.
    *
-   * @param rows one for each row of the record's family; taken over, and wiped by {@link #close()}
+   * @param rows one array per row; the share takes ownership and wipes them in {@link #close()}
    */
   public static DealtShare received(PublicRecord record, int device, List<byte[]> rows) {
     return new DealtShare(record, device, rows);
   }
 
-  /** The record it belongs to. */
+  /** Identifies the sharing that this share belongs to. */
   public PublicRecord record() {
     return record;
   }
 
-  /** The device it is for, from 1. */
+  /** Returns the index of the receiving device, from 1. */
   public int device() {
     return device;
   }
 
-  /** How many rows. */
+  /** Returns the number of rows. */
   public int size() {
     return rows.size();
   }
 
   /**
-   * A copy of one row's share, {@code ceil(shareBits / 8)} octets big-endian. The caller wipes it.
+   * Returns a copy of one row's share, big-endian in {@code ceil(shareBits / 8)} bytes. The caller
+   * wipes it.
    *
-   * @param row from 0
+   * @param row index from 0
    */
   public byte[] octets(int row) {
     return rows.get(row).clone();
   }
 
-  /** Loads it into an engine, as its device will. */
+  /** Loads the share into an engine. */
   public KeyShare load(SecretArithmetic engine) {
     return KeyShare.load(engine, record, device, rows);
   }
 
-  /** Wipes the octets. Idempotent. */
+  /** Wipes the bytes. Idempotent. */
   @Override
   public void close() {
     rows.forEach(row -> Arrays.fill(row, (byte) 0));

@@ -3,19 +3,19 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The PSS salt of a request (A7): derived, so that every attempt gives the same signature and
- * nobody can hide anything in it.
+ * Derives the PSS salt from the request, so that every attempt yields the same signature and the
+ * salt cannot serve as a covert channel.
  */
 public final class DerivedSalt {
   private DerivedSalt() {}
 
   /**
-   * First hLen octets of MGF1-SHA256(Enc("trsa1/salt", SHA-256(Enc(N, e)), requestId, dochash));
-   * empty for PKCS1.
+   * Returns the first hLen bytes of MGF1-SHA256(Enc("trsa1/salt", SHA-256(Enc(N, e)), requestId,
+   * dochash)), or no bytes for PKCS#1 v1.5.
    *
    * @param modulus N
    * @param publicExponent e
-   * @param requestId SHA-256 of the payload octets of the request
+   * @param requestId SHA-256 of the request's payload
    * @param dochash hash of the document with the algorithm's hash function
    */
   public static Octets derive(

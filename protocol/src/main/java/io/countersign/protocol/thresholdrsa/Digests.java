@@ -3,15 +3,15 @@ package io.countersign.protocol.thresholdrsa;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Hash functions of the platform, which every Java runtime has. */
+/** Access to the hash functions that every Java runtime provides. */
 public final class Digests {
-  /** To look one up and make it costs more than to hash a message. */
+  /** Cached per thread, because creating an instance costs more than hashing a message. */
   private static final ThreadLocal<MessageDigest> SHA_256 =
       ThreadLocal.withInitial(Digests::sha256);
 
   private Digests() {}
 
-  /** SHA-256 of public octets: 32 octets. */
+  /** Returns the 32-byte SHA-256 hash of public data. */
   public static byte[] sha256(byte[] octets) {
     return SHA_256.get().digest(octets);
   }

@@ -16,9 +16,9 @@ final class Emsa {
   private Emsa() {}
 
   /**
-   * EMSA-PKCS1-v1_5: {@code 0x00 0x01 PS 0x00 T}, T the DER of DigestInfo.
+   * Encodes with EMSA-PKCS1-v1_5: {@code 0x00 0x01 PS 0x00 T}, where T is the DER of DigestInfo.
    *
-   * @param emLength k
+   * @param emLength the length of N in bytes
    * @throws IllegalArgumentException if the message does not fit
    */
   static byte[] pkcs1(SignatureAlgorithm algorithm, byte[] dochash, int emLength) {
@@ -39,7 +39,7 @@ final class Emsa {
   /**
    * EMSA-PSS-ENCODE (9.1.1), steps 3 to 12.
    *
-   * @param emBits bits of N less one
+   * @param emBits the length of N in bits, minus one
    * @throws IllegalArgumentException if the message does not fit
    */
   static byte[] pss(SignatureAlgorithm algorithm, byte[] dochash, byte[] salt, int emBits) {
@@ -62,9 +62,9 @@ final class Emsa {
   }
 
   /**
-   * EMSA-PSS-VERIFY (9.1.2), steps 3 to 14, with a salt of exactly the hash's length.
+   * EMSA-PSS-VERIFY (9.1.2), steps 3 to 14, with a salt exactly as long as the hash.
    *
-   * @param em {@code ceil(emBits / 8)} octets
+   * @param em {@code ceil(emBits / 8)} bytes
    */
   static boolean pssVerify(SignatureAlgorithm algorithm, byte[] dochash, byte[] em, int emBits) {
     int hashLength = algorithm.digestLength();
@@ -121,13 +121,13 @@ final class Emsa {
     }
   }
 
-  /** The bits of the first octet that belong to a string of emBits bits. */
+  /** Returns a mask for the bits of the first byte that belong to a string of emBits bits. */
   private static int topMask(int emBits) {
     return 0xff >>> (8 * ((emBits + 7) / 8) - emBits);
   }
 
   private static IllegalArgumentException tooShort(SignatureAlgorithm algorithm, int emLength) {
     return new IllegalArgumentException(
-        "%s does not fit into %d octets".formatted(algorithm.label(), emLength));
+        "%s does not fit into %d bytes".formatted(algorithm.label(), emLength));
   }
 }

@@ -6,34 +6,34 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The injective encoding of CRYPTO.md Appendix A: {@code Enc(f1, f2, ...)} is the concatenation of
- * each field's length, as 4 octets big-endian, and the field. Used only inside hashes and identity
- * signatures. Public values only.
+ * Builder for the injective encoding {@code Enc(f1, f2, ...)}, which writes each field as a 4-byte
+ * big-endian length followed by its bytes. It is used only as input to hashes and identity
+ * signatures, and only for public values.
  */
 public final class Enc {
-  /** The row of a key without rows: {@code 2^32 - 1} as an unsigned 4-octet number (A14). */
+  /** The row number of a key without rows: {@code 2^32 - 1} as an unsigned 4-byte number. */
   public static final int NONE = 0xFFFFFFFF;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  /** An encoding without fields. */
+  /** Creates an empty encoding. */
   public Enc() {}
 
-  /** The same fields, to go on from. */
+  /** Returns an independent builder with the same fields. */
   Enc copy() {
     Enc copy = new Enc();
     copy.out.writeBytes(out.toByteArray());
     return copy;
   }
 
-  /** Adds a field of octets. */
+  /** Adds a field of bytes. */
   public Enc octets(byte[] field) {
     out.writeBytes(ByteBuffer.allocate(4).putInt(field.length).array());
     out.writeBytes(field);
     return this;
   }
 
-  /** Adds a field of octets. */
+  /** Adds a field of bytes. */
   public Enc octets(Octets field) {
     return octets(field.toByteArray());
   }
@@ -57,13 +57,13 @@ public final class Enc {
     return octets(field.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Adds a small integer as 4 octets, unsigned. */
+  /** Adds an unsigned integer as 4 bytes. */
   public Enc number(int field) {
     return octets(ByteBuffer.allocate(4).putInt(field).array());
   }
 
   /**
-   * Adds a group element or a modulus as exactly {@code length} octets.
+   * Adds a group element or a modulus as exactly {@code length} bytes.
    *
    * @throws IllegalArgumentException if it does not fit
    */
@@ -76,7 +76,7 @@ public final class Enc {
     return text(field.toString(16));
   }
 
-  /** The encoding. */
+  /** Returns the encoded fields. */
   public Octets toOctets() {
     return Octets.of(out.toByteArray());
   }

@@ -3,9 +3,9 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * A document's hash, padded for one modulus (CRYPTO.md 1.4): EM, the representative x = OS2IP(EM)
- * with {@code 0 < x < N} and Jacobi(x/N) != 0. What devices exponentiate is {@link
- * PublicRecord#base}. Made only by {@link SignatureAlgorithm#encode}. Not secret.
+ * A document hash padded for one modulus: the encoded message EM of RFC 8017 and its integer value
+ * x, with {@code 0 < x < N} and x coprime to N. Devices do not exponentiate x itself but {@link
+ * PublicRecord#base}. Only {@link SignatureAlgorithm#encode} creates instances. Not secret.
  */
 public final class EncodedMessage {
   private final SignatureAlgorithm algorithm;
@@ -24,11 +24,11 @@ public final class EncodedMessage {
     this.em = em;
     this.x = BigEndian.decode(em.toByteArray());
     if (x.signum() <= 0 || x.compareTo(modulus) >= 0 || Jacobi.symbol(x, modulus) == 0) {
-      throw new CheckFailed("representative", "the encoded message is no unit modulo N");
+      throw new CheckFailed("representative", "the encoded message is not a unit modulo N");
     }
   }
 
-  /** What was encoded with. */
+  /** Returns the algorithm whose padding was applied. */
   public SignatureAlgorithm algorithm() {
     return algorithm;
   }
@@ -43,17 +43,17 @@ public final class EncodedMessage {
     return salt;
   }
 
-  /** N. */
+  /** The modulus N. */
   public BigInteger modulus() {
     return modulus;
   }
 
-  /** EM of RFC 8017: as many octets as the encoding method says. */
+  /** Returns the bytes of EM. */
   public Octets octets() {
     return em;
   }
 
-  /** The representative, {@code 0 < x < N}. */
+  /** Returns EM as an integer, the message representative: {@code 0 < x < N}. */
   public BigInteger x() {
     return x;
   }

@@ -3,24 +3,27 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * Lehmer's variant of Euclid's algorithm: the leading 62 bits decide some 18 steps at once (Knuth,
- * The Art of Computer Programming, volume 2, 4.5.2, Algorithm L). A step is {@code (u, v) = (v, u -
- * q v)}; subclasses follow the steps.
+ * Lehmer's variant of Euclid's algorithm, in which the leading 62 bits determine about 18 steps at
+ * once (Knuth, The Art of Computer Programming, volume 2, 4.5.2, Algorithm L). A step is {@code (u,
+ * v) = (v, u - q v)}; subclasses observe the steps.
  *
- * <p>Timing: shows both numbers. Thread: one; runs once.
+ * <p>Timing: depends on both numbers. Single-use and not thread-safe.
  */
 abstract sealed class Euclid permits Jacobi, ModularInverse {
   private static final int LEADING_BITS = 62;
   static final long WORD = 0xffff_ffffL;
   private static final long COFACTOR_MAX = 1L << 31;
 
-  /** Words of 32 bits, least significant first; {@code u >= v}; {@code length} covers u. */
+  /**
+   * The two numbers in 32-bit words, least significant first; {@code u >= v}, and u has {@code
+   * length} words.
+   */
   private int[] u;
 
   private int[] v;
   private int length;
 
-  /** {@code u' = a u + b v} and {@code v' = c u + d v}. */
+  /** Cofactors of the pending steps: {@code u' = a u + b v} and {@code v' = c u + d v}. */
   private long a;
 
   private long b;
@@ -33,19 +36,19 @@ abstract sealed class Euclid permits Jacobi, ModularInverse {
     v = words(smaller, length);
   }
 
-  /** Is told the lowest bits of each step's quotient. */
+  /** Called for each step with the lowest bits of its quotient. */
   abstract void stepped(int quotient);
 
   /**
-   * The steps since the last call were together {@code (u, v) = (a u + b v, c u + d v)}; all four
-   * are below 2^31 in size.
+   * Called when a batch of steps has been applied as {@code (u, v) = (a u + b v, c u + d v)}. All
+   * four cofactors are below 2^31 in magnitude.
    */
   void combined(long a, long b, long c, long d) {}
 
-  /** The same for one step, whose quotient may be of any size. */
+  /** Called instead of {@link #combined} for a single step, whose quotient may have any size. */
   void divided(BigInteger quotient) {}
 
-  /** Takes all steps; whether the two numbers are coprime. */
+  /** Runs the algorithm and returns true if the two numbers are coprime. */
   final boolean run() {
     while (length > 2) {
       if (cofactors()) {
@@ -75,7 +78,7 @@ abstract sealed class Euclid permits Jacobi, ModularInverse {
     return x == 1;
   }
 
-  /** Euclid's steps that the leading bits decide; false if they decide none. */
+  /** Computes the steps that the leading bits determine; returns false if there are none. */
   private boolean cofactors() {
     int spare = Integer.numberOfLeadingZeros(u[length - 1]);
     long x = leading(u, spare);
@@ -85,7 +88,7 @@ abstract sealed class Euclid permits Jacobi, ModularInverse {
     c = 0;
     d = 1;
     while (y > 0) {
-      // A guess that is tested below: Java's quick compiler divides longs by a call.
+      // An estimate, checked below. The C1 compiler implements long division as a slow call.
       long quotient = (long) ((double) x / (double) y);
       if (quotient >= COFACTOR_MAX) {
         break;
@@ -116,7 +119,7 @@ abstract sealed class Euclid permits Jacobi, ModularInverse {
     return remainder >= 0 && remainder < divisor;
   }
 
-  /** The 62 bits from u's highest one on down. */
+  /** Returns the 62 bits that start at the position of u's highest set bit. */
   private long leading(int[] words, int spare) {
     long high = ((words[length - 1] & WORD) << 32) | (words[length - 2] & WORD);
     long shifted =
@@ -140,7 +143,7 @@ abstract sealed class Euclid permits Jacobi, ModularInverse {
     }
   }
 
-  /** One step of Euclid's, {@code (u, v) = (v, u mod v)}; false if v is 0 already. */
+  /** Takes one full step, {@code (u, v) = (v, u mod v)}; returns false if v is already 0. */
   private boolean divide() {
     BigInteger divisor = big(v, length);
     if (divisor.signum() == 0) {

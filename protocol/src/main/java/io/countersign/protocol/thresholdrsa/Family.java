@@ -1,26 +1,29 @@
 package io.countersign.protocol.thresholdrsa;
 
 /**
- * How a private exponent is shared among the devices, and where their values live (CRYPTO.md
- * section 2, A22).
+ * A sharing family: the scheme by which a private exponent is split among devices, and the group in
+ * which they compute.
  */
 public enum Family {
-  /** Products over the rows of a perfect hash family (2.3), for serial signing. Safe primes. */
+  /**
+   * Multiplicative shares over the rows of a perfect hash family, for serial mode. Needs safe
+   * primes.
+   */
   MULT("mult", SigningMode.SERIAL, true),
-  /** Sums over the rows of a perfect hash family (2.4), for parallel signing. */
+  /** Additive shares over the rows of a perfect hash family, for parallel mode. */
   ADD("add", SigningMode.PARALLEL, true),
   /**
-   * As {@link #ADD}, of an imported key with a prime that is 1 modulo 4: nobody can tell the
-   * squares modulo N from other numbers, so a device's value is any unit (A22).
+   * Like {@link #ADD}, for an imported key with a prime that is 1 modulo 4. Such a modulus has no
+   * public test for squares, so a device's value may be any unit modulo N.
    */
   PLAIN("plain", SigningMode.PARALLEL, false),
   /**
-   * Values of one polynomial (2.5; Shoup 2000), for parallel signing: each device has one share
-   * however many devices there are. Safe primes.
+   * Points of one polynomial (Shoup 2000), for parallel mode. Each device holds one share, however
+   * many devices there are. Needs safe primes.
    */
   POLY("poly", SigningMode.PARALLEL, true);
 
-  /** More shares than these at each device, and a polynomial is better (CRYPTO.md decision 2). */
+  /** Above this many shares per device, a new key uses a polynomial instead. */
   private static final int ROWS_MAX = 64;
 
   private final String label;
@@ -33,7 +36,7 @@ public enum Family {
     this.robust = robust;
   }
 
-  /** The family that a new key has for parallel signing, unless people want another. */
+  /** Returns the default family of a new key for parallel mode. */
   public static Family forParallel(Threshold threshold) {
     return threshold.n() <= PerfectHashFamily.DEVICES_MAX
             && PerfectHashFamily.of(threshold).size() <= ROWS_MAX
@@ -41,26 +44,26 @@ public enum Family {
         : POLY;
   }
 
-  /** The name inside hashes and records. */
+  /** Returns the name used in hashes and stored data. */
   public String label() {
     return label;
   }
 
-  /** The mode that works with such shares. */
+  /** Returns the signing mode that these shares support. */
   public SigningMode mode() {
     return mode;
   }
 
   /**
-   * Whether a wrong value has no valid proof. Where it is false a value that is wrong by a factor
-   * of small order can pass, so an attempt can fail with nobody to blame (A22).
+   * Returns true if a wrong value can never have a valid proof. Otherwise a value that is wrong by
+   * a factor of small order can pass, and an attempt can fail with no device to blame.
    */
   public boolean robust() {
     return robust;
   }
 
   /**
-   * The family of a label.
+   * Returns the family with this label.
    *
    * @throws IllegalArgumentException if there is none
    */

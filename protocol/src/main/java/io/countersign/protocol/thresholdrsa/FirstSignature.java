@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Signs with the first t shares of a dealing before they are handed out: how the lead device signs
- * the ring's first record and the key records, and at the same time shows that what it dealt works.
- * The private exponent is not rebuilt for it.
+ * Signs with the first t shares of a dealing before they are distributed, without reconstructing
+ * the private exponent. The lead device signs configuration record 0 and the key metadata this way,
+ * which also shows that the shares work.
  *
- * <p>Secrets: loads t shares into the engine and erases them again for each signature.
+ * <p>Secrets: for each signature it loads t shares into the engine and erases them again.
  */
 public final class FirstSignature {
   private final Dealing dealing;
   private final SecretArithmetic engine;
   private final SecureRandom random;
 
-  /** A signer over a dealing with a family for parallel signing. */
+  /** Creates a signer. The dealing must include a family for parallel mode. */
   public FirstSignature(Dealing dealing, SecretArithmetic engine, SecureRandom random) {
     this.dealing = dealing;
     this.engine = engine;
@@ -66,7 +66,7 @@ public final class FirstSignature {
     try {
       return Octets.of(MessageDigest.getInstance(algorithm.hashAlgorithm()).digest(document));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + algorithm.hashAlgorithm(), e);
+      throw new IllegalStateException("this Java runtime lacks " + algorithm.hashAlgorithm(), e);
     }
   }
 }

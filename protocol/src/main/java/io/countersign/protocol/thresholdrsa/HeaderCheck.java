@@ -2,10 +2,7 @@ package io.countersign.protocol.thresholdrsa;
 
 import java.util.List;
 
-/**
- * Whether a session header fits a record, a device and an encoded message (CRYPTO.md 3.1, {@code
- * device_open}). Holds the record's key id, so that it is computed once.
- */
+/** Checks a session header against a key's public data, a device and an encoded message. */
 final class HeaderCheck {
   private final PublicRecord record;
   private final KeyId keyId;
@@ -15,7 +12,7 @@ final class HeaderCheck {
     this.keyId = record.keyId();
   }
 
-  /** What everybody checks: key, epoch, mode, signers, row (CRYPTO.md 7, rows 12 and 17). */
+  /** Checks key, epoch, mode, signers and row. Every party does this. */
   void check(SessionHeader header) {
     if (!header.keyId().equals(keyId)) {
       throw new CheckFailed("header:key", "got key " + header.keyId() + ", have " + keyId);
@@ -32,7 +29,7 @@ final class HeaderCheck {
     checkRow(header.row(), header.signers());
   }
 
-  /** What a signing device checks besides: itself among the signers. */
+  /** Like {@link #check}, and also requires the device to be one of the signers. */
   void checkSigner(SessionHeader header, int device) {
     check(header);
     if (!header.signers().contains(device)) {
@@ -41,7 +38,10 @@ final class HeaderCheck {
     }
   }
 
-  /** The encoded message is the one of this header, for this modulus (CRYPTO.md 7, row 10). */
+  /**
+   * Checks that the encoded message has the header's algorithm, hash and salt, and this key's
+   * modulus.
+   */
   void checkMessage(SessionHeader header, EncodedMessage em) {
     if (em.algorithm() != header.alg()
         || !em.dochash().equals(header.dochash())
@@ -55,7 +55,7 @@ final class HeaderCheck {
     }
   }
 
-  /** A9: strictly ascending in 1..n, exactly t. */
+  /** Requires exactly t indices from 1 to n in strictly ascending order. */
   private void checkSigners(List<Integer> signers) {
     Threshold threshold = record.threshold();
     int previous = 0;

@@ -1,13 +1,13 @@
 package io.countersign.protocol.thresholdrsa;
 
 /**
- * H, the hash of a session header (CRYPTO.md 3.1). It names one attempt; every vote, partial
- * signature, hop and proof is bound to it.
+ * The hash H of a session header. It identifies one attempt, and every vote, partial signature, hop
+ * and proof is bound to it.
  *
- * @param octets 32 octets
+ * @param octets 32 bytes
  */
 public record HeaderHash(Octets octets) {
-  /** Octets of a header hash. */
+  /** Length of a header hash in bytes. */
   public static final int LENGTH = 32;
 
   /**
@@ -18,7 +18,7 @@ public record HeaderHash(Octets octets) {
   public HeaderHash {
     if (octets.length() != LENGTH) {
       throw new IllegalArgumentException(
-          "a header hash has " + LENGTH + " octets, got " + octets.length());
+          "a header hash has " + LENGTH + " bytes, got " + octets.length());
     }
   }
 

@@ -4,21 +4,18 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * One step of a serial chain (CRYPTO.md 3.3): {@code y = |yIn^a|}. An instance is a claim; the next
+ * One device's step in serial mode: {@code y = |yIn^a|}. An instance is unverified until the next
  * {@link SerialSigner} checks it. Not secret.
  *
- * @param position q, from 1 to t
+ * @param position position in the chain, from 1 to t
  * @param device index of the device, from 1
- * @param yIn what the device was given: u for the first hop
- * @param y what it made of it
- * @param proof that it did; absent at the last two hops, unless it was asked for
+ * @param yIn the device's input; u for the first hop
+ * @param y the device's result
+ * @param proof proof of correctness; the last two hops have none unless it was requested
  */
 public record Hop(
     int position, int device, BigInteger yIn, BigInteger y, Optional<ProofOfCorrectness> proof) {
-  /**
-   * Whether the next device needs a proof of the hop at this position: of 1 to t - 2 (CRYPTO.md
-   * 3.3).
-   */
+  /** Returns true if the hop at this position must carry a proof, as hops 1 to t - 2 must. */
   public static boolean needsProof(int position, Threshold threshold) {
     return position <= threshold.t() - 2;
   }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The hops of one serial attempt so far, from position 1 on, and what binds them to the document
- * (CRYPTO.md 3.3, S1 and S2). Public values only.
+ * The hops of one serial attempt so far, with the checks that bind them to the document. Public
+ * values only.
  */
 final class HopChain {
   private final ValueGroup group;
@@ -19,11 +19,11 @@ final class HopChain {
   private final List<Hop> hops;
 
   /**
-   * Takes the hops of an attempt.
+   * Checks that the hops form a chain.
    *
-   * @throws CheckFailed {@code hop:devices} if positions do not count from 1, a device is twice or
-   *     no signer; {@code hop:input} if what a device says it was given is not what the one before
-   *     made
+   * @throws CheckFailed {@code hop:devices} if positions do not count up from 1, or a device occurs
+   *     twice or is not a signer; {@code hop:input} if a hop's input is not the previous hop's
+   *     result
    */
   HopChain(
       ValueGroup group,
@@ -44,24 +44,26 @@ final class HopChain {
     return hops.size();
   }
 
-  /** u, from the own encoding of the document. */
+  /** Returns u, the first hop's input, computed locally from the document hash. */
   BigInteger base() {
     return u;
   }
 
-  /** What the next device is given: u, or what the last one made. */
+  /** Returns the next device's input: the last hop's result, or u if there is no hop yet. */
   BigInteger output() {
     return hops.isEmpty() ? u : hops.get(hops.size() - 1).y();
   }
 
-  /** S1: the next device has not taken part yet; so a finished chain, too, is refused. */
+  /**
+   * Rejects a device that already has a hop, and therefore every device once the chain is complete.
+   */
   void checkNext(int device) {
     if (hops.stream().anyMatch(hop -> hop.device() == device)) {
       throw new CheckFailed("hop:devices", "device " + device + " has made its hop");
     }
   }
 
-  /** S2: every value lies in G. */
+  /** Checks that every hop's result is in the group. */
   void checkMembership() {
     for (Hop hop : hops) {
       group.check("hop", hop.y(), hop.device());
@@ -69,8 +71,8 @@ final class HopChain {
   }
 
   /**
-   * S2, a middle hop: every earlier proof, from u on, so that the output is u raised to the product
-   * of the earlier shares, exactly (CRYPTO.md 7, row 1).
+   * Verifies every hop's proof, starting from u. This shows that the output is exactly u raised to
+   * the product of the earlier shares.
    */
   void checkProofs() {
     for (Hop hop : hops) {
@@ -79,12 +81,12 @@ final class HopChain {
               .orElseThrow(
                   () ->
                       new CheckFailed(
-                          "hop:no-proof", "hop " + hop.position() + " has none", hop.device()));
+                          "hop:no-proof", "hop " + hop.position() + " has no proof", hop.device()));
       verify(hop, proof).ifPresent(HopChain::raise);
     }
   }
 
-  /** The devices whose value or proof fails, and the others that gave no proof. */
+  /** Lists the devices whose value or proof is invalid, and the others that sent no proof. */
   Blame blame() {
     List<Culprit> culprits = new ArrayList<>();
     List<Integer> unproven = new ArrayList<>();
@@ -121,7 +123,7 @@ final class HopChain {
     throw failed;
   }
 
-  /** What a hop must have been given; for the first the own u, whatever the hop says. */
+  /** Returns a hop's expected input. For the first hop that is the locally computed u. */
   private BigInteger input(Hop hop) {
     return hop.position() == 1 ? u : hops.get(hop.position() - 2).y();
   }

@@ -6,19 +6,18 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An RSA key that existed whole before it is dealt (CRYPTO.md A22), with all its numbers checked
- * against each other. Exists in the dealing process only, and can be dealt once.
+ * An existing RSA private key whose numbers have been checked for consistency. It exists only in
+ * the dealing process and can be dealt once. Copies that others hold remain able to sign.
  *
- * <p>Secrets: p and q, as BigIntegers, which cannot be wiped: the process that deals must end
- * afterwards. What no program can do: take back the copies that others have. Timing: not constant;
- * the checks run once, on the machine that holds the key's file anyway.
+ * <p>Secrets: p and q. BigIntegers cannot be wiped, so the dealing process must exit afterwards.
+ * Timing: not constant; the checks run once, on the machine that holds the key file anyway.
  */
 public final class ImportedKey {
-  /** Bits by which p and q must differ at least, less than half of N's (FIPS 186-5, A.1.3). */
+  /** |p - q| must be longer than half of N's length minus this many bits (FIPS 186-5, A.1.3). */
   private static final int DISTANCE_SLACK_BITS = 100;
 
   private static final int CERTAINTY = 128;
-  private static final String OTHER_KEY = "; bring another key, or let the ring make one";
+  private static final String OTHER_KEY = "; import another key, or let the ring generate one";
 
   private final BigInteger p;
   private final BigInteger q;
@@ -30,14 +29,14 @@ public final class ImportedKey {
   }
 
   /**
-   * Checks a key and takes its primes over.
+   * Validates a key and keeps its primes.
    *
-   * @param key all its numbers; exponents and coefficient of the Chinese remainders may be 0, all
-   *     three, where they are not known
-   * @throws CheckFailed {@code import:exponent}, {@code import:size}, {@code import:no-primes},
-   *     {@code import:equal-primes}, {@code import:modulus}, {@code import:prime-size}, {@code
-   *     import:distance}, {@code import:inverse}, {@code import:private-exponent}, {@code
-   *     import:remainders} or {@code import:prime}: the first check that fails
+   * @param key the private key; its CRT exponents and coefficient may all three be 0 if unknown
+   * @throws CheckFailed for the first check that fails: {@code import:exponent}, {@code
+   *     import:size}, {@code import:no-primes}, {@code import:equal-primes}, {@code
+   *     import:modulus}, {@code import:prime-size}, {@code import:distance}, {@code
+   *     import:inverse}, {@code import:private-exponent}, {@code import:remainders} or {@code
+   *     import:prime}
    */
   public static ImportedKey of(RSAPrivateCrtKeySpec key) {
     BigInteger e = key.getPublicExponent();
@@ -69,7 +68,7 @@ public final class ImportedKey {
         "import:no-primes",
         p.signum() > 0 && q.signum() > 0,
         "the file lacks the primes p and q: export the key again with all its numbers");
-    require("import:equal-primes", !p.equals(q), "p and q are one number" + OTHER_KEY);
+    require("import:equal-primes", !p.equals(q), "p and q are equal" + OTHER_KEY);
     require(
         "import:modulus",
         p.multiply(q).equals(n),
@@ -111,18 +110,17 @@ public final class ImportedKey {
                 && inverse.signum() > 0
                 && inverse.compareTo(p) < 0
                 && inverse.multiply(q).mod(p).equals(BigInteger.ONE),
-        "its numbers for the Chinese remainders do not belong to the others: the file is damaged,"
-            + " take another copy of it");
+        "its CRT parameters do not match its primes: the file is damaged, take another copy of it");
   }
 
-  /** Bits of N. */
+  /** Returns the length of N in bits. */
   public int modulusBits() {
     return 2 * p.bitLength();
   }
 
   /**
-   * The families that the primes allow (CRYPTO.md 1.2, A22): {@code plain} if one is 1 modulo 4,
-   * else {@code add}, and {@code mult} and {@code poly} only if both are safe.
+   * Returns the families that the primes allow: only {@code plain} if one of them is 1 modulo 4;
+   * otherwise {@code add}, and also {@code mult} and {@code poly} if both are safe primes.
    */
   public Set<Family> families() {
     if (!p.testBit(1) || !q.testBit(1)) {

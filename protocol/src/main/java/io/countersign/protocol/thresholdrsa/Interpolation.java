@@ -5,15 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the values of a set of signers make W (CRYPTO.md 2.5): {@code W = prod y_i^(L_i)} with {@code
- * W^e = u^eps}. For a polynomial {@code L_i = Delta prod_{j != i} (0-j)/(i-j)}; where the parts of
- * d are summands every L_i is 1. Public values only.
+ * The weights L_i that combine a signer set's partial signatures into {@code W = prod y_i^(L_i)},
+ * with {@code W^e = u^eps}. For a polynomial they are the integer Lagrange coefficients {@code L_i
+ * = Delta prod_{j != i} (0-j)/(i-j)}; for additive shares they are all 1. Public values only.
  *
- * <p>Departs: the L_i are divided by all that they have in common, and eps with them, which gives
- * the same signature from powers a third as long (105 instead of 322 bits for 32 of 63 devices).
+ * <p>Unlike Shoup 2000, the L_i and eps are divided by the greatest common divisor of the L_i. This
+ * gives the same signature with exponents a third as long (105 instead of 322 bits for 32 of 63
+ * devices).
  *
- * @param weights one for each signer, ascending by device, of either sign
- * @param common what they were divided by
+ * @param weights one per signer in ascending device order; may be negative
+ * @param common the divisor
  * @param epsilon eps, divided likewise
  */
 record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger epsilon) {
@@ -23,9 +24,9 @@ record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger eps
   }
 
   /**
-   * The weights of signers of a record.
+   * Computes the weights for a signer set.
    *
-   * @param signers ascending
+   * @param signers device indices in ascending order
    */
   static Interpolation of(PublicRecord record, List<Integer> signers) {
     if (record.family() != Family.POLY) {
@@ -47,7 +48,7 @@ record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger eps
         epsilon.divide(divisor)); // Exact: the L_i add up to Delta.
   }
 
-  /** {@code n!}, of which every denominator of n devices is a factor. */
+  /** Returns {@code n!}, a multiple of every Lagrange denominator for n devices. */
   static BigInteger delta(int n) {
     BigInteger delta = BigInteger.ONE;
     for (int i = 2; i <= n; i++) {
@@ -56,7 +57,7 @@ record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger eps
     return delta;
   }
 
-  /** A11: multiplied out before dividing; the division is exact. */
+  /** Returns one device's L_i. Multiplying before dividing keeps the division exact. */
   private static BigInteger lagrange(BigInteger delta, List<Integer> signers, int device) {
     BigInteger numerator = delta;
     BigInteger denominator = BigInteger.ONE;
@@ -68,7 +69,8 @@ record Interpolation(List<BigInteger> weights, BigInteger common, BigInteger eps
     }
     BigInteger[] division = numerator.divideAndRemainder(denominator);
     if (division[1].signum() != 0) {
-      throw new IllegalStateException("a Lagrange integer of " + signers + " is none");
+      throw new IllegalStateException(
+          "a Lagrange coefficient of " + signers + " is not an integer");
     }
     return division[0];
   }

@@ -3,11 +3,11 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The Jacobi symbol of public numbers by {@link Euclid}: the symbol (CRYPTO.md Appendix A) follows
- * from the quotients and both numbers modulo 4 (Möller, Efficient computation of the Jacobi symbol,
- * 2019). At 2048 bits it takes 15 us, a sixth of {@link BigInteger#gcd} alone.
+ * Computes the Jacobi symbol of public numbers from the quotients of {@link Euclid} and both
+ * numbers modulo 4 (Möller, Efficient computation of the Jacobi symbol, 2019). It is about six
+ * times as fast as {@link BigInteger#gcd} at 2048 bits.
  *
- * <p>Timing: shows both numbers.
+ * <p>Timing: depends on both numbers.
  */
 public final class Jacobi extends Euclid {
   private int state;
@@ -28,7 +28,7 @@ public final class Jacobi extends Euclid {
   public static int symbol(BigInteger a, BigInteger n) {
     if (n.signum() <= 0 || !n.testBit(0)) {
       throw new IllegalArgumentException(
-          "the lower number must be odd and positive, got one of "
+          "n must be odd and positive, got a number of "
               + n.bitLength()
               + " bits, sign "
               + n.signum());

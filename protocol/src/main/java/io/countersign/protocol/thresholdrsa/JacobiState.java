@@ -1,11 +1,11 @@
 package io.countersign.protocol.thresholdrsa;
 
 /**
- * What {@link Jacobi} has to remember of two numbers (u, v) between steps of Euclid's algorithm: u
- * and v modulo 4, which of them stands below the line (it is odd), and a sign, such that the symbol
- * sought is the sign times that of the two numbers. In bits: {@code u u v v below sign}.
+ * The state that {@link Jacobi} keeps about (u, v) between steps of Euclid's algorithm: u and v
+ * modulo 4, which of them is the symbol's odd denominator ("below"), and the sign accumulated so
+ * far. Bit layout: {@code u u v v below sign}.
  *
- * <p>A step takes {@code u - q v} for u, then exchanges the two. With v below, the symbol does not
+ * <p>A step replaces u by {@code u - q v} and then swaps the two. With v below, the symbol does not
  * change. With u below and v odd, reciprocity puts v below first: the sign changes if both are 3
  * modulo 4. With u below and v even, {@code (v / u - q v)} differs from {@code (v / u)} only if v
  * is 2 modulo 4: for q = 1 if u is 3 modulo 4, for q = 2 always, for q = 3 if u is 1 modulo 4.

@@ -1,13 +1,13 @@
 package io.countersign.protocol.thresholdrsa;
 
 /**
- * Names one public record, all of it (CRYPTO.md Appendix A): SHA-256 over every number of the
- * record, so a changed share, epoch or row is another key.
+ * The id of one sharing of a key: SHA-256 over its {@link PublicRecord}. Any change to a share, the
+ * epoch or a row changes the id.
  *
- * @param octets 32 octets
+ * @param octets 32 bytes
  */
 public record KeyId(Octets octets) {
-  /** Octets of a key id. */
+  /** Length of a key id in bytes. */
   public static final int LENGTH = 32;
 
   /**
@@ -18,7 +18,7 @@ public record KeyId(Octets octets) {
   public KeyId {
     if (octets.length() != LENGTH) {
       throw new IllegalArgumentException(
-          "a key id has " + LENGTH + " octets, got " + octets.length());
+          "a key id has " + LENGTH + " bytes, got " + octets.length());
     }
   }
 

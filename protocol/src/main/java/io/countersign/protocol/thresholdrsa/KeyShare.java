@@ -6,11 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one signing device holds of one key: a secret integer per row.
+ * One device's share of one key, loaded into an engine: a secret integer for each row.
  *
- * <p>Secrets: the integers, which stay inside the engine that holds them. Timing: {@link
- * #checkAgainst} exponentiates public values to the secrets, as the engine does. Thread: safe for
- * concurrent use until closed.
+ * <p>Secrets: the integers, which stay inside the engine. Timing: {@link #checkAgainst} has the
+ * engine's timing. Thread-safe until closed.
  */
 public final class KeyShare implements AutoCloseable {
   private final int device;
@@ -28,9 +27,9 @@ public final class KeyShare implements AutoCloseable {
   }
 
   /**
-   * Loads a device's share into an engine. The caller keeps and wipes its own arrays.
+   * Loads a device's share into an engine. The caller keeps and wipes the arrays.
    *
-   * @param record the key
+   * @param record the key's public data
    * @param device index from 1
    * @param rows big-endian magnitudes, one per row of the perfect hash family
    * @throws CheckFailed {@code share} if the number of rows, the index or a length is wrong;
@@ -58,11 +57,11 @@ public final class KeyShare implements AutoCloseable {
   }
 
   /**
-   * A share of secrets that an engine already holds, as a vault opens them.
+   * Wraps secrets that are already in an engine, such as those decrypted from share files.
    *
-   * @param record the key
+   * @param record the key's public data
    * @param device index from 1
-   * @param secrets one per row of the perfect hash family; owned by the share from here on
+   * @param secrets one per row of the perfect hash family; the share takes ownership
    * @throws CheckFailed {@code share} if their number or the index is wrong
    */
   public static KeyShare of(PublicRecord record, int device, List<SecretInteger> secrets) {
@@ -80,25 +79,26 @@ public final class KeyShare implements AutoCloseable {
     return device;
   }
 
-  /** The family it belongs to. */
+  /** Returns the sharing family. */
   public Family family() {
     return family;
   }
 
-  /** The record it belongs to. */
+  /** Identifies the sharing that this share belongs to. */
   public KeyId keyId() {
     return keyId;
   }
 
-  /** How many rows. */
+  /** Returns the number of rows. */
   public int size() {
     return rows.size();
   }
 
   /**
-   * The device's own check of what it was dealt (KG4): {@code |v^s| = v_s} for every row.
+   * Verifies the share against its public verification values: {@code |v^a| = v_s} for every row.
    *
-   * @throws CheckFailed {@code share:key} for another record, {@code share:value} if one differs
+   * @throws CheckFailed {@code share:key} for another key's public data, {@code share:value} on a
+   *     mismatch
    */
   public void checkAgainst(PublicRecord record) {
     checkKey(record);
@@ -108,28 +108,29 @@ public final class KeyShare implements AutoCloseable {
       if (!value.equals(record.verificationValue(row, device))) {
         throw new CheckFailed(
             "share:value",
-            "the share of row %d at device %d is not the one recorded".formatted(row, device));
+            "the share of row %d at device %d does not match its verification value"
+                .formatted(row, device));
       }
     }
   }
 
   /**
-   * Makes one proof's nonce in advance, for when there is nothing else to do.
+   * Precomputes the nonce for one proof. Call it while the device is idle.
    *
    * @param engine the engine that holds the share
-   * @return whether there is room for another
-   * @throws CheckFailed {@code share:key} for another record
+   * @return true if the pool has room for another
+   * @throws CheckFailed {@code share:key} for another key's public data
    */
   public boolean prepareProof(PublicRecord record, SecretArithmetic engine) {
     return nonces(record, engine).prepare(rows.get(0));
   }
 
-  /** For how many proofs that was done and not used yet. */
+  /** Returns the number of precomputed nonces that are still unused. */
   public synchronized int preparedProofs() {
     return nonces == null ? 0 : nonces.size();
   }
 
-  /** The prepared nonces; none where nobody prepares any. */
+  /** Returns the nonce pool, which is created empty on first use. */
   synchronized NoncePool nonces(PublicRecord record, SecretArithmetic engine) {
     if (nonces == null) {
       checkKey(record);

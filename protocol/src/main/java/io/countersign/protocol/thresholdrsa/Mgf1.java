@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 final class Mgf1 {
   private Mgf1() {}
 
-  /** The first {@code length} octets of Hash(seed || 0) || Hash(seed || 1) || ... */
+  /** Returns the first {@code length} bytes of Hash(seed || 0) || Hash(seed || 1) || ... */
   static byte[] mask(String hashAlgorithm, byte[] seed, int length) {
     MessageDigest digest = Digests.of(hashAlgorithm);
     byte[] mask = new byte[length];

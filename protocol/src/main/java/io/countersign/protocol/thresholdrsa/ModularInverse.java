@@ -4,11 +4,11 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * The inverse of a public number by {@link Euclid}, extended (Knuth 4.5.2, Algorithm X). Every
- * signature needs one (CRYPTO.md 1.5) and every proof's verification; libcrypto's and Java's take
- * one step at a time, and several times as long.
+ * Computes modular inverses of public numbers with the extended form of {@link Euclid} (Knuth
+ * 4.5.2, Algorithm X). Combining a signature and verifying a proof each need one, and the
+ * implementations in libcrypto and the JDK are several times slower.
  *
- * <p>Timing: shows both numbers.
+ * <p>Timing: depends on both numbers.
  */
 public final class ModularInverse extends Euclid {
   /**
@@ -28,7 +28,7 @@ public final class ModularInverse extends Euclid {
   }
 
   /**
-   * {@code x^-1 mod n}, from 0 to n - 1; empty if x is no unit.
+   * Returns {@code x^-1 mod n} in [0, n), or empty if x has no inverse.
    *
    * @param x any integer
    * @throws ArithmeticException if n is not positive
@@ -52,14 +52,17 @@ public final class ModularInverse extends Euclid {
     add(Math.abs(a), Math.abs(b), Math.abs(c), Math.abs(d));
   }
 
-  /** Signs alternate in the cofactors as in s and t, so that sizes only add. */
+  /**
+   * Updates s and t. Signs alternate in the cofactors as they do in s and t, so magnitudes only
+   * add.
+   */
   private void add(long a, long b, long c, long d) {
     long carryS = 0;
     long carryT = 0;
     for (int i = 0; i < used; i++) {
       long x = s[i] & WORD;
       long y = t[i] & WORD;
-      // Two products of 31 and 32 bits and a carry: within 64 bits without a sign.
+      // Two products of 31 and 32 bits plus a carry fit in 64 unsigned bits.
       long sumS = a * x + b * y + carryS;
       long sumT = c * x + d * y + carryT;
       s[i] = (int) sumS;

@@ -2,10 +2,12 @@ package io.countersign.protocol.thresholdrsa;
 
 import java.math.BigInteger;
 
-/** {@code base^exponent mod modulus} with public operands, as fast as whoever provides it can. */
+/**
+ * Modular exponentiation of public values. Implementations aim for speed and are not constant-time.
+ */
 @FunctionalInterface
 public interface ModularPower {
-  /** Plain Java. */
+  /** The implementation in {@link BigInteger}. */
   ModularPower JAVA = BigInteger::modPow;
 
   /**
@@ -20,19 +22,21 @@ public interface ModularPower {
     return a.multiply(b).mod(modulus);
   }
 
-  /** {@code a^x b^y mod modulus}, exponents of any sign, in one pass where that is quicker. */
+  /**
+   * Returns {@code a^x b^y mod modulus}, in one pass if that is faster. Exponents may be negative.
+   */
   default BigInteger product(
       BigInteger a, BigInteger x, BigInteger b, BigInteger y, BigInteger modulus) {
     return pow(a, x, modulus).multiply(pow(b, y, modulus)).mod(modulus);
   }
 
   /**
-   * Says that a {@link #product} with this first base and a proof's response will soon be wanted.
-   * Most of its work may be done now. No result depends on it.
+   * Hints that {@link #product} will soon be called with this first base and a proof's response, so
+   * that most of the work can be done now. No result depends on it.
    */
   default void expect(BigInteger base, BigInteger modulus) {}
 
-  /** As {@link #pow}, for a base that is raised over and over with one modulus, as a key's v. */
+  /** Like {@link #pow}, for a base that is used repeatedly with one modulus, such as a key's v. */
   default BigInteger powFixed(BigInteger base, BigInteger exponent, BigInteger modulus) {
     return pow(base, exponent, modulus);
   }

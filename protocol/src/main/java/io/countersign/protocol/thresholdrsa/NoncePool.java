@@ -6,28 +6,29 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Nonces for proofs with their commitments {@code v^r}, made while a device has nothing else to do,
- * so that a proof takes hardly more than one exponentiation.
+ * A pool of proof nonces and their commitments {@code v^r}, precomputed while a device is idle so
+ * that a proof costs little more than one exponentiation.
  *
- * <p>A nonce of the pool was drawn before its statement was known. If a machine is set back to an
- * image of its memory, one such nonce would serve two statements and give the share away (CRYPTO.md
- * 7, row 7). So two are prepared, m and r', and used as {@code r = alpha m + r'} where alpha is
- * drawn for the statement from the share and fresh randomness: nobody else can choose two
- * statements of one alpha. Both responses then differ by an unknown multiple of m, which nobody
- * knows. Several more with that one pair would give the share away. r' alone has the full width
- * that hides the share.
+ * <p>A pooled nonce is drawn before its statement is known. After a restore from a memory snapshot
+ * it could serve two statements, which would reveal the share. The pool therefore holds pairs (m,
+ * r') and uses {@code r = alpha m + r'}, where alpha is derived from the statement, the share and
+ * fresh randomness, so an attacker cannot make two alphas equal. Two responses from one pair then
+ * differ by an unknown multiple of the secret m. Several more from that pair would still reveal the
+ * share. r' alone has the full width needed to hide the share.
  *
- * <p>Secrets: the nonces, inside the engine, erased when used or by {@link #close()}. Timing: the
- * engine's. Thread: safe for concurrent use.
+ * <p>Secrets: the nonces, inside the engine, erased on use or by {@link #close()}. Timing: the
+ * engine's. Thread-safe.
  */
 final class NoncePool implements AutoCloseable {
-  /** Proofs that can be made in a row before one costs more. */
+  /** The most nonce pairs that are kept ready. */
   static final int CAPACITY = 4;
 
-  /** Two statements have one alpha once in 2^64 times: then that image gives the share away. */
+  /**
+   * After a snapshot restore, alpha repeats with probability 2^-64, which would reveal the share.
+   */
   private static final int ALPHA_BITS = 64;
 
-  /** m hides {@code (c - c') a}, of 256 bits more than a share, when it is multiplied by alpha. */
+  /** {@code alpha m} must hide {@code (c - c') a}, which is 256 bits longer than a share. */
   private static final int MASK_SLACK_BITS = 256;
 
   private final SecretArithmetic engine;
@@ -48,9 +49,9 @@ final class NoncePool implements AutoCloseable {
   }
 
   /**
-   * A nonce for one statement; the caller closes r.
+   * A nonce r for one statement; the caller closes it.
    *
-   * @param t1 {@code v^r}
+   * @param t1 the commitment {@code v^r}
    */
   record Drawn(SecretInteger r, BigInteger t1) implements AutoCloseable {
     @Override
@@ -68,10 +69,10 @@ final class NoncePool implements AutoCloseable {
   }
 
   /**
-   * Prepares one proof.
+   * Precomputes the nonce pair for one proof.
    *
-   * @param share of the record
-   * @return whether there is room for another
+   * @param share a share of this pool's key
+   * @return true if there is room for another
    */
   boolean prepare(SecretInteger share) {
     if (!hasRoom()) {
@@ -109,10 +110,10 @@ final class NoncePool implements AutoCloseable {
   }
 
   /**
-   * A nonce that is used once, for this statement; drawn now if none is prepared.
+   * Returns a single-use nonce for a statement, generating one if the pool is empty.
    *
    * @param share the secret that the proof is about
-   * @param statement octets that fix what is proved
+   * @param statement the encoded statement
    */
   Drawn draw(SecretInteger share, byte[] statement) {
     Optional<Prepared> next = take();
@@ -126,7 +127,7 @@ final class NoncePool implements AutoCloseable {
     }
   }
 
-  /** One that share, statement and fresh randomness make, of full width (CRYPTO.md 7, row 7). */
+  /** Derives a full-width nonce from the share, the statement and fresh randomness. */
   static Drawn fresh(
       BigInteger v,
       ValueGroup group,
@@ -138,7 +139,7 @@ final class NoncePool implements AutoCloseable {
     return new Drawn(r, group.reduce(r.powFixed(v, group.modulus())));
   }
 
-  /** Erases what is prepared; it prepares nothing more. Idempotent. */
+  /** Erases the pooled nonces and stops accepting new ones. Idempotent. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * An immutable public octet string: unlike a {@code byte[]} in a record it compares by content and
- * cannot be altered by who reads it. Never used for secrets, for it prints itself.
+ * An immutable byte string that compares by content. Never use it for secrets: {@link #toString()}
+ * prints the bytes.
  */
 public final class Octets {
-  /** No octets. */
+  /** The empty byte string. */
   public static final Octets EMPTY = new Octets(new byte[0]);
 
   private final byte[] bytes;
@@ -18,21 +18,21 @@ public final class Octets {
     this.bytes = bytes;
   }
 
-  /** A copy of the array. */
+  /** Copies an array. */
   public static Octets of(byte[] bytes) {
     return new Octets(bytes.clone());
   }
 
   /**
-   * The octets of a hexadecimal string.
+   * Parses a hexadecimal string.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is not valid hexadecimal
    */
   public static Octets ofHex(String hex) {
     return new Octets(HexFormat.of().parseHex(hex));
   }
 
-  /** How many octets. */
+  /** Returns the number of bytes. */
   public int length() {
     return bytes.length;
   }
@@ -47,7 +47,7 @@ public final class Octets {
     return HexFormat.of().formatHex(bytes);
   }
 
-  /** SHA-256 of these octets. */
+  /** Returns the SHA-256 hash of these bytes. */
   public Octets sha256() {
     return new Octets(Digests.sha256(bytes));
   }

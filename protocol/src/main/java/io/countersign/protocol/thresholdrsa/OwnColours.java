@@ -4,9 +4,9 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * What stands for rows where a key is shared by a polynomial (CRYPTO.md 2.5): every device has a
- * colour of its own, its index, so that any devices are separated, and one share. There is one row,
- * without a number: headers and proofs name it {@link Enc#NONE}.
+ * The trivial hash family of a key that is shared by a polynomial. Each device holds one share and
+ * uses its index as its colour, so every signer set is separated. Headers and proofs refer to the
+ * single row as {@link Enc#NONE}.
  */
 final class OwnColours extends PerfectHashFamily {
   OwnColours(Threshold threshold) {

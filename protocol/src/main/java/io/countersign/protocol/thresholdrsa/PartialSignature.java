@@ -3,12 +3,11 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * What one device returns in parallel mode (CRYPTO.md 3.2): {@code y = u^a}, for a polynomial
- * {@code (u^Delta)^a}, in the group of the key. An instance is a claim; the {@link Combiner} checks
- * that it lies in that group. Not secret.
+ * One device's result in parallel mode: {@code y = u^a} in the key's group, or {@code (u^Delta)^a}
+ * for a polynomial. An instance is unverified until the {@link Combiner} checks it. Not secret.
  *
  * @param device index of the device, from 1, taken from the authenticated channel
- * @param y its value
+ * @param y the value
  */
 public record PartialSignature(int device, BigInteger y) {
   /**
@@ -23,16 +22,16 @@ public record PartialSignature(int device, BigInteger y) {
   }
 
   /**
-   * Reads a partial signature from its fixed length.
+   * Decodes a partial signature.
    *
-   * @param octets exactly {@code record.modulusOctets()} octets
+   * @param octets exactly {@code record.modulusOctets()} bytes
    * @throws CheckFailed {@code partial:length}
    */
   public static PartialSignature decode(PublicRecord record, int device, Octets octets) {
     return new PartialSignature(device, record.decodeElement("partial:length", octets));
   }
 
-  /** The value y at its fixed length (A14). */
+  /** Encodes y at the length of the modulus. */
   public Octets encode(PublicRecord record) {
     return record.encodeElement(y);
   }

@@ -4,17 +4,17 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 
 /**
- * Makes a device's partial signatures in parallel mode (CRYPTO.md 3.2) and, only after a failure,
- * their proofs (3.5). It never raises to its share a number someone else chose: the base comes from
- * the encoded message, which must be the header's.
+ * Computes a device's partial signatures in parallel mode and, only after a failure, their proofs.
+ * It never raises a number that someone else chose to its share: the base comes from the encoded
+ * message, which must match the header.
  *
- * <p>It does not look at approvals or votes: the device's core does, before it calls (I2, A2).
+ * <p>It does not check approvals or votes. The device's core does that before calling it (I2).
  *
- * <p>Secrets: the device's share, inside its engine. Timing: the engine's, with blinded bases where
- * that is not constant. Thread: safe for concurrent use.
+ * <p>Secrets: the device's share, inside its engine. Timing: the engine's; bases are blinded if the
+ * engine is not constant-time. Thread-safe.
  */
 public final class PartialSigner {
-  /** Parallel signing counts as hop 0 in proofs (CRYPTO.md 3.5). */
+  /** Parallel signing counts as hop 0 in proofs. */
   static final int PARALLEL_HOP = 0;
 
   private final HeaderCheck headerCheck;
@@ -22,13 +22,13 @@ public final class PartialSigner {
   private final boolean blinding;
 
   /**
-   * A signer that blinds its bases when the engine's timing shows the secret (CRYPTO.md 7, row 21).
+   * Creates a signer, which blinds its bases if the engine is not constant-time.
    *
-   * @param record a checked record of a family for parallel signing
-   * @param share the device's share of that record
+   * @param record checked public data of a family for parallel mode
+   * @param share the device's share of that key
    * @param engine the engine that holds the share
    * @param random for blinding
-   * @throws CheckFailed {@code share:key} if the share is another record's
+   * @throws CheckFailed {@code share:key} if the share belongs to another key
    */
   public PartialSigner(
       PublicRecord record, KeyShare share, SecretArithmetic engine, SecureRandom random) {
@@ -38,10 +38,10 @@ public final class PartialSigner {
   }
 
   /**
-   * {@code y = u^a}, for a polynomial {@code (u^Delta)^a}, in the group of the key. The same input
-   * gives the same value always.
+   * Returns {@code y = u^a} in the key's group, or {@code (u^Delta)^a} for a polynomial. The result
+   * is deterministic.
    *
-   * @throws CheckFailed {@code header:*} if the header does not fit the record, the device or the
+   * @throws CheckFailed {@code header:*} if the header does not match the key, the device or the
    *     encoded message
    */
   public PartialSignature partial(SessionHeader header, EncodedMessage em) {
@@ -51,11 +51,11 @@ public final class PartialSigner {
   }
 
   /**
-   * Proves the partial signature of the same header and message, and verifies the proof before it
-   * returns it (CRYPTO.md 7, row 20).
+   * Proves that the partial signature for this header and message is correct, and verifies the
+   * proof before returning it.
    *
-   * @throws CheckFailed {@code header:*} as {@link #partial}; {@code proof:own} if the device
-   *     computed wrongly
+   * @throws CheckFailed {@code header:*} as {@link #partial}; {@code proof:own} after a computation
+   *     fault
    */
   public ProofOfCorrectness prove(SessionHeader header, EncodedMessage em) {
     BigInteger y = partial(header, em).y();

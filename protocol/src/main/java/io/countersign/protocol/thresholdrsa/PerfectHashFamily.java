@@ -9,12 +9,15 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.stream.IntStream;
 
 /**
- * The rows that say which part of each sharing a device holds (CRYPTO.md 2.1, 2.2): k functions
- * from devices 1..n to colours 0..t-1, such that every set of t devices gets t different colours in
- * some row. Public data. An instance was verified over all C(n,t) sets.
+ * A perfect hash family, which assigns the parts of a key to devices. Each row maps devices 1..n to
+ * colours 0..t-1, and every set of t devices gets t different colours in some row. That row is said
+ * to separate them. An instance has been verified over all C(n,t) sets. Public data.
  */
 public sealed class PerfectHashFamily permits OwnColours {
-  /** Most devices of a family of rows: sets of them are bits of an int (CRYPTO.md 1.6). */
+  /**
+   * The most devices that a family with rows supports. Verification treats sets of devices as bits
+   * of an int.
+   */
   public static final int DEVICES_MAX = 16;
 
   private static final int RADIX = 16;
@@ -31,28 +34,28 @@ public sealed class PerfectHashFamily permits OwnColours {
   }
 
   /**
-   * The shipped family of a threshold.
+   * Returns the built-in family for a threshold.
    *
-   * @throws CheckFailed {@code phf} if the shipped table is damaged
+   * @throws CheckFailed {@code phf} if the built-in table is damaged
    */
   public static PerfectHashFamily of(Threshold threshold) {
     return VERIFIED.computeIfAbsent(threshold, t -> parse(t, PhfTable.rows(t)));
   }
 
   /**
-   * What a new key of a sharing family has: {@link OwnColours} for a polynomial, else the shipped
-   * rows.
+   * Returns the rows for a new key: the trivial family for a polynomial, otherwise the built-in
+   * one.
    *
-   * @throws CheckFailed {@code phf} if there are none for so many devices
+   * @throws CheckFailed {@code phf} if none is built in for so many devices
    */
   public static PerfectHashFamily of(Family family, Threshold threshold) {
     return family == Family.POLY ? new OwnColours(threshold) : of(threshold);
   }
 
   /**
-   * What a record says that its key has.
+   * Parses and verifies the rows listed in a key's public data.
    *
-   * @param rows none for a polynomial
+   * @param rows empty for a polynomial
    * @throws CheckFailed {@code phf} as {@link #parse(Threshold, List)}
    */
   public static PerfectHashFamily parse(Family family, Threshold threshold, List<String> rows) {
@@ -66,10 +69,10 @@ public sealed class PerfectHashFamily permits OwnColours {
   }
 
   /**
-   * A family given as rows, each with one hexadecimal digit, the colour, per device.
+   * Parses and verifies rows that give each device's colour as one hexadecimal digit.
    *
-   * @throws CheckFailed {@code phf} if a row has another length or colour, or some set of t devices
-   *     is separated by no row
+   * @throws CheckFailed {@code phf} if a row has a wrong length or colour, or no row separates some
+   *     set of t devices
    */
   public static PerfectHashFamily parse(Threshold threshold, List<String> rows) {
     if (rows.isEmpty() || rows.size() > ROWS_MAX) {
@@ -100,12 +103,15 @@ public sealed class PerfectHashFamily permits OwnColours {
     return colours;
   }
 
-  /** Lower-case ASCII hexadecimal only, so that equal families have equal rows; -1 otherwise. */
+  /**
+   * Returns a digit's value, or -1. Only lower case is accepted, so that equal families have equal
+   * rows.
+   */
   private static int digit(int character) {
     return "0123456789abcdef".indexOf(character);
   }
 
-  /** Every set of t devices, as bits of an int, is separated by some row (CRYPTO.md 2.2). */
+  /** Checks that some row separates every set of t devices. Sets are bit masks. */
   private static void checkAllSubsets(Threshold threshold, int[][] colours) {
     int end = 1 << threshold.n();
     int set = (1 << threshold.t()) - 1;
@@ -146,7 +152,7 @@ public sealed class PerfectHashFamily permits OwnColours {
         .toList();
   }
 
-  /** The threshold it serves. */
+  /** Returns the threshold that the family is for. */
   public Threshold threshold() {
     return threshold;
   }
@@ -156,36 +162,36 @@ public sealed class PerfectHashFamily permits OwnColours {
     return rows;
   }
 
-  /** How many parts a row has: verification values in it. */
+  /** Returns the number of parts, and so of verification values, in a row. */
   public int parts() {
     return threshold.t();
   }
 
-  /** Which of a row's parts a device holds, from 0. */
+  /** Returns the index, from 0, of the part that a device holds in a row. */
   int part(int row, int device) {
     return colour(row, device);
   }
 
-  /** Whether there is a row of that number in headers. */
+  /** Returns true if a header may name this row. */
   boolean hasRow(int row) {
     return row >= 0 && row < rows.size();
   }
 
   /**
-   * Which of a device's shares belongs to a row, from 0.
+   * Returns the index, from 0, of a device's share for a row.
    *
-   * @param row as headers number it
+   * @param row the row number used in headers
    */
   public int index(int row) {
     return row;
   }
 
-  /** How headers number the row that a device's share belongs to, the inverse of {@link #index}. */
+  /** Returns the row number that headers use for a share; the inverse of {@link #index}. */
   public int number(int index) {
     return index;
   }
 
-  /** How many rows: shares that each device holds. */
+  /** Returns the number of rows, which is the number of shares that each device holds. */
   public int size() {
     return rows.size();
   }
@@ -200,7 +206,7 @@ public sealed class PerfectHashFamily permits OwnColours {
     return Character.digit(rows.get(row).charAt(device - 1), RADIX);
   }
 
-  /** One octet per device, as Appendix A wants. */
+  /** Returns a row as one byte per device, the form that is hashed into the key id. */
   byte[] colours(int row) {
     byte[] colours = new byte[threshold.n()];
     for (int device = 1; device <= threshold.n(); device++) {
@@ -209,7 +215,7 @@ public sealed class PerfectHashFamily permits OwnColours {
     return colours;
   }
 
-  /** Whether the row gives these devices different colours. */
+  /** Returns true if the row gives these devices different colours. */
   public boolean separates(int row, List<Integer> signers) {
     Set<Integer> colours = new HashSet<>();
     for (int device : signers) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The shipped perfect hash families for n of at most 16 (CRYPTO.md 2.2): one line per threshold,
- * {@code n t row row ...}, one hexadecimal colour per device.
+ * Reads the built-in perfect hash families for up to 16 devices. The resource has one line per
+ * threshold, {@code n t row row ...}, with one hexadecimal colour per device in each row.
  */
 final class PhfTable {
   private static final String RESOURCE = "phf-table.txt";

@@ -6,18 +6,18 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Whether the shares of a record are values of one polynomial of degree below t whose value at 0 is
- * d (CRYPTO.md 2.6, {@code poly}). Public values only.
+ * Checks that the shares of a {@code poly} key lie on one polynomial of degree t - 1 whose value at
+ * 0 is d. It uses only the public verification values.
  *
- * <p>Departs: instead of one equation of Lagrange integers for each device beyond the t-th it wants
- * every t-th difference of neighbours to be 0. That says the same, since every prime factor of m
- * exceeds n, and takes products where the equations take powers.
+ * <p>Instead of one Lagrange equation for each device beyond the t-th, it requires every t-th
+ * finite difference to be 0. That is equivalent, since every prime factor of m exceeds n, and needs
+ * multiplications instead of exponentiations.
  */
 final class PolynomialCheck {
   private PolynomialCheck() {}
 
   /**
-   * Checks shares and end.
+   * Checks the polynomial's degree and its value at 0.
    *
    * @throws CheckFailed {@code record}
    */
@@ -41,19 +41,16 @@ final class PolynomialCheck {
         under.set(i, group.multiply(under.get(i + 1), over.get(i)));
         over.set(i, difference);
       }
-      // Of a lower degree fewer than t devices would be enough, for a constant a single one.
+      // With a lower degree, fewer than t devices could sign.
       RecordCheck.require(
           order != t - 1 || !over.get(0).equals(under.get(0)),
-          "fewer than " + t + " shares make the polynomial");
+          "fewer than " + t + " shares determine the polynomial");
     }
     int left = values.size() - t;
     return over.subList(0, left).equals(under.subList(0, left));
   }
 
-  /**
-   * {@code f(0) = sum_{k=1..t} (-1)^(k+1) C(t,k) f(k)}, the t-th difference from 0 on; and {@code
-   * v^(e f(0)) = v}.
-   */
+  /** Checks {@code v^(e f(0)) = v}, using {@code f(0) = sum_{k=1..t} (-1)^(k+1) C(t,k) f(k)}. */
   private static boolean endsAtD(PublicRecord record, List<BigInteger> values, ValueGroup group) {
     int t = record.threshold().t();
     BigInteger over = BigInteger.ONE;

@@ -4,10 +4,10 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 
 /**
- * Tests whether a number and its double plus one are prime.
+ * Tests whether both p' and 2p' + 1 are prime.
  *
- * <p>Secrets: the candidate that passes. Timing: shows how far a candidate got; those that fail are
- * worthless, the one that passes takes the time of all tests.
+ * <p>Secrets: the candidate that passes. Timing: reveals at which test a candidate failed, but
+ * failed candidates are discarded. The one that passes runs all tests.
  */
 final class Primality {
   private static final int STRONG_ROUNDS = 40;
@@ -21,7 +21,10 @@ final class Primality {
     this.random = random;
   }
 
-  /** Whether {@code p = 2 p' + 1} is a safe prime; one power tells for nearly all that are not. */
+  /**
+   * Returns true if {@code 2 half + 1} is a safe prime. Nearly all others fail after one
+   * exponentiation.
+   */
   boolean isSafe(BigInteger half) {
     if (!passesFermat(half)) {
       return false;

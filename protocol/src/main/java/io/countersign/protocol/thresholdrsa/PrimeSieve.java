@@ -5,22 +5,22 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * The two-sided sieve (CRYPTO.md 1.1): from the odd numbers {@code p' = start + 2i} it keeps those
- * for which neither p' nor 2p' + 1 has a small factor.
+ * A sieve for safe primes. Of the odd numbers {@code p' = start + 2i}, it keeps those for which
+ * neither p' nor 2p' + 1 has a small factor.
  *
- * <p>Timing: shows nothing of a number that is kept but its place in the segment.
+ * <p>Timing: reveals only the position of a kept number within the segment.
  */
 final class PrimeSieve {
-  /** Odd primes from 3 up to 2^22: past that a test costs less than it saves. */
+  /** Odd primes below 2^22. Sieving with larger ones costs more than it saves. */
   private static final int[] SMALL_PRIMES = smallPrimes(1 << 22);
 
   private PrimeSieve() {}
 
   /**
-   * The indices i that survive.
+   * Returns the indices i that survive the sieve.
    *
    * @param start odd, larger than 2^22
-   * @param length how many numbers
+   * @param length the number of candidates
    */
   static BitSet survivors(BigInteger start, int length) {
     int[] residues = residues(start);
@@ -47,8 +47,8 @@ final class PrimeSieve {
   }
 
   /**
-   * Modulo each small prime; all of them word by word, so that no division waits for the one
-   * before.
+   * Reduces a value modulo each small prime, word by word across all primes so that the divisions
+   * can overlap.
    */
   private static int[] residues(BigInteger value) {
     int[] residues = new int[SMALL_PRIMES.length];

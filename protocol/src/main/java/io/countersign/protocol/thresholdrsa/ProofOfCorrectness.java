@@ -4,27 +4,30 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Shows that a partial signature or hop was made with the share behind its verification value, and
- * nothing about the share (CRYPTO.md 3.5). An instance is a claim until it is verified against the
+ * A zero-knowledge proof that a partial signature or hop was computed with the share that matches
+ * the device's verification value. An instance is unverified until it is checked against its
  * statement. Not secret.
  *
  * @param c the challenge, {@code 0 <= c < 2^256}
  * @param z the response, {@code 0 <= z < 2^(shareBits + 384)}
  */
 public record ProofOfCorrectness(BigInteger c, BigInteger z) {
-  /** Octets of a challenge (A14). */
+  /** Length of a challenge in bytes. */
   public static final int CHALLENGE_OCTETS = 32;
 
-  /** How much longer than a share its nonce and response are: 256 challenge bits and kappa. */
+  /**
+   * Bits by which nonce and response are longer than a share: 256 for the challenge and 128 for
+   * statistical hiding.
+   */
   public static final int SLACK_BITS = 384;
 
-  /** Octets of z: {@code ceil((shareBits + 384) / 8)} (A14). */
+  /** Returns the length of z in bytes: {@code ceil((shareBits + 384) / 8)}. */
   public static int responseOctets(int shareBits) {
     return (shareBits + SLACK_BITS + 7) / 8;
   }
 
   /**
-   * Reads c (32 octets) and z (fixed length) from their concatenation.
+   * Decodes c (32 bytes) followed by z ({@link #responseOctets} bytes).
    *
    * @throws CheckFailed {@code proof:length}
    */
@@ -32,7 +35,7 @@ public record ProofOfCorrectness(BigInteger c, BigInteger z) {
     int wanted = CHALLENGE_OCTETS + responseOctets(record.shareBits());
     if (octets.length() != wanted) {
       throw new CheckFailed(
-          "proof:length", "a proof has " + wanted + " octets, got " + octets.length());
+          "proof:length", "a proof has " + wanted + " bytes, got " + octets.length());
     }
     byte[] bytes = octets.toByteArray();
     return new ProofOfCorrectness(
@@ -41,7 +44,7 @@ public record ProofOfCorrectness(BigInteger c, BigInteger z) {
   }
 
   /**
-   * c and z at their fixed lengths, one after the other.
+   * Encodes c followed by z, each at its fixed length.
    *
    * @throws CheckFailed {@code proof:range} if one of them does not fit
    */
@@ -64,7 +67,7 @@ public record ProofOfCorrectness(BigInteger c, BigInteger z) {
   }
 
   /**
-   * CRYPTO.md 7, row 6: a response beyond its range, say by a multiple of the order, is refused.
+   * Rejects a challenge or response that is out of range, even by a multiple of the group order.
    */
   void checkRange(int shareBits) {
     checkChallenge();

@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything public about one sharing of one key in one epoch (CRYPTO.md section 2, Appendix A). An
- * instance has consistent sizes; that its numbers fit together is for {@link #check()} to say, and
- * that it is the right record for the authenticated channel it came by (A9).
+ * The public data of one sharing of one key: modulus, threshold, rows and verification values. The
+ * constructor checks only sizes; {@link #check()} verifies that the numbers are consistent. Neither
+ * shows that the data is authentic, which depends on where it came from.
  */
 public final class PublicRecord {
   private final Family family;
@@ -26,29 +26,29 @@ public final class PublicRecord {
   private final List<BigInteger> pub;
   private final Optional<DealChain> dealChain;
 
-  /** Computed when it is first asked for: every message about an attempt names it. */
+  /** Cached on first use, because every message of an attempt contains it. */
   private volatile @Nullable KeyId keyId;
 
   /**
-   * Copies the lists and checks all sizes (A9).
+   * Copies the lists and checks all sizes.
    *
-   * @param family how the exponent is shared
+   * @param family the sharing scheme
    * @param modulus N
    * @param publicExponent e
    * @param threshold t of n
-   * @param epoch 0 when dealt
-   * @param sigma {@code e D = sigma mod m}; 1 at epoch 0
+   * @param epoch 0 for a newly dealt key
+   * @param sigma the shared exponent D satisfies {@code e D = sigma mod m}; 1 at epoch 0
    * @param delta n! for a polynomial, else 1
-   * @param shareBits bound on the bits of a share
-   * @param dBits bound on the bits of D
-   * @param v the base of verification values (CRYPTO.md 1.3)
+   * @param shareBits upper bound on a share's length
+   * @param dBits upper bound on the length of D
+   * @param v the verification base
    * @param verificationValues {@code v_{j,c} = |v^(a_{j,c})|}: one list of t values per row; for a
-   *     polynomial one of n, a value for each device
+   *     polynomial a single list with one value per device
    * @param phf the rows
    * @param pub the public remainder of each row; 0 at epoch 0
-   * @param dealChain for mult the dealer's chain with its proofs
-   * @throws CheckFailed {@code record} if a list has another size than threshold and rows say, or a
-   *     number does not fit
+   * @param dealChain the dealer's proofs, for {@code mult} only
+   * @throws CheckFailed {@code record} if a list's size does not match the threshold and rows, or a
+   *     number is out of range
    */
   public PublicRecord(
       Family family,
@@ -83,32 +83,33 @@ public final class PublicRecord {
         modulus, publicExponent, threshold, v, this.verificationValues, phf, this.pub, dealChain);
   }
 
-  /** How the exponent is shared. */
+  /** Returns the sharing scheme. */
   public Family family() {
     return family;
   }
 
-  /** N. */
+  /** The modulus N. */
   public BigInteger modulus() {
     return modulus;
   }
 
-  /** e. */
+  /** The public exponent e. */
   public int publicExponent() {
     return publicExponent;
   }
 
-  /** t of n. */
   public Threshold threshold() {
     return threshold;
   }
 
-  /** 0 when dealt. */
+  /** Returns the epoch, which is 0 for a newly dealt key. */
   public int epoch() {
     return epoch;
   }
 
-  /** {@code e D = sigma mod m}; 1 at epoch 0. */
+  /**
+   * Returns sigma, where the shared exponent D satisfies {@code e D = sigma mod m}; 1 at epoch 0.
+   */
   public BigInteger sigma() {
     return sigma;
   }
@@ -118,30 +119,30 @@ public final class PublicRecord {
     return delta;
   }
 
-  /** Bound on the bits of a share. */
+  /** Returns the upper bound on a share's length in bits. */
   public int shareBits() {
     return shareBits;
   }
 
-  /** Bound on the bits of D. */
+  /** Returns the upper bound on the shared exponent's length in bits. */
   public int dBits() {
     return dBits;
   }
 
-  /** The base of verification values (CRYPTO.md 1.3). */
+  /** Returns the verification base, which is derived from N and e. */
   public BigInteger v() {
     return v;
   }
 
   /**
-   * {@code v_{j,c} = v^(a_{j,c})} in the key's group: one list of t values per row, for a
-   * polynomial one of n.
+   * Returns {@code v^a} for every share a: one list of t values per row, or a single list of n for
+   * a polynomial.
    */
   public List<List<BigInteger>> verificationValues() {
     return verificationValues;
   }
 
-  /** The rows. */
+  /** Returns the rows, which assign the parts of the key to devices. */
   public PerfectHashFamily phf() {
     return phf;
   }
@@ -151,12 +152,12 @@ public final class PublicRecord {
     return pub;
   }
 
-  /** For mult the dealer's chain with its proofs. */
+  /** Returns the dealer's proofs, which only {@code mult} has. */
   public Optional<DealChain> dealChain() {
     return dealChain;
   }
 
-  /** The id: SHA-256 over all numbers except the deal chain, as Appendix A says. */
+  /** Returns the key id: SHA-256 over all of this data except the dealer's proofs. */
   public KeyId keyId() {
     KeyId known = keyId;
     if (known == null) {
@@ -204,7 +205,7 @@ public final class PublicRecord {
             .sha256());
   }
 
-  /** The same record with the dealer's chain, whose proofs are about this record's key id. */
+  /** Returns a copy with the dealer's proofs, which must refer to this key id. */
   public PublicRecord withDealChain(DealChain chain) {
     return new PublicRecord(
         family,
@@ -223,12 +224,12 @@ public final class PublicRecord {
         Optional.of(chain));
   }
 
-  /** k: octets of N, of a group element and of a signature. */
+  /** Returns k, the length in bytes of N, of a group element and of a signature. */
   public int modulusOctets() {
     return (modulus.bitLength() + 7) / 8;
   }
 
-  /** Bits of N. */
+  /** Returns the length of N in bits. */
   public int modulusBits() {
     return modulus.bitLength();
   }
@@ -244,8 +245,8 @@ public final class PublicRecord {
   }
 
   /**
-   * Everything that can be checked in public (A9 but for the sizes that {@link #checkSizes} wants,
-   * and CRYPTO.md 2.6): done by every party that takes a record.
+   * Verifies that the numbers are consistent and that the shares combine to d. Every party does
+   * this before it accepts a key. See also {@link #checkSizes}.
    *
    * @throws CheckFailed {@code record} or {@code deal:chain}
    */
@@ -259,8 +260,8 @@ public final class PublicRecord {
   }
 
   /**
-   * The rule of A9 that nodes insist on and tiny known answers break: N of exactly 2048, 3072 or
-   * 4096 bits, e = 65537.
+   * Requires N of exactly 2048, 3072 or 4096 bits and e = 65537. It is separate from {@link
+   * #check()} so that tests can use tiny keys.
    *
    * @throws CheckFailed {@code record}
    */
@@ -269,7 +270,7 @@ public final class PublicRecord {
   }
 
   /**
-   * Whether a header fits this record (CRYPTO.md 3.1): key, epoch, mode, signers, row.
+   * Checks a header's key, epoch, mode, signers and row against this key.
    *
    * @throws CheckFailed {@code header:key}, {@code header:epoch}, {@code header:mode}, {@code
    *     header:signers} or {@code header:row}
@@ -284,26 +285,28 @@ public final class PublicRecord {
   }
 
   /**
-   * What this key's devices exponentiate for a message (CRYPTO.md section 0, 3.2, A22): {@code u =
-   * |x^2|}, for a polynomial {@code u^Delta}, in the key's group always.
+   * Returns the base that devices raise to their shares: {@code u = |x^2|} in the key's group, or
+   * {@code u^Delta} for a polynomial.
    */
   public BigInteger base(EncodedMessage em) {
     return base(em, group(ModularPower.JAVA));
   }
 
-  /** As {@link #base(EncodedMessage)}; a polynomial's takes a power of Delta. */
+  /**
+   * Like {@link #base(EncodedMessage)}, using the given group's exponentiation for {@code u^Delta}.
+   */
   BigInteger base(EncodedMessage em, ValueGroup group) {
     BigInteger u = group.square(em.x());
     return family == Family.POLY ? group.pow(u, delta) : u;
   }
 
-  /** The group that the values of this key's devices live in. */
+  /** Returns the group in which this key's devices compute. */
   ValueGroup group(ModularPower power) {
     return ValueGroup.of(family, modulus, power);
   }
 
   /**
-   * A group element at its fixed length (A14).
+   * Encodes a group element at the length of the modulus.
    *
    * @throws IllegalArgumentException if it does not fit
    */
@@ -312,16 +315,16 @@ public final class PublicRecord {
   }
 
   /**
-   * Reads a number of exactly {@link #modulusOctets()} octets; that it lies in G is checked where
-   * it is used (CRYPTO.md 7, row 22).
+   * Decodes a number of exactly {@link #modulusOctets()} bytes. Group membership is checked later,
+   * where the number is used.
    *
-   * @param check the name of the failed check, say {@code hop:length}
-   * @throws CheckFailed under that name
+   * @param check the check code to report, such as {@code hop:length}
+   * @throws CheckFailed with that code, if the length is wrong
    */
   public BigInteger decodeElement(String check, Octets octets) {
     if (octets.length() != modulusOctets()) {
       throw new CheckFailed(
-          check, "need %d octets, got %d".formatted(modulusOctets(), octets.length()));
+          check, "need %d bytes, got %d".formatted(modulusOctets(), octets.length()));
     }
     return BigEndian.decode(octets.toByteArray());
   }

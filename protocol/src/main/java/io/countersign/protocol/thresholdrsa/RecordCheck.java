@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The checks of a public record (CRYPTO.md A9, A10 and 2.6). Public values only. */
+/** Validates a key's public data ({@link PublicRecord}). Public values only. */
 final class RecordCheck {
   private static final int PUBLIC_EXPONENT = 65537;
 
-  /** Sizes of N that nodes take. */
+  /** Supported lengths of N. */
   static final Set<Integer> MODULUS_BITS = Set.of(2048, 3072, 4096);
 
   private static final int D_SURPLUS_BITS = 8;
 
   private RecordCheck() {}
 
-  /** All array sizes exact, all numbers fit (A9). */
+  /** Checks that all lists have their exact size and all numbers are in range. */
   static void sizes(
       BigInteger modulus,
       int publicExponent,
@@ -37,10 +37,14 @@ final class RecordCheck {
       require(row.stream().allMatch(value -> inRange(value, modulus)), "a value exceeds N-1");
     }
     require(pub.size() == k, "need " + k + " public remainders, got " + pub.size());
-    dealChain.ifPresent(chain -> require(chain.hasSize(k, threshold.t()), "chain size"));
+    dealChain.ifPresent(
+        chain ->
+            require(
+                chain.hasSize(k, threshold.t()),
+                "the dealer's proofs have the wrong number of rows or steps"));
   }
 
-  /** N of exactly 2048, 3072 or 4096 bits, e = 65537 (A9). */
+  /** Requires N of exactly 2048, 3072 or 4096 bits and e = 65537. */
   static void policy(PublicRecord record) {
     require(
         MODULUS_BITS.contains(record.modulusBits()),
@@ -50,9 +54,9 @@ final class RecordCheck {
         "e is " + record.publicExponent() + ", need " + PUBLIC_EXPONENT);
   }
 
-  /** That the numbers fit together (A9, A10, 2.6). */
+  /** Checks the fixed fields and the verification base, and that the shares combine to d. */
   static void numbers(PublicRecord record, ValueGroup group) {
-    // With both primes 3 mod 4; plain has another one, so both values occur (A22).
+    // Two primes that are 3 mod 4 give N = 1 mod 4. For plain, N may be 1 or 3 mod 4.
     require(
         record.family() == Family.PLAIN || (record.modulus().intValue() & 3) == 1,
         "N is not 1 mod 4");
@@ -63,7 +67,8 @@ final class RecordCheck {
     require(record.delta().equals(delta), "delta is not " + (isPolynomial ? "n!" : "1"));
     BigInteger e = BigInteger.valueOf(record.publicExponent());
     require(delta.shiftLeft(1).gcd(e).equals(BigInteger.ONE), "e has a factor up to n");
-    require(record.pub().stream().allMatch(pub -> pub.signum() == 0), "a public remainder");
+    require(
+        record.pub().stream().allMatch(pub -> pub.signum() == 0), "a public remainder is not 0");
     int bits = record.modulusBits();
     require(record.shareBits() == bits, "shareBits is " + record.shareBits() + ", need " + bits);
     require(
@@ -71,7 +76,7 @@ final class RecordCheck {
         "dBits is " + record.dBits() + ", need " + (bits + D_SURPLUS_BITS));
     require(
         record.v().equals(VerificationBase.derive(group, record.publicExponent())),
-        "v is not the one of N and e");
+        "v is not the value derived from N and e");
     requireElement(record.v(), group);
     for (List<BigInteger> row : record.verificationValues()) {
       row.forEach(value -> requireElement(value, group));
@@ -84,8 +89,7 @@ final class RecordCheck {
   }
 
   /**
-   * 2.6, add and plain: {@code (prod_c v_{j,c})^e = v} for every row; pub = 0 and sigma = 1 at
-   * epoch 0.
+   * Checks {@code (prod_c v_{j,c})^e = v} for every additive row; pub = 0 and sigma = 1 at epoch 0.
    */
   private static void checkSums(PublicRecord record, ValueGroup group) {
     requireNoChain(record);
@@ -96,11 +100,14 @@ final class RecordCheck {
     }
   }
 
-  /** 2.6, mult: products of exponents are not publicly checkable, hence the chain. */
+  /**
+   * Verifies the dealer's proofs, since verification values alone cannot show a product of
+   * exponents.
+   */
   private static void checkChain(PublicRecord record, ValueGroup group) {
     record
         .dealChain()
-        .orElseThrow(() -> new CheckFailed("deal:chain", "the record has none"))
+        .orElseThrow(() -> new CheckFailed("deal:chain", "the dealer's proofs are missing"))
         .verify(record, group);
   }
 

@@ -3,9 +3,9 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The way from G back to an RSA signature (CRYPTO.md 1.5). Given W in G with {@code W^e = u^eps},
- * {@code s = W^a x^b} or N - s is the signature; exactly one of them satisfies {@code s^e = x}.
- * Among the units modulo N it is always the first (A22). Public values only.
+ * The exponents that turn a combined group element into an RSA signature. Given W with {@code W^e =
+ * u^eps}, the signature is {@code s = W^a x^b} or N - s, whichever satisfies {@code s^e = x}. In
+ * family {@code plain} it is always s. Public values only.
  *
  * @param a {@code (2 eps)^-1 mod e}, taken in (-e/2, e/2)
  * @param b {@code (1 - 2 eps a) / e}

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Searches for two safe primes with several threads (CRYPTO.md 1.1, KG1). Each thread sieves
- * segments that start at random numbers of its own.
+ * Searches for two safe primes on several threads. Each thread sieves segments from its own random
+ * starting points.
  *
  * <p>Secrets: the primes found. Timing: see {@link Primality}.
  */
@@ -43,7 +43,7 @@ final class SafePrimeSearch {
     this.progress = progress;
   }
 
-  /** The two primes. */
+  /** Blocks until two primes have been found. */
   SafePrimes run(int threads) throws InterruptedException {
     ExecutorService executor = Executors.newFixedThreadPool(threads, SafePrimeSearch::thread);
     try {
@@ -80,7 +80,7 @@ final class SafePrimeSearch {
     }
   }
 
-  /** Odd, of one bit less than the primes, the top two bits 1. */
+  /** Returns a random odd number, one bit shorter than the primes, with its top two bits set. */
   private BigInteger randomStart() {
     int bits = primeBits - 1;
     return new BigInteger(bits, random).setBit(bits - 1).setBit(bits - 2).setBit(0);
@@ -88,7 +88,7 @@ final class SafePrimeSearch {
 
   private void keep(BigInteger prime) {
     if (prime.mod(e).equals(BigInteger.ONE)) {
-      return; // KG1: or e would have no inverse.
+      return; // e would have no inverse.
     }
     synchronized (found) {
       boolean near =

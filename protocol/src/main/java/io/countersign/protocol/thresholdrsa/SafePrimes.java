@@ -6,13 +6,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 /**
- * The two secret safe primes of a key to be dealt (CRYPTO.md 1.1, KG1): of equal length, top two
- * bits 1, so that N has exactly twice as many. Exists in the lead device during dealing only, and
- * can be dealt once.
+ * The two secret safe primes of a new key. They have equal length and their top two bits set, so N
+ * has exactly twice as many bits. They exist only in the dealing process and can be dealt once.
  *
- * <p>Secrets: p and q, as BigIntegers, which cannot be wiped: the process that deals must end
- * afterwards. Timing: the search shows how many candidates were tried, nothing of those kept beyond
- * the time of their tests.
+ * <p>Secrets: p and q. BigIntegers cannot be wiped, so the dealing process must exit afterwards.
+ * Timing: the search reveals how many candidates were tried, and how long the tests of the chosen
+ * ones took.
  */
 public final class SafePrimes {
   private static final int MODULUS_BITS_MIN = 512;
@@ -27,7 +26,7 @@ public final class SafePrimes {
   }
 
   /**
-   * Takes two safe primes over; that they are is the caller's to know.
+   * Wraps two safe primes without testing their primality.
    *
    * @throws IllegalArgumentException if they are equal, of different length or not 3 mod 4
    */
@@ -46,11 +45,11 @@ public final class SafePrimes {
   /**
    * Searches for two safe primes.
    *
-   * @param modulusBits bits of N, even, at least 512
-   * @param power the fastest exponentiation there is
-   * @param random where candidates come from
-   * @param threads how many threads search, at least 1
-   * @param candidatesTested told, from any thread, how many candidates were tested so far
+   * @param modulusBits length of N; even and at least 512
+   * @param power the fastest available exponentiation
+   * @param random the source of candidates
+   * @param threads the number of search threads, at least 1
+   * @param candidatesTested called from any thread with the number of candidates tested so far
    * @throws IllegalArgumentException if a number is out of range
    * @throws InterruptedException if the caller was interrupted; nothing is kept
    */

@@ -3,10 +3,8 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * Arithmetic with secrets, as {@code protocol.engine} provides it and the mathematics uses it
- * (DESIGN.md "Decided now" 9).
- *
- * <p>Thread: safe for concurrent use.
+ * An engine: holds secret integers and computes with them. The implementations are in {@code
+ * protocol.engine}. Thread-safe.
  */
 public interface SecretArithmetic {
 
@@ -14,44 +12,44 @@ public interface SecretArithmetic {
   String name();
 
   /**
-   * Whether the time of {@link SecretInteger#pow} is independent of the secret's value (its word
-   * length may show).
+   * Returns true if the running time of {@link SecretInteger#pow} does not depend on the secret's
+   * value. It may depend on its length in words.
    */
   boolean constantTime();
 
   /**
-   * Whether {@link SecretInteger#close()} leaves no copy in this process; false is shown as "no
-   * erase guarantee".
+   * Returns true if {@link SecretInteger#close()} leaves no copy in this process. Otherwise the
+   * status shows "no erase guarantee".
    */
   boolean eraseGuarantee();
 
   /**
-   * Takes a secret over. The caller keeps and wipes its own array.
+   * Copies a secret into the engine. The caller keeps and wipes the array.
    *
-   * @param magnitude big-endian, unsigned, any length whose value is below {@code 2^bits}
+   * @param magnitude big-endian and unsigned, of any length, with a value below {@code 2^bits}
    * @param bits the public bound on the secret's length
    * @throws IllegalArgumentException if the value does not fit in {@code bits}
    */
   SecretInteger load(byte[] magnitude, int bits);
 
   /**
-   * Draws a proof's nonce (CRYPTO.md 3.5): uniform in {@code [0, 2^bits)}, derived by an
-   * extendable-output function from the share, the statement and fresh randomness, so that neither
-   * a weak generator nor a repeated state reuses it.
+   * Generates a proof nonce, uniform in {@code [0, 2^bits)}. It is derived from the share, the
+   * statement and fresh randomness, so that neither a weak generator nor a restored state repeats
+   * it for another statement.
    *
-   * @param share the secret the proof is about
-   * @param statement octets that fix what is being proved
+   * @param share the secret that the proof is about
+   * @param statement the encoded statement
    * @param bits {@code shareBits + 384}
    */
   SecretInteger nonce(SecretInteger share, byte[] statement, int bits);
 
-  /**
-   * {@code base^exponent mod modulus} with public operands: as fast as the engine can, timing may
-   * show them.
-   */
+  /** Returns {@code base^exponent mod modulus} for public operands. Not constant-time. */
   BigInteger powPublic(BigInteger base, BigInteger exponent, BigInteger modulus);
 
-  /** {@link #powPublic}, and whatever the engine has that is quicker for several powers. */
+  /**
+   * Returns {@link #powPublic} together with the engine's faster methods for products and repeated
+   * bases.
+   */
   default ModularPower publicPower() {
     return this::powPublic;
   }

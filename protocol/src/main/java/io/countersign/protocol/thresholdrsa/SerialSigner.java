@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a device's hop in serial mode (CRYPTO.md 3.3, S1 to S4, A4, A5). It binds what comes in: a
- * middle hop verifies every earlier proof from u on, the last hop releases nothing unless y_t^e =
- * u.
+ * Computes a device's hop in serial mode. It never releases a power of an unchecked input: a middle
+ * hop verifies every earlier proof starting from u, and the last hop releases its result y only if
+ * {@code y^e = u} (the release check).
  *
- * <p>It does not verify identity signatures, approvals or votes: the device's core does, before it
- * calls (I2, A2, A4).
+ * <p>It does not verify identity signatures, approvals or votes. The device's core does that before
+ * calling it (I2).
  *
- * <p>Secrets: the device's share, inside its engine. Timing: the engine's, with blinded bases where
- * that is not constant and at the last hop always. Thread: safe for concurrent use.
+ * <p>Secrets: the device's share, inside its engine. Timing: the engine's; bases are blinded at the
+ * last hop, and at every hop if the engine is not constant-time. Thread-safe.
  */
 public final class SerialSigner {
   private final PublicRecord record;
@@ -23,14 +23,13 @@ public final class SerialSigner {
   private final boolean blinding;
 
   /**
-   * A signer. The last hop's base is always blinded (A5), others when the engine's timing shows the
-   * secret.
+   * Creates a signer.
    *
-   * @param record a checked record of family {@code mult}
-   * @param share the device's share of that record
+   * @param record checked public data of family {@code mult}
+   * @param share the device's share of that key
    * @param engine the engine that holds the share
    * @param random for blinding
-   * @throws CheckFailed {@code share:key} if the share is another record's
+   * @throws CheckFailed {@code share:key} if the share belongs to another key
    */
   public SerialSigner(
       PublicRecord record, KeyShare share, SecretArithmetic engine, SecureRandom random) {
@@ -41,13 +40,13 @@ public final class SerialSigner {
   }
 
   /**
-   * This device's hop, at position {@code earlierHops.size() + 1}, with a proof unless it is one of
-   * the last two: what these make is bound by the release check.
+   * Computes this device's hop, at position {@code earlierHops.size() + 1}. It carries a proof
+   * unless it is one of the last two, which the release check covers.
    *
-   * @param earlierHops the hops before, in order; their identity signatures verified by the caller
+   * @param earlierHops the earlier hops in order, with identity signatures verified by the caller
    * @throws CheckFailed {@code header:*}, {@code hop:devices}, {@code hop:input}, {@code
-   *     hop:no-proof}, {@code hop:range}, {@code hop:jacobi}, {@code proof:*}, {@code hop:release}
-   *     with the culprit where the earlier proofs name one, {@code proof:own}
+   *     hop:no-proof}, {@code hop:range}, {@code hop:jacobi}, {@code proof:*}, or {@code
+   *     hop:release}, which names a culprit if the earlier proofs identify one
    */
   public Hop hop(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
     HopChain chain = open(header, em, earlierHops);
@@ -58,10 +57,9 @@ public final class SerialSigner {
   }
 
   /**
-   * The proof of a hop before the last, for when the release check failed and somebody is to be
-   * blamed.
+   * Proves a hop other than the last, so that blame can be assigned after a failed release check.
    *
-   * @param earlierHops as they were for {@link #hop}
+   * @param earlierHops the same as were passed to {@link #hop}
    * @throws CheckFailed as {@link #hop}
    */
   public ProofOfCorrectness prove(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
@@ -70,20 +68,19 @@ public final class SerialSigner {
   }
 
   /**
-   * Does in advance most of what it takes to verify the first hop's proof, as every signer but the
-   * last will. Public values only: the share is not used, and nothing depends on whether this was
-   * called.
+   * Precomputes most of the verification of the first hop's proof. It uses only public values, and
+   * no result depends on whether it was called.
    */
   public void expect(EncodedMessage em) {
     share.group().expect(share.base(em));
   }
 
   private HopChain open(SessionHeader header, EncodedMessage em, List<Hop> earlierHops) {
-    headerCheck.checkSigner(header, share.device()); // S1
+    headerCheck.checkSigner(header, share.device());
     headerCheck.checkMessage(header, em);
     HopChain chain = new HopChain(share.group(), record, header, em, earlierHops);
     chain.checkNext(share.device());
-    chain.checkMembership(); // S2
+    chain.checkMembership();
     return chain;
   }
 
@@ -91,21 +88,22 @@ public final class SerialSigner {
     BigInteger yIn = chain.output();
     BigInteger y = raiseProven(header, chain);
     Optional<ProofOfCorrectness> proof =
-        Hop.needsProof(position, record.threshold()) // S4
+        Hop.needsProof(position, record.threshold())
             ? Optional.of(share.prove(header, position, yIn, y))
             : Optional.empty();
     return new Hop(position, share.device(), yIn, y, proof);
   }
 
   private BigInteger raiseProven(SessionHeader header, HopChain chain) {
-    chain.checkProofs(); // S2: without this the device is an oracle for b -> b^a.
-    return share.raise(chain.output(), header.row(), blinding); // S3
+    chain.checkProofs(); // Without this the device is an oracle for b -> b^a.
+    return share.raise(chain.output(), header.row(), blinding);
   }
 
   private Hop lastHop(SessionHeader header, HopChain chain, int position) {
     BigInteger yIn = chain.output();
-    BigInteger y = share.raise(yIn, header.row(), true); // S3; A5: others chose this base.
-    // S4: b -> b^(ae) is a permutation of G, so this holds for the right yIn only.
+    // Always blind: other devices chose this base, and it is not yet verified.
+    BigInteger y = share.raise(yIn, header.row(), true);
+    // Release check: b -> b^(ae) permutes the group, so only the correct yIn passes.
     BigInteger e = BigInteger.valueOf(record.publicExponent());
     if (!share.group().pow(y, e).equals(chain.base())) {
       throw release(chain);

@@ -3,15 +3,15 @@ package io.countersign.protocol.thresholdrsa;
 import java.util.List;
 
 /**
- * What one attempt is about (CRYPTO.md 3.1). A header is only a claim until {@link
- * PublicRecord#checkHeader} held and a device recomputed session id (A1) and salt (A7).
+ * The parameters of one signing attempt. A header is unverified until {@link
+ * PublicRecord#checkHeader} passes and the device has derived the same session id and salt.
  *
- * @param keyId the public record
- * @param epoch its epoch
- * @param sessionId derived (A1)
- * @param alg the algorithm
+ * @param keyId the id of the key's public data
+ * @param epoch the key's epoch
+ * @param sessionId see {@link SessionId#derive}
+ * @param alg the signature algorithm
  * @param dochash hash of the document with the algorithm's hash function
- * @param salt derived for PSS (A7), empty for PKCS1
+ * @param salt from {@link DerivedSalt} for PSS; empty for PKCS#1 v1.5
  * @param mode serial or parallel
  * @param row the row of the perfect hash family, from 0
  * @param signers device indices, strictly ascending
@@ -32,7 +32,7 @@ public record SessionHeader(
     signers = List.copyOf(signers);
   }
 
-  /** H of CRYPTO.md 3.1. */
+  /** Returns the header hash H. */
   public HeaderHash hash() {
     return new HeaderHash(
         new Enc()
@@ -50,7 +50,7 @@ public record SessionHeader(
   }
 
   /**
-   * Compares the session id with the one the caller derived itself (A1).
+   * Compares the session id with the one that the caller derived.
    *
    * @throws CheckFailed {@code header:session} if they differ
    */
@@ -61,7 +61,7 @@ public record SessionHeader(
   }
 
   /**
-   * Compares the salt with the one the caller derived itself (A7).
+   * Compares the salt with the one that the caller derived.
    *
    * @throws CheckFailed {@code salt:derived} if they differ
    */

@@ -3,10 +3,10 @@ package io.countersign.protocol.thresholdrsa;
 import java.util.List;
 
 /**
- * The id of one attempt. It is not random: every device recomputes it from what the attempt is
- * about (A1), so that the header hash, and with it every proof, binds purpose, policy and people.
+ * The id of one attempt. It is not random: every device derives it from the key metadata, the
+ * request and the signer set, so the header hash and every proof are bound to these.
  *
- * @param octets 16 to 64 octets; derived ids have 32
+ * @param octets 16 to 64 bytes; derived ids have 32
  */
 public record SessionId(Octets octets) {
   private static final int LENGTH_MIN = 16;
@@ -19,19 +19,16 @@ public record SessionId(Octets octets) {
    */
   public SessionId {
     if (octets.length() < LENGTH_MIN || octets.length() > LENGTH_MAX) {
-      throw new IllegalArgumentException(
-          "a session id has 16 to 64 octets, got " + octets.length());
+      throw new IllegalArgumentException("a session id has 16 to 64 bytes, got " + octets.length());
     }
   }
 
   /**
-   * Derives the id of an attempt (A1).
+   * Derives the id of an attempt.
    *
-   * @param recordId SHA-256 of the payload octets of the key's administrative record
-   * @param requestId SHA-256 of the payload octets of the request
+   * @param recordId SHA-256 of the key metadata's payload
+   * @param requestId SHA-256 of the request's payload
    * @param purpose the key's purpose, ASCII
-   * @param alg the algorithm
-   * @param mode the mode
    * @param row the row, or {@link Enc#NONE}
    * @param signers device indices, ascending
    * @param identityKeySha256 SHA-256 of each signer's SubjectPublicKeyInfo, in the same order

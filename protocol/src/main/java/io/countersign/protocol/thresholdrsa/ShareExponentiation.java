@@ -4,11 +4,11 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 
 /**
- * One device's share of one record, ready to exponentiate and to prove. What {@link PartialSigner}
- * and {@link SerialSigner} have in common.
+ * Exponentiation and proofs with one device's share, used by {@link PartialSigner} and {@link
+ * SerialSigner}.
  *
- * <p>Secrets: the share, inside its engine. Timing: the engine's; where that shows the share, or
- * the caller asks for it, bases are blinded.
+ * <p>Secrets: the share, inside its engine. Timing: the engine's; the caller decides whether a base
+ * is blinded.
  */
 final class ShareExponentiation {
   private final PublicRecord record;
@@ -18,9 +18,9 @@ final class ShareExponentiation {
   private final BaseBlinding blinding;
 
   /**
-   * Binds a share to its record.
+   * Binds a share to its key's public data.
    *
-   * @throws CheckFailed {@code share:key} if the share is another record's
+   * @throws CheckFailed {@code share:key} if the share belongs to another key
    */
   ShareExponentiation(
       PublicRecord record, KeyShare share, SecretArithmetic engine, SecureRandom random) {
@@ -40,14 +40,14 @@ final class ShareExponentiation {
     return share.device();
   }
 
-  /** What the devices of this key exponentiate for a message. */
+  /** Returns the base that this key's devices raise to their shares for a message. */
   BigInteger base(EncodedMessage em) {
     return record.base(em, group);
   }
 
   /**
-   * {@code base^a} in the group, with the share of a row. This is the line that lifts u to the
-   * share.
+   * Returns {@code base^a} in the group, where a is the share for the row. Every partial signature
+   * and hop is computed here.
    */
   BigInteger raise(BigInteger base, int row, boolean blinded) {
     SecretInteger a = share.secret(record.phf().index(row));
@@ -57,7 +57,7 @@ final class ShareExponentiation {
     return blinding.pow(base, a, record.v(), record.verificationValue(row, device()));
   }
 
-  /** The proof that {@code y = base^a}, verified. */
+  /** Returns a verified proof that {@code y = base^a}. */
   ProofOfCorrectness prove(SessionHeader header, int hop, BigInteger base, BigInteger y) {
     return CorrectnessStatement.ofSession(group, record, header, device(), hop, base, y)
         .prove(share.secret(record.phf().index(header.row())), share.nonces(record, engine));

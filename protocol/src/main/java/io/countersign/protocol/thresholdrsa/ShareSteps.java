@@ -8,12 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a device and those who check it compute for one message, each step by itself, so that it can
- * be measured. The modulus is a chance number and so is the share: the same products are made as
- * with a key, and nothing here protects anything. No result comes out, for a proof that was not
- * verified must go nowhere.
- *
- * <p>Thread: one.
+ * A benchmark fixture that runs each step of signing and verifying on its own. The modulus and
+ * share are random numbers that protect nothing, but the arithmetic is the same as with a real key.
+ * The methods return nothing, so that no unverified proof can escape. Not thread-safe.
  */
 public final class ShareSteps implements AutoCloseable {
   private static final Threshold BOTH = new Threshold(2, 2);
@@ -32,19 +29,19 @@ public final class ShareSteps implements AutoCloseable {
   private final ProofOfCorrectness proof;
 
   /**
-   * The steps with a chance modulus and share.
+   * Creates the fixture with a random modulus and share.
    *
-   * @param modulusBits from 512
+   * @param modulusBits at least 512
    */
   public ShareSteps(int modulusBits, SecretArithmetic engine, SecureRandom random) {
     this(modulus(modulusBits, random), share(modulusBits, random), engine, random);
   }
 
   /**
-   * The steps with a given share, for one and the same document.
+   * Creates the fixture with a given share. The document is always the same.
    *
-   * @param n a modulus of {@link #modulus()}
-   * @param a as many octets, for this purpose alone
+   * @param n the {@link #modulus()} of another instance
+   * @param a a throwaway share, as long as n
    */
   public ShareSteps(BigInteger n, byte[] a, SecretArithmetic engine, SecureRandom random) {
     this.engine = engine;
@@ -85,7 +82,10 @@ public final class ShareSteps implements AutoCloseable {
     return a;
   }
 
-  /** Odd, 1 modulo 4, and without small factors, which some number computed here would share. */
+  /**
+   * Returns a random number that is 1 modulo 4 and has no small factors, so that computed values
+   * are coprime to it.
+   */
   private static BigInteger modulus(int bits, SecureRandom random) {
     BigInteger n;
     do {
@@ -94,7 +94,7 @@ public final class ShareSteps implements AutoCloseable {
     return n;
   }
 
-  /** A record in which both devices have the same share. */
+  /** Returns the public data of a 2-of-2 key whose devices have the same share. */
   private static PublicRecord record(BigInteger n, SecretInteger a, SecretArithmetic engine) {
     ValueGroup group = ValueGroup.of(Family.ADD, n, engine.publicPower());
     BigInteger v = VerificationBase.derive(group, Dealer.PUBLIC_EXPONENT);
@@ -115,12 +115,12 @@ public final class ShareSteps implements AutoCloseable {
         Optional.empty());
   }
 
-  /** N. */
+  /** The modulus N. */
   public BigInteger modulus() {
     return record.modulus();
   }
 
-  /** A partial signature, from the encoded message on. */
+  /** Computes a partial signature from the encoded message. */
   public void partial() {
     BigInteger unused = raised();
   }
@@ -129,19 +129,19 @@ public final class ShareSteps implements AutoCloseable {
     return exponentiation.raise(exponentiation.base(em), 0, !engine.constantTime());
   }
 
-  /** What the device does for a proof in advance, when it has nothing else to do. */
+  /** Precomputes a proof nonce, as an idle device does. */
   public void prepare() {
     boolean unused = share.prepareProof(record, engine);
   }
 
-  /** A proof as it is made, before the device verifies it. */
+  /** Creates a proof without verifying it. */
   public void proof() {
     ProofOfCorrectness unused =
         statement.make(
             share.secret(0), octets -> share.nonces(record, engine).draw(share.secret(0), octets));
   }
 
-  /** The verification of a proof. */
+  /** Verifies a proof. */
   public void verification() {
     statement.verify(proof);
   }

@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits d into the parts of one row (CRYPTO.md 2.3 to 2.5): t of them, for a polynomial n. Any t-1
- * are independent of d.
+ * Splits d into the parts of one row: t parts, or n for a polynomial. Any t - 1 of them are
+ * independent of d.
  *
- * <p>Secrets: d, lambda and the parts, as BigIntegers of the lead device. Timing: not constant; it
- * depends on rejected draws and on lengths.
+ * <p>Secrets: d, lambda and the parts, as BigIntegers in the dealing process. Timing: not constant;
+ * it depends on lengths and on rejection sampling.
  */
 final class Sharing {
   private Sharing() {}
 
-  /** The parts of a row of a family. */
+  /** Returns the parts of one row. */
   static List<BigInteger> split(
       Family family, BigInteger d, BigInteger lambda, Threshold threshold, SecureRandom random) {
     return switch (family) {
@@ -26,10 +26,10 @@ final class Sharing {
   }
 
   /**
-   * 2.5: {@code f(1), ..., f(n) mod m} for {@code f(X) = d + f_1 X + ... + f_{t-1} X^(t-1)}, each
-   * other coefficient uniform in [0, m).
+   * Returns {@code f(1), ..., f(n) mod m} for {@code f(X) = d + f_1 X + ... + f_{t-1} X^(t-1)},
+   * with the other coefficients uniform in [0, m).
    *
-   * @param m lambda/2, without a prime factor up to n
+   * @param m lambda/2, with no prime factor up to n
    */
   private static List<BigInteger> polynomial(
       BigInteger d, BigInteger m, Threshold threshold, SecureRandom random) {
@@ -49,7 +49,7 @@ final class Sharing {
     return parts;
   }
 
-  /** 2.4: all but the last uniform in [0, lambda), the last {@code d - sum mod lambda}. */
+  /** Returns t - 1 parts uniform in [0, lambda), followed by {@code d - sum mod lambda}. */
   private static List<BigInteger> sum(BigInteger d, BigInteger lambda, int t, SecureRandom random) {
     List<BigInteger> parts = new ArrayList<>();
     BigInteger rest = d;
@@ -62,7 +62,7 @@ final class Sharing {
     return parts;
   }
 
-  /** 2.3: all but the last uniform units modulo lambda, the last {@code d prod^-1 mod lambda}. */
+  /** Returns t - 1 uniform units modulo lambda, followed by {@code d prod^-1 mod lambda}. */
   private static List<BigInteger> product(
       BigInteger d, BigInteger lambda, int t, SecureRandom random) {
     List<BigInteger> parts = new ArrayList<>();
@@ -76,7 +76,7 @@ final class Sharing {
     return parts;
   }
 
-  /** Uniform in [0, bound) by rejection. */
+  /** Returns a uniform value in [0, bound), by rejection sampling. */
   private static BigInteger below(BigInteger bound, SecureRandom random) {
     BigInteger drawn = new BigInteger(bound.bitLength(), random);
     while (drawn.compareTo(bound) >= 0) {

@@ -4,8 +4,8 @@ import java.math.BigInteger;
 import java.util.Optional;
 
 /**
- * An RSA signature that verified under its public key: there is no way to get an instance but a
- * successful check (I4). The octets are those the undivided key would have made.
+ * A verified RSA signature. The only way to obtain an instance is to pass verification under the
+ * public key (I4). Its bytes are those that the undivided key would have produced.
  */
 public final class Signature {
   private final SignatureAlgorithm algorithm;
@@ -17,9 +17,9 @@ public final class Signature {
   }
 
   /**
-   * A signature if {@code 0 < s < N} and {@code s^e mod N = x}, the whole x (CRYPTO.md 7, row 23).
+   * Returns a signature if {@code 0 < s < N} and {@code s^e mod N} equals x in full.
    *
-   * @param group of the message's modulus
+   * @param group a group with the message's modulus
    */
   static Optional<Signature> ifVerifies(
       EncodedMessage em, BigInteger e, BigInteger s, ValueGroup group) {
@@ -31,12 +31,12 @@ public final class Signature {
     return Optional.of(new Signature(em.algorithm(), Octets.of(BigEndian.encode(s, k))));
   }
 
-  /** What made it. */
+  /** Returns the signature algorithm. */
   public SignatureAlgorithm algorithm() {
     return algorithm;
   }
 
-  /** k octets, as RFC 8017 has it. */
+  /** Returns the signature, as long as the modulus (RFC 8017). */
   public Octets octets() {
     return octets;
   }

@@ -3,8 +3,8 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The signature schemes of RFC 8017 that Countersign makes (CRYPTO.md 1.4). PSS uses MGF1 with the
- * same hash, a salt exactly as long as the hash, and trailer 0xbc.
+ * The supported signature schemes of RFC 8017. PSS uses MGF1 with the same hash, a salt exactly as
+ * long as the hash, and trailer 0xbc.
  */
 public enum SignatureAlgorithm {
   RSASSA_PKCS1_V1_5_SHA256("RSASSA-PKCS1-v1_5-SHA256", "SHA-256", 32, false),
@@ -26,7 +26,7 @@ public enum SignatureAlgorithm {
     this.pss = pss;
   }
 
-  /** The name inside session headers and records. */
+  /** Returns the name used in session headers and key metadata. */
   public String label() {
     return label;
   }
@@ -50,42 +50,42 @@ public enum SignatureAlgorithm {
     return hashAlgorithm;
   }
 
-  /** Octets of a document's hash. */
+  /** Returns the length of the hash in bytes. */
   public int digestLength() {
     return digestLength;
   }
 
-  /** Whether this is PSS. */
+  /** Returns true for RSASSA-PSS. */
   public boolean isPss() {
     return pss;
   }
 
-  /** Octets of the salt: the hash's length for PSS, 0 for PKCS1. */
+  /** Returns the length of the salt in bytes: that of the hash for PSS, 0 for PKCS#1 v1.5. */
   public int saltLength() {
     return pss ? digestLength : 0;
   }
 
   /**
-   * Encodes a document's hash for a modulus (CRYPTO.md 1.4). Each device does this itself; an
-   * encoded message is never accepted from outside.
+   * Pads a document hash for a modulus. Each device does this itself and never accepts an encoded
+   * message from another party.
    *
-   * @param dochash {@link #digestLength()} octets
-   * @param salt {@link #saltLength()} octets
+   * @param dochash {@link #digestLength()} bytes
+   * @param salt {@link #saltLength()} bytes
    * @param modulus N
-   * @throws CheckFailed {@code header:document} for a hash of another length, {@code salt:length},
-   *     {@code salt:forbidden}, {@code representative} if the encoding is no unit modulo N (which
-   *     would show a factor)
+   * @throws CheckFailed {@code header:document} if the hash has the wrong length, {@code
+   *     salt:length}, {@code salt:forbidden}, or {@code representative} if the result is not a unit
+   *     modulo N (which would reveal a factor)
    * @throws IllegalArgumentException if the modulus is too short for the algorithm
    */
   public EncodedMessage encode(Octets dochash, Octets salt, BigInteger modulus) {
     if (dochash.length() != digestLength) {
       throw new CheckFailed(
           "header:document",
-          "%s needs a hash of %d octets, got %d".formatted(label, digestLength, dochash.length()));
+          "%s needs a hash of %d bytes, got %d".formatted(label, digestLength, dochash.length()));
     }
     if (pss && salt.length() != saltLength()) {
       throw new CheckFailed(
-          "salt:length", "need %d octets, got %d".formatted(saltLength(), salt.length()));
+          "salt:length", "need %d bytes, got %d".formatted(saltLength(), salt.length()));
     }
     if (!pss && salt.length() != 0) {
       throw new CheckFailed("salt:forbidden", "PKCS1 takes no salt, got " + salt.length());

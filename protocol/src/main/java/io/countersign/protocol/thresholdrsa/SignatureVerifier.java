@@ -3,22 +3,22 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * Verifies a finished signature under an RSA public key, strictly: exact length, s in range, PKCS1
- * compared as a whole and never parsed, PSS with a salt exactly as long as the hash (RFC 8017
- * 8.1.2, 8.2.2; CRYPTO.md 7, row 23).
+ * A strict verifier of RSA signatures (RFC 8017, 8.1.2 and 8.2.2). The length must be exact and s
+ * in range. PKCS#1 v1.5 padding is compared as a whole and never parsed, and a PSS salt must be
+ * exactly as long as the hash.
  */
 public final class SignatureVerifier {
   private SignatureVerifier() {}
 
   /**
-   * Whether the signature is right.
+   * Returns true if the signature is valid.
    *
    * @param modulus N
    * @param publicExponent e
    * @param dochash hash of the document with the algorithm's hash function
-   * @param signature exactly as many octets as N has, or it is refused
-   * @throws IllegalArgumentException if the hash has another length than the algorithm's, or the
-   *     modulus is too short for it
+   * @param signature invalid unless it has exactly as many bytes as N
+   * @throws IllegalArgumentException if the hash has the wrong length, or the modulus is too short
+   *     for the algorithm
    */
   public static boolean verify(
       BigInteger modulus,
@@ -29,7 +29,7 @@ public final class SignatureVerifier {
     return verify(ModularPower.JAVA, modulus, publicExponent, algorithm, dochash, signature);
   }
 
-  /** The same with a faster exponentiation. */
+  /** Verifies a signature with a faster exponentiation. */
   public static boolean verify(
       ModularPower power,
       BigInteger modulus,
@@ -39,7 +39,7 @@ public final class SignatureVerifier {
       Octets signature) {
     if (dochash.length() != algorithm.digestLength()) {
       throw new IllegalArgumentException(
-          "%s needs a hash of %d octets, got %d"
+          "%s needs a hash of %d bytes, got %d"
               .formatted(algorithm.label(), algorithm.digestLength(), dochash.length()));
     }
     int k = (modulus.bitLength() + 7) / 8;

@@ -1,18 +1,18 @@
 package io.countersign.protocol.thresholdrsa;
 
 /**
- * The exact octets that a device's identity key signs during an attempt. The three labels keep a
- * vote from passing for a partial signature or a hop. Signing and verifying is the caller's.
+ * Builds the exact bytes that a device signs with its identity key during an attempt. Distinct
+ * labels separate votes, partial signatures and hops. The caller signs and verifies them.
  */
 public final class SignedOctets {
   private SignedOctets() {}
 
-  /** A vote (A2): {@code Enc("countersign/vote", H, i)}. */
+  /** Encodes a vote: {@code Enc("countersign/vote", H, device)}. */
   public static Octets vote(HeaderHash header, int device) {
     return new Enc().text("countersign/vote").octets(header.octets()).number(device).toOctets();
   }
 
-  /** A partial signature (A3): {@code Enc("countersign/partial", H, i, y)}. */
+  /** Encodes a partial signature: {@code Enc("countersign/partial", H, device, y)}. */
   public static Octets partial(PublicRecord record, HeaderHash header, PartialSignature partial) {
     return new Enc()
         .text("countersign/partial")
@@ -23,8 +23,8 @@ public final class SignedOctets {
   }
 
   /**
-   * A hop (A4): {@code Enc("countersign/hop", H, q, i, y_in, y_q, c, z)} with c and z empty where
-   * no proof is due.
+   * Encodes a hop: {@code Enc("countersign/hop", H, position, device, y_in, y, c, z)}. Without a
+   * proof, c and z are empty.
    */
   public static Octets hop(PublicRecord record, HeaderHash header, Hop hop) {
     Octets challenge = hop.proof().map(p -> p.encodedChallenge()).orElse(Octets.EMPTY);

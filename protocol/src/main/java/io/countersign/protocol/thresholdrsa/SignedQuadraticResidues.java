@@ -3,10 +3,9 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * The group G of signed quadratic residues modulo N = pq, p = q = 3 mod 4 (CRYPTO.md section 0 and
- * decision 1; Hofheinz and Kiltz 2009): the smaller of y and N - y for every square y, with the
- * product |ab mod N|. Membership is publicly decidable: {@code 0 < y <= (N-1)/2} and Jacobi(y/N) =
- * +1.
+ * The group G of signed quadratic residues modulo N = pq, p = q = 3 mod 4 (Hofheinz and Kiltz
+ * 2009): the smaller of y and N - y for every square y, with the product |ab mod N|. Anyone can
+ * test membership: {@code 0 < y <= (N-1)/2} and Jacobi(y/N) = +1.
  *
  * <p>Timing: not constant; for public values only. Immutable.
  */
@@ -23,10 +22,10 @@ public final class SignedQuadraticResidues extends ValueGroup {
   }
 
   /**
-   * The group of a modulus.
+   * Creates the group of a modulus.
    *
    * @param modulus odd and at least 3
-   * @param power how to exponentiate public values
+   * @param power exponentiation of public values
    * @throws IllegalArgumentException if the modulus is even or below 3
    */
   public SignedQuadraticResidues(BigInteger modulus, ModularPower power) {
@@ -41,7 +40,7 @@ public final class SignedQuadraticResidues extends ValueGroup {
     return reduced.compareTo(half) > 0 ? modulus.subtract(reduced) : reduced;
   }
 
-  /** The value itself: every member is a square. */
+  /** Returns the value unchanged, since every member is a square. */
   @Override
   BigInteger proven(BigInteger value) {
     return value;

@@ -1,10 +1,10 @@
 package io.countersign.protocol.thresholdrsa;
 
-/** How the devices of an attempt work: one after another, or at the same time. */
+/** The order in which the devices of an attempt compute: one after another, or all at once. */
 public enum SigningMode {
-  /** One after another, each on the result of the one before (CRYPTO.md 3.3). */
+  /** Each device raises the previous device's result to its share. */
   SERIAL("serial"),
-  /** All at the same time on the same number (CRYPTO.md 3.2). */
+  /** All devices raise the same base to their shares at the same time. */
   PARALLEL("parallel");
 
   private final String label;

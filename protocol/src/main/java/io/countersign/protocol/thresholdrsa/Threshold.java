@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
  * @param n devices that hold shares, at most {@value #DEVICES_MAX}
  */
 public record Threshold(int t, int n) {
-  /** Beyond this the numbers of a polynomial sharing are no longer practical (CRYPTO.md 1.6). */
+  /**
+   * The most devices of a key. Beyond this, the coefficients of a polynomial sharing become
+   * impractically large.
+   */
   public static final int DEVICES_MAX = 255;
 
   /**
@@ -33,7 +36,7 @@ public record Threshold(int t, int n) {
    */
   public List<List<Integer>> signers() {
     if (n > PerfectHashFamily.DEVICES_MAX) {
-      throw new IllegalStateException("nobody lists the sets of " + this);
+      throw new IllegalStateException("too many signer sets to list for " + this);
     }
     return IntStream.range(0, 1 << n)
         .filter(set -> Integer.bitCount(set) == t)
@@ -47,8 +50,8 @@ public record Threshold(int t, int n) {
   }
 
   /**
-   * Sets of t devices to try a key with: all of them, or where those are too many n sets of
-   * neighbours, so that every device is in t of them.
+   * Returns signer sets for testing a key: all of them or, if those are too many, n sets of
+   * consecutive devices, so that every device is in t of them.
    */
   public List<List<Integer>> trials() {
     if (n <= PerfectHashFamily.DEVICES_MAX) {
@@ -61,7 +64,7 @@ public record Threshold(int t, int n) {
         .toList();
   }
 
-  /** {@code t-of-n} as people say it. */
+  /** Returns a text such as {@code 3-of-5}. */
   @Override
   public String toString() {
     return t + "-of-" + n;

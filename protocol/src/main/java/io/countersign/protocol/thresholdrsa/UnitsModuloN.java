@@ -3,10 +3,10 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * All numbers of 1 to N-1 that have no factor in common with N, for imported keys with a prime that
- * is 1 modulo 4 (CRYPTO.md A22). Whether one of them is a square only the factors of N tell, and
- * there are elements of small order: proofs are made over squares, and a value can be wrong by a
- * factor of small order though its proof holds.
+ * The group of all units modulo N, used for imported keys with a prime that is 1 modulo 4.
+ * Recognizing its squares requires the factors of N, and it has elements of small order. Proofs are
+ * therefore made over squares, and a value that is wrong by a factor of small order can pass its
+ * proof.
  *
  * <p>Timing: not constant; for public values only. Immutable.
  */

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The group that the values of a key's devices live in: G where both primes are 3 modulo 4
- * (CRYPTO.md decision 1), all units modulo N where they are not (A22).
+ * The group in which a key's devices compute: the signed quadratic residues if both primes are 3
+ * modulo 4, otherwise all units modulo N.
  *
  * <p>Timing: not constant; for public values only. Immutable.
  */
 abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
-  /** N. */
+  /** The modulus N. */
   final BigInteger modulus;
 
   private final ModularPower power;
@@ -32,39 +32,39 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
     };
   }
 
-  /** N. */
+  /** The modulus N. */
   public final BigInteger modulus() {
     return modulus;
   }
 
-  /** The one number that stands for y in this group. */
+  /** Returns the canonical representative of y in this group. */
   public abstract BigInteger reduce(BigInteger y);
 
   /**
-   * What a proof is about in the place of a value: the value, or its square where squares cannot be
-   * told from other numbers (A22).
+   * Returns the number that a proof states for a value: the value itself, or its square if the
+   * group has no public test for squares.
    */
   abstract BigInteger proven(BigInteger value);
 
   /**
-   * Checks membership, the cheap test before the dear one (CRYPTO.md 7, row 22).
+   * Checks membership, testing the range before the more expensive Jacobi symbol.
    *
-   * @param what prefix of the check's name: {@code partial}, {@code hop} or {@code base}
-   * @param culprit whose value it is; 0 accuses nobody
+   * @param what prefix of the check code: {@code partial}, {@code hop} or {@code base}
+   * @param culprit the device to blame; 0 for none
    */
   abstract void check(String what, BigInteger y, int culprit);
 
   /**
-   * Checks membership and accuses nobody.
+   * Checks membership without blaming a device.
    *
-   * @param what prefix of the check's name: {@code partial}, {@code hop} or {@code base}
+   * @param what prefix of the check code: {@code partial}, {@code hop} or {@code base}
    * @throws CheckFailed {@code <what>:range}, {@code <what>:jacobi} or {@code <what>:unit}
    */
   public final void check(String what, BigInteger y) {
     check(what, y, 0);
   }
 
-  /** The device, if the value that it gave fails {@link #check}. */
+  /** Returns the device as a culprit if its value is not in the group. */
   final Optional<Culprit> outside(String what, int device, BigInteger y) {
     try {
       check(what, y);
@@ -74,15 +74,15 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
     }
   }
 
-  /** Whether y is in the group. */
+  /** Returns true if y is in the group. */
   public abstract boolean contains(BigInteger y);
 
-  /** The product. */
+  /** Returns {@code a b} in the group. */
   public final BigInteger multiply(BigInteger a, BigInteger b) {
     return reduce(power.multiply(a, b, modulus));
   }
 
-  /** The square. */
+  /** Returns {@code a^2} in the group. */
   public final BigInteger square(BigInteger a) {
     return multiply(a, a);
   }
@@ -92,7 +92,7 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
     return reduce(rawPow(a, exponent));
   }
 
-  /** As {@link #pow}, for a base that is raised over and over. */
+  /** Like {@link #pow}, for a base that is used repeatedly. */
   public final BigInteger powFixed(BigInteger a, BigInteger exponent) {
     return reduce(power.powFixed(a, exponent, modulus));
   }
@@ -137,8 +137,8 @@ abstract sealed class ValueGroup permits SignedQuadraticResidues, UnitsModuloN {
   }
 
   /**
-   * {@code a^exponent mod N}, exponent of any sign, whatever the group: for the way back to RSA
-   * alone.
+   * Returns {@code a^exponent mod N} without reducing it into the group, for the final RSA check.
+   * The exponent may be negative.
    */
   final BigInteger rawPow(BigInteger a, BigInteger exponent) {
     return power.pow(a, exponent, modulus);

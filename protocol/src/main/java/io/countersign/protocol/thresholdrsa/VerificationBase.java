@@ -2,7 +2,9 @@ package io.countersign.protocol.thresholdrsa;
 
 import java.math.BigInteger;
 
-/** The base v of verification values, which nobody chooses (CRYPTO.md 1.3). */
+/**
+ * Derives the base v of all verification values from N and e, so that the dealer cannot choose it.
+ */
 final class VerificationBase {
   private static final int SURPLUS_OCTETS = 16;
 

@@ -1,16 +1,24 @@
 /**
- * Threshold RSA after Sudia (WO 96/39765): keys, sharing families, partial signatures, proofs,
- * combining. The mathematics of CRYPTO.md sections 1 to 3 and its amendments, and nothing else: no
- * actor, no JSON, no log, no native code.
+ * The mathematics of threshold RSA, as specified in {@code docs/cryptography.md}. It has no actors,
+ * JSON, logging or native code. It does not decide who may sign, store secrets or communicate. The
+ * package is flat because package-private access protects the secrets.
  *
- * <p>Read {@link io.countersign.protocol.thresholdrsa.PartialSigner}, {@link
- * io.countersign.protocol.thresholdrsa.SerialSigner}, {@link
- * io.countersign.protocol.thresholdrsa.ProofOfCorrectness} and {@link
- * io.countersign.protocol.thresholdrsa.Combiner} first; then {@link
- * io.countersign.protocol.thresholdrsa.PublicRecord} and {@link
- * io.countersign.protocol.thresholdrsa.Dealer}.
- *
- * <p>It does not decide who may sign, keep secrets on disk, or talk to anyone.
+ * <ul>
+ *   <li>Signing (start here): {@link PartialSigner} and {@link SerialSigner} raise a message to a
+ *       {@link KeyShare} through {@code ShareExponentiation}; {@link Combiner} turns their results
+ *       into a {@link Signature}.
+ *   <li>Attempts: {@link SessionHeader}, {@link SessionId}, {@code HeaderCheck}, {@link
+ *       SignedOctets}.
+ *   <li>Proofs and blame: {@link ProofOfCorrectness}, {@code CorrectnessStatement}, {@code
+ *       NoncePool}, {@link Blame}.
+ *   <li>Dealing: {@link Dealer} splits {@link SafePrimes} or an {@link ImportedKey} by {@link
+ *       Family} and {@link PerfectHashFamily}.
+ *   <li>Public key data: {@link PublicRecord}, verified by {@code RecordCheck}, {@code
+ *       PolynomialCheck} and {@link DealChain}.
+ *   <li>Standard RSA: {@link SignatureAlgorithm}, {@code Emsa}, {@link SignatureVerifier}.
+ *   <li>Arithmetic and encodings: {@code ValueGroup}, {@link Jacobi}, {@link ModularInverse},
+ *       {@link Enc}. Engines implement {@link SecretArithmetic} and {@link SecretInteger}.
+ * </ul>
  */
 @NullMarked
 package io.countersign.protocol.thresholdrsa;

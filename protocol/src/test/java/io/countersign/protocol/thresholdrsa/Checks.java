@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Asserts which check of CRYPTO.md fails. */
+/** Assertions on the code of a failed check. */
 final class Checks {
   private Checks() {}
 

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** CRYPTO.md 3.2, A3; 7, rows 3, 4, 5, 12 and 22. */
+/**
+ * Tests combining and blame in parallel mode, including wrong values, wrong proofs and wrong signer
+ * sets.
+ */
 class CombinerTest {
   private final TestVectors vectors = TestVectors.ADD_3_5;
   private final PublicRecord record = vectors.record();

@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a header must be before anything is raised to a share (CRYPTO.md 3.1; 7, rows 10 and 12).
- */
+/** Tests the checks that a header must pass before a share is used. */
 class HeaderCheckTest {
   private final PlainArithmetic engine = PlainArithmetic.constant();
   private final PublicRecord record = Toy.add();

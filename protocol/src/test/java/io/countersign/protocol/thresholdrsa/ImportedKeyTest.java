@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a key must be that is brought into a ring (CRYPTO.md A22, issue 4). */
+/** Tests the validation of imported keys. */
 class ImportedKeyTest {
   private static final BigInteger ONE = BigInteger.ONE;
   private static final BigInteger ZERO = BigInteger.ZERO;
@@ -123,7 +123,7 @@ class ImportedKeyTest {
     return ImportedKey.of(numbers(e, n, d, p, q));
   }
 
-  /** Without the numbers for the Chinese remainders. */
+  /** Returns a key without CRT parameters. */
   private static RSAPrivateCrtKeySpec numbers(
       BigInteger e, BigInteger n, BigInteger d, BigInteger p, BigInteger q) {
     return new RSAPrivateCrtKeySpec(n, e, d, p, q, ZERO, ZERO, ZERO);

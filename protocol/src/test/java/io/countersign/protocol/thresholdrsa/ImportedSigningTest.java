@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Imported keys sign as they did before, in G and among the units modulo N (CRYPTO.md A22). */
+/** Tests that a shared imported key gives the same signatures as the original, in both groups. */
 class ImportedSigningTest {
   private static final byte[] DOCUMENT = "a document".getBytes(StandardCharsets.US_ASCII);
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -156,8 +156,8 @@ class ImportedSigningTest {
   }
 
   /**
-   * The limit that A22 names: who knows an element of order 3 (whoever made the key may) gives a
-   * wrong value, and one proof in three holds.
+   * Shows the known limit of family plain: someone who knows an element of order 3, as the key's
+   * creator may, can send a wrong value, and one proof in three then passes.
    */
   @Test
   void aFactorOfSmallOrderPassesProofsInFamilyPlainAndNobodyIsBlamed() {

@@ -4,8 +4,8 @@ import java.math.BigInteger;
 import java.security.spec.RSAPrivateCrtKeySpec;
 
 /**
- * Keys that everybody knows, as other programs make them: their primes are not safe. For tests that
- * import a key.
+ * Publicly known keys for import tests. Like those of other programs, their primes are not safe
+ * primes.
  */
 public final class InsecureExistingKeys {
   private static final BigInteger E = BigInteger.valueOf(Dealer.PUBLIC_EXPONENT);
@@ -42,7 +42,7 @@ public final class InsecureExistingKeys {
                 + "ac647c6b2bc8a987"));
   }
 
-  /** 2048 bits, and everything is as it must be, but that one of its primes is none. */
+  /** A 2048-bit key that is valid except that one of its factors is composite. */
   public static RSAPrivateCrtKeySpec composite() {
     RSAPrivateCrtKeySpec good = blum();
     return key(good.getPrimeQ().add(BigInteger.TWO), good.getPrimeP());

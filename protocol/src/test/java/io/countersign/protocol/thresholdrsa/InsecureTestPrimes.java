@@ -3,8 +3,8 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * Safe primes that everybody knows: those of the test vectors {@code add-2-3} and {@code add-3-5}.
- * For tests that must not wait for a search.
+ * Publicly known safe primes from the test vectors {@code add-2-3} and {@code add-3-5}, so that
+ * tests need not search for primes.
  */
 public final class InsecureTestPrimes {
   private InsecureTestPrimes() {}
@@ -44,14 +44,14 @@ public final class InsecureTestPrimes {
     return SafePrimes.of(first().p(), second().q());
   }
 
-  /** A 512-bit modulus, which no node takes: for tests that do much arithmetic. */
+  /** A 512-bit modulus, which nodes reject, for tests that do a lot of arithmetic. */
   public static SafePrimes small() {
     return SafePrimes.of(
         number("d879542bdb33bb8b1ce6ec5e0ccd4369260a5f23c5a1e763c74edaa5b1ff1f17"),
         number("d0e8bcf03d050892027c17dea2cca0668ca7871d476107c75f1d8358fe5e643b"));
   }
 
-  /** One of the two primes: what nobody has. */
+  /** Exposes one of the two secret primes. */
   public static BigInteger factor(SafePrimes primes) {
     return primes.p();
   }

@@ -8,7 +8,7 @@ import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import java.security.spec.RSAPublicKeySpec;
 
-/** The platform's own verifier: other people's eyes. */
+/** The JDK's RSA verifier, as an independent check. */
 final class Jdk {
   private Jdk() {}
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What holds for any document, signers, order and bit; the seed is in the name of a failed test.
+ * Property tests over random documents, signer sets, orders and bit flips. A failed test's name
+ * includes its seed.
  */
 class LawsTest {
   private static final List<SignatureAlgorithm> ALGORITHMS =

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Against {@link BigInteger#modInverse}. */
+/** Compares the results with {@link BigInteger#modInverse}. */
 class ModularInverseTest {
   private final Random random = new Random(6);
 
@@ -32,7 +32,7 @@ class ModularInverseTest {
     }
   }
 
-  /** Whoever sends a value chooses its quotients. */
+  /** The sender of a value can choose its quotients. */
   @Test
   void quotientsAtTheEdgesOfWords() {
     int[] bits = {1, 1, 1, 2, 30, 31, 32, 62, 63, 64, 100};

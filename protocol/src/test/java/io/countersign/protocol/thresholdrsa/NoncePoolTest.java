@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nonces of proofs that are made in advance (CRYPTO.md 3.5 and 7, row 7). */
+/** Tests precomputed proof nonces. */
 class NoncePoolTest {
   private final PlainArithmetic engine = PlainArithmetic.constant();
   private final PublicRecord record = TestVectors.ADD_2_3.record();
@@ -44,7 +44,10 @@ class NoncePoolTest {
         .matches(nonce -> nonce.bits() == record.shareBits() + 384);
   }
 
-  /** The r' that hides the share has the full width, and m more than what it has to hide. */
+  /**
+   * r' has the full width needed to hide the share, and alpha m is wider than the value that it
+   * hides.
+   */
   @Test
   void noncesHaveTheirFullWidth() {
     share.prepareProof(record, engine);
@@ -55,8 +58,8 @@ class NoncePoolTest {
   }
 
   /**
-   * A machine that is set back to an image of its memory has the same nonces twice. With one r for
-   * two statements {@code (z - z') / (c - c')} would be the share.
+   * A machine restored from a memory snapshot has the same nonces twice. If one r served two
+   * statements, {@code (z - z') / (c - c')} would be the share.
    */
   @Test
   void aNonceThatComesTwiceDoesNotGiveTheShareAway() {
@@ -101,7 +104,7 @@ class NoncePoolTest {
         PartialSigner signer = new PartialSigner(record, held, real, new SecureRandom());
         for (int i = 0; i < 5; i++) {
           held.prepareProof(record, real);
-          // Verified by itself before it comes out.
+          // prove() verifies the proof before returning it.
           assertThat(signer.prove(header, em)).as(real.name()).isNotNull();
         }
       }

@@ -40,7 +40,8 @@ class PerfectHashFamilyTest {
 
   @Test
   void noTMinusOneDevicesHoldAllColoursOfARow() {
-    // CRYPTO.md 7, row 9: a device has one colour per row and a row has t colours.
+    // A device has one colour per row and a row has t colours, so t - 1 devices lack a part of
+    // every row.
     for (int n = 2; n <= PerfectHashFamily.DEVICES_MAX; n++) {
       for (int t = 2; t <= n; t++) {
         PerfectHashFamily family = PerfectHashFamily.of(new Threshold(t, n));
@@ -61,7 +62,7 @@ class PerfectHashFamilyTest {
     Checks.assertFails("phf", () -> PerfectHashFamily.parse(new Threshold(2, 2), List.of("00")));
   }
 
-  /** With as many as an int has bits the search for a set that is not separated would find none. */
+  /** With 32 devices the bit masks would overflow, and verification would miss unseparated sets. */
   @Test
   void refusesRowsForMoreDevicesThanItCanVerify() {
     for (int n : new int[] {17, 32, 33, 255}) {

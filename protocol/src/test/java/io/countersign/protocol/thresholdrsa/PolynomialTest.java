@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys of many devices, shared by a polynomial (CRYPTO.md 2.5 and 2.6). */
+/** Tests dealing, checking and signing with keys that a polynomial shares among many devices. */
 class PolynomialTest {
   private static final PublicRecord RECORD = TestVectors.POLY_3_5.record();
 
@@ -63,7 +63,7 @@ class PolynomialTest {
     }
   }
 
-  /** What the key that was divided would have signed. */
+  /** Returns the signature of the undivided key. */
   private static Octets undivided(EncodedMessage em) {
     SafePrimes primes = InsecureTestPrimes.first();
     BigInteger lambda = ImportedKey.lambda(primes.p(), primes.q());
@@ -82,7 +82,7 @@ class PolynomialTest {
     }
   }
 
-  /** Another constant: all shares move by the same, and stay on a polynomial. */
+  /** Changing the constant term shifts all shares equally, so they stay on a polynomial. */
   @Test
   void refusesAPolynomialThatIsNotTheExponentAtZero() {
     SignedQuadraticResidues group = new SignedQuadraticResidues(RECORD.modulus());
@@ -93,7 +93,7 @@ class PolynomialTest {
     assertThat(failed.detail()).contains("not d at 0");
   }
 
-  /** With a constant every device would hold d, and the sum at the end would be right. */
+  /** With a constant polynomial every device would hold d, yet the value at 0 would be correct. */
   @Test
   void refusesAPolynomialThatFewerDevicesWouldBeEnoughFor() {
     SignedQuadraticResidues group = new SignedQuadraticResidues(RECORD.modulus());

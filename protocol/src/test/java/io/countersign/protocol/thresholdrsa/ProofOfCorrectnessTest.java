@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** CRYPTO.md 3.5, and 7 rows 2, 5, 6, 7, 20 and 22. */
+/**
+ * Tests that proofs are bound to their statement, range-checked, made with fresh nonces and
+ * verified by the prover.
+ */
 class ProofOfCorrectnessTest {
   private final PlainArithmetic engine = PlainArithmetic.constant();
   private final PublicRecord record = TestVectors.ADD_2_3.record();
@@ -144,7 +147,7 @@ class ProofOfCorrectnessTest {
     ProofOfCorrectness proof = new ProofOfCorrectness(BigInteger.ONE, BigInteger.TWO);
     Octets encoded = proof.encode(record);
 
-    // 32 + ceil((2048 + 384) / 8) octets.
+    // 32 + ceil((2048 + 384) / 8) bytes.
     assertThat(encoded.length()).isEqualTo(32 + 304);
     assertThat(ProofOfCorrectness.decode(record, encoded)).isEqualTo(proof);
     for (int length : new int[] {0, 32, 335, 337}) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** CRYPTO.md A9, A10 and 2.6: what a malicious dealer or record cannot do (7, row 14). */
+/** Tests that inconsistent public data from a malicious dealer is rejected. */
 class RecordCheckTest {
   private static final PublicRecord ADD = TestVectors.ADD_2_3.record();
   private static final PublicRecord MULT = TestVectors.MULT_2_3.record();
@@ -29,7 +29,7 @@ class RecordCheckTest {
     assertRecord("delta", ADD, fields -> fields.delta = BigInteger.TWO);
     assertRecord("shareBits is 2049", ADD, fields -> fields.shareBits++);
     assertRecord("dBits is 2055", ADD, fields -> fields.dBits--);
-    assertRecord("a public remainder", ADD, fields -> fields.pub.set(1, BigInteger.ONE));
+    assertRecord("a public remainder is not 0", ADD, fields -> fields.pub.set(1, BigInteger.ONE));
   }
 
   @Test
@@ -79,7 +79,7 @@ class RecordCheckTest {
     assertRecord("e is 65536", ADD, fields -> fields.publicExponent = 65536);
     DealChain chain = MULT.dealChain().orElseThrow();
     assertRecord(
-        "chain size",
+        "the dealer's proofs have the wrong number of rows or steps",
         MULT,
         fields -> fields.chain = Optional.of(new DealChain(chain.rows().subList(0, 1))));
     assertRecord("does not belong", ADD, fields -> fields.chain = Optional.of(chain));
@@ -167,7 +167,7 @@ class RecordCheckTest {
     return fields.toRecord();
   }
 
-  /** A record taken apart. */
+  /** The fields of a key's public data, in mutable form. */
   private static final class Fields {
     Family family;
     BigInteger modulus;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The binding of a serial chain: CRYPTO.md 3.3, A4, A5; 7, rows 1, 4, 20 and 21. */
+/** Tests that a serial signer releases nothing for an input that is not bound to the document. */
 class SerialSignerTest {
   private final TestVectors vectors = TestVectors.MULT_3_5;
   private final PublicRecord record = vectors.record();

@@ -10,7 +10,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Derived ids and salts and the octets that identity keys sign; answers made by another program.
+ * Tests session ids, salts and identity-signed bytes against answers from an independent
+ * implementation.
  */
 class SessionTest {
   private static final Octets REQUEST = counting(0);
@@ -146,7 +147,7 @@ class SessionTest {
     return Octets.of(text.getBytes(StandardCharsets.US_ASCII)).sha256();
   }
 
-  /** 32 octets that count up. */
+  /** Returns 32 consecutive byte values. */
   private static Octets counting(int first) {
     byte[] octets = new byte[32];
     for (int i = 0; i < octets.length; i++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** CRYPTO.md 2.3 and 2.4: t-1 parts say nothing about d (7, row 9). */
+/** Tests that t - 1 parts reveal nothing about d. */
 class SharingTest {
   /** The toy key's lambda = 2 * 11 * 23. */
   private static final BigInteger LAMBDA = BigInteger.valueOf(506);

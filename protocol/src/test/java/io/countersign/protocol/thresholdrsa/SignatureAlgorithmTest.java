@@ -59,7 +59,7 @@ class SignatureAlgorithmTest {
   @ParameterizedTest
   @ValueSource(ints = {1024, 1025, 1026, 1031, 1032})
   void pssUsesOneBitLessThanTheModulusWhateverItsLength(int bits) {
-    // emBits = |N| - 1; with 1025 bits EM is one octet shorter than N.
+    // emBits = |N| - 1; with 1025 bits EM is one byte shorter than N.
     SignatureAlgorithm algorithm = SignatureAlgorithm.RSASSA_PSS_SHA256;
     Random random = new Random(bits);
     for (int i = 0; i < 64; i++) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.math.BigInteger;
 import org.junit.jupiter.api.Test;
 
-/** I4 and CRYPTO.md 7, row 23: the whole representative is compared. */
+/** Tests that a signature is accepted only if the whole message representative matches (I4). */
 class SignatureTest {
   private static final PublicRecord RECORD = TestVectors.ADD_2_3.record();
   private static final BigInteger N = RECORD.modulus();
@@ -64,7 +64,7 @@ class SignatureTest {
 
   @Test
   void theVerifierRefusesASignatureBeyondTheModulus() {
-    // RSASP1 of a small exponent-3 key with s + N still of k octets.
+    // RSASP1 of a small exponent-3 key, where s + N still fits in k bytes.
     BigInteger n = BigInteger.ONE.shiftLeft(1023).add(BigInteger.valueOf(1));
     BigInteger root = BigInteger.ONE;
     assertThat(

@@ -37,7 +37,7 @@ class SignedQuadraticResiduesTest {
 
   @Test
   void refusesValuesOutOfRangeBeforeItLooksAtTheirSymbol() {
-    // Each has symbol 0 or 1 besides being out of range (CRYPTO.md 7, rows 4 and 22).
+    // Each is out of range and has symbol 0 or 1; the range must be checked first.
     Checks.assertFails("partial:range", () -> group.check("partial", BigInteger.ZERO));
     Checks.assertFails("partial:range", () -> group.check("partial", Toy.N));
     Checks.assertFails("partial:range", () -> group.check("partial", BigInteger.valueOf(-25)));

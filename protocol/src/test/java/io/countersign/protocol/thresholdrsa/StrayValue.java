@@ -3,16 +3,18 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * What a share makes of a base, with a proof that verifies for exactly that: the share need not be
- * the device's, nor the base what it was asked about.
+ * A cheating device's output: any base raised to any share, with a proof that is valid for exactly
+ * that pair.
  *
- * @param y {@code base^share} in the group of the key
+ * @param y {@code base^share} in the key's group
  */
 public record StrayValue(BigInteger y, ProofOfCorrectness proof) {
 
   /**
-   * @param of the record that the share belongs to
-   * @param header of the attempt that the proof names
+   * Computes the value and its proof.
+   *
+   * @param of the public data that the share belongs to
+   * @param header the attempt that the proof names
    * @param hop position in a chain; 0 in parallel mode
    */
   public static StrayValue of(

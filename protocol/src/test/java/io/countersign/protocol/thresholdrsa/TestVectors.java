@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.StreamSupport;
 
 /**
- * One vector file {@code vectors/<family>-<t>-<n>.json}, made by an independent implementation of
- * CRYPTO.md. Insecure: the files hold the primes.
+ * One vector file {@code vectors/<family>-<t>-<n>.json}, from an independent implementation of
+ * {@code docs/cryptography.md}. Insecure: the files contain the primes.
  */
 final class TestVectors {
   static final TestVectors MULT_2_3 = new TestVectors("mult-2-3");

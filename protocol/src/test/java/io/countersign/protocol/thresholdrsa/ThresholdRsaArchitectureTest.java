@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN.md: the mathematics can be read and tested by someone who never heard of actors. */
+/** Keeps the mathematics free of dependencies on actors and other frameworks. */
 class ThresholdRsaArchitectureTest {
   private static final String MATHEMATICS = "io.countersign.protocol.thresholdrsa..";
   private final JavaClasses classes =

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Signatures that a reader can make again on paper, with the key of {@link Toy}. */
+/** Known-answer tests with the {@link Toy} key, small enough to check by hand. */
 class ToyKnownAnswerTest {
   private final PlainArithmetic engine = PlainArithmetic.constant();
 

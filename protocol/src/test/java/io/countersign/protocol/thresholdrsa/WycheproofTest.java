@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Project Wycheproof's signatures, aimed at our own verifier and encoders. It is strict: what
- * Wycheproof calls acceptable (DigestInfo without its NULL) it refuses.
+ * Runs Project Wycheproof's vectors against our verifier and encoders. The verifier is strict: it
+ * rejects what Wycheproof calls acceptable (DigestInfo without its NULL).
  */
 class WycheproofTest {
   @ParameterizedTest
