@@ -3,11 +3,8 @@ package io.countersign.protocol.engine;
 import java.util.Arrays;
 
 /**
- * A P-256 key that agrees on session keys (M7; DESIGN.md "Decided now" 3): a party's own, listed in
- * the ring's record, or one made for a single channel. {@link SessionKey} computes with it.
- *
- * <p>Secrets: the private scalar; with libcrypto it is off the heap, else there is no erase
- * guarantee. Thread: safe for concurrent use until closed.
+ * A P-256 private key for ECDH: either a party's long-term key, listed in the configuration record, or an ephemeral key for one channel. {@link SessionKey} derives channel keys from it.
+ * <p>Secrets: the private scalar. With libcrypto it is off the heap; otherwise erasure is not guaranteed. Thread-safe until closed.
  */
 public abstract sealed class AgreementKey implements AutoCloseable
     permits OpensslAgreementKey, HeapAgreementKey {
@@ -18,8 +15,7 @@ public abstract sealed class AgreementKey implements AutoCloseable
   }
 
   /**
-   * Loads a private key with the best implementation that is there.
-   *
+   * Loads a private key into the best available implementation.
    * @param pem an unencrypted PKCS#8 {@code PRIVATE KEY} block in PEM; the caller wipes it
    * @throws IllegalArgumentException if it is not a P-256 key in that form
    */
@@ -34,35 +30,35 @@ public abstract sealed class AgreementKey implements AutoCloseable
     }
   }
 
-  /** A fresh key from the implementation's own strong random source; never read from a file. */
+  /**
+   * Generates an ephemeral key from the implementation's own secure random source.
+   */
   public static AgreementKey fresh() {
     return LibcryptoAgreement.USABLE ? OpensslAgreementKey.generate() : HeapAgreementKey.generate();
   }
 
-  /** The public half as SubjectPublicKeyInfo DER, 91 octets; a copy. */
+  /**
+   * Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes.
+   */
   public final byte[] spki() {
     return publicKey.spki();
   }
 
   /**
-   * A secret that the owners of two keys share and nobody else: HKDF-SHA256 of their agreement.
-   *
-   * @param peer the other's public key as SubjectPublicKeyInfo
-   * @param info names what it is for, so that no two uses have the same
-   * @return the caller closes it
-   * @throws IllegalArgumentException if the other's is no point on P-256
+   * Derives a key shared with a peer: HKDF-SHA256 of the ECDH secret.
+   * @param peer the peer's public key as SubjectPublicKeyInfo
+   * @param info names the purpose; it must differ between uses
+   * @return the key, which the caller closes
+   * @throws IllegalArgumentException if the peer's key is not a point on P-256
    * @throws IllegalStateException if this key was closed
    */
   public abstract DerivedKey secretWith(byte[] peer, byte[] salt, byte[] info);
 
   /**
-   * As {@link #secretWith(byte[], byte[], byte[])}, of two agreements, one after the other: what
-   * only the owners of all these keys can compute.
-   *
-   * @param also another key of this side, or this one again
-   * @param alsoPeer with which that key agrees
-   * @throws IllegalArgumentException if a public key is no point on P-256, or the two keys are not
-   *     of one implementation
+   * Like {@link #secretWith(byte[], byte[], byte[])}, over the concatenation of two ECDH secrets.
+   * @param also the private key of the second agreement; may be this key
+   * @param alsoPeer the public key of the second agreement
+   * @throws IllegalArgumentException if a public key is not a point on P-256, or the two private keys have different implementations
    */
   abstract DerivedKey secretWith(
       byte[] peer, AgreementKey also, byte[] alsoPeer, byte[] salt, byte[] info);
@@ -72,10 +68,8 @@ public abstract sealed class AgreementKey implements AutoCloseable
   public abstract void close();
 
   /**
-   * The uncompressed point of a public key. A point off the curve, infinity, and every other form
-   * are refused: P-256 has no other subgroup, so each point that passes is safe to multiply.
-   *
-   * @throws IllegalArgumentException if it is none
+   * Validates a public key and returns its uncompressed point. P-256 has prime order, so every point on the curve other than infinity is safe to multiply.
+   * @throws IllegalArgumentException for a point off the curve, infinity or any other encoding
    */
   static byte[] point(byte[] spki) {
     return IdentityPublicKey.fromSpki(spki).point();

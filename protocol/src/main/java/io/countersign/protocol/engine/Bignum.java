@@ -2,7 +2,9 @@ package io.countersign.protocol.engine;
 
 import java.math.BigInteger;
 
-/** A number of libcrypto's, cleared when closed. Thread: whoever owns it. */
+/**
+ * Wrapper for a libcrypto {@code BIGNUM}, which is cleared on close. Not thread-safe.
+ */
 final class Bignum implements AutoCloseable {
   private long address;
 
@@ -10,30 +12,40 @@ final class Bignum implements AutoCloseable {
     this.address = Libcrypto.checked(address, function);
   }
 
-  /** Zero, in ordinary memory: for public numbers. */
+  /**
+   * Allocates a zero in ordinary memory, for public numbers.
+   */
   static Bignum ordinary() {
     return new Bignum(LibcryptoNumbers.BN_new(), "BN_new");
   }
 
-  /** Zero, in secure memory and marked for constant-time use: for secrets. */
+  /**
+   * Allocates a zero in secure memory, flagged for constant-time use, for secrets.
+   */
   static Bignum secure() {
     Bignum number = new Bignum(LibcryptoNumbers.BN_secure_new(), "BN_secure_new");
     LibcryptoNumbers.BN_set_flags(number.address, LibcryptoNumbers.BN_FLG_CONSTTIME);
     return number;
   }
 
-  /** A public number, not negative. */
+  /**
+   * Copies a non-negative public number.
+   */
   static Bignum of(BigInteger value) {
     byte[] octets = Octets.of(value);
     return new Bignum(LibcryptoNumbers.BN_bin2bn(octets, octets.length, 0), "BN_bin2bn");
   }
 
-  /** The secret whose big-endian octets are in the buffer. */
+  /**
+   * Reads a big-endian secret from the buffer.
+   */
   static Bignum of(SecureBuffer octets) {
     return of(octets, 0, octets.length());
   }
 
-  /** The secret whose big-endian octets are in a part of the buffer. */
+  /**
+   * Reads a big-endian secret from part of the buffer.
+   */
   static Bignum of(SecureBuffer octets, int offset, int length) {
     octets.at(offset + length);
     Bignum number = secure();
@@ -44,12 +56,16 @@ final class Bignum implements AutoCloseable {
     return number;
   }
 
-  /** Takes the value of another number. */
+  /**
+   * Sets this number to the value of another.
+   */
   void copy(Bignum from) {
     Libcrypto.checked(LibcryptoNumbers.BN_copy(address, from.address), "BN_copy");
   }
 
-  /** Takes the value of little-endian octets; their number alone shows. */
+  /**
+   * Sets this number from little-endian bytes. Timing reveals only their count.
+   */
   void setLittleEndian(SecureBuffer octets) {
     Libcrypto.checked(
         LibcryptoNumbers.BN_lebin2bn(octets.address(), octets.length(), address), "BN_lebin2bn");
@@ -73,7 +89,9 @@ final class Bignum implements AutoCloseable {
         LibcryptoNumbers.BN_bn2binpad(address, octets.address(), octets.length()), "BN_bn2binpad");
   }
 
-  /** The octets of a public number, {@code length} of them. */
+  /**
+   * Returns a public number as exactly {@code length} big-endian bytes.
+   */
   byte[] publicOctets(int length) {
     byte[] octets = new byte[length];
     Libcrypto.check(LibcryptoNumbers.BN_bn2binpad(address, octets, length), "BN_bn2binpad");

@@ -1,6 +1,8 @@
 package io.countersign.protocol.engine;
 
-/** Scratch numbers of one libcrypto computation. Thread: one. */
+/**
+ * Wrapper for a libcrypto {@code BN_CTX}: the temporary numbers of one computation. Not thread-safe.
+ */
 final class BignumContext implements AutoCloseable {
   private final long address;
 
@@ -12,7 +14,9 @@ final class BignumContext implements AutoCloseable {
     return new BignumContext(LibcryptoNumbers.BN_CTX_new());
   }
 
-  /** Scratch in secure memory, cleared when closed: where intermediate values are secret. */
+  /**
+   * Creates a context in secure memory, cleared on close, for secret intermediate values.
+   */
   static BignumContext secure() {
     return new BignumContext(LibcryptoNumbers.BN_CTX_secure_new());
   }

@@ -5,35 +5,36 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How an exponent is read by a comb (Lim and Lee, More flexible exponentiation with precomputation,
- * Crypto '94): it is cut into {@code teeth * tables} pieces of {@code step} bits. One bit of each
- * of a table's {@code teeth} pieces says which of its products is taken, so that a power needs
- * {@code tables * step} products and {@code step} squarings.
- *
- * @param teeth bits that choose from a table, which has {@code 2^teeth} entries
- * @param tables more of them save squarings
- * @param step bits of a piece
+ * Parameters of the comb method for fixed-base exponentiation (Lim and Lee, More flexible exponentiation with precomputation, Crypto '94). The exponent is cut into {@code teeth * tables} pieces of {@code step} bits. One bit from each of a table's {@code teeth} pieces selects a table entry, so a power takes {@code tables * step} multiplications and {@code step} squarings.
+ * @param teeth index bits of a table, which has {@code 2^teeth} entries
+ * @param tables the number of tables; more tables save squarings
+ * @param step the length of a piece in bits
  */
 record CombShape(int teeth, int tables, int step) {
-  /** The shape for exponents of so many bits. */
+  /**
+   * Returns the shape for exponents of up to {@code bits} bits.
+   */
   static CombShape of(int teeth, int tables, int bits) {
     int pieces = teeth * tables;
     return new CombShape(teeth, tables, (bits + pieces - 1) / pieces);
   }
 
-  /** Longest exponent. */
+  /**
+   * Returns the greatest exponent length in bits.
+   */
   int bits() {
     return teeth * tables * step;
   }
 
-  /** Place of a bit in the exponent, the lowest being 0. */
+  /**
+   * Returns the position of a bit in the exponent, counting from the least significant.
+   */
   int position(int tooth, int table, int bit) {
     return (tooth * tables + table) * step + bit;
   }
 
   /**
-   * All tables one after the other, each entry in Montgomery's form; the caller closes them. The
-   * entry of a table at a place is the product of the base's powers that the place's bits name.
+   * Computes all tables, concatenated and in Montgomery form; the caller closes the entries. Each entry is the product of the powers of the base that the bits of its index select.
    */
   List<Bignum> entries(Montgomery modulus, Bignum base, BignumContext context) {
     List<Bignum> pieces = pieces(modulus, base, context);

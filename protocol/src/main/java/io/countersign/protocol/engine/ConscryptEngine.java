@@ -9,15 +9,9 @@ import java.security.spec.RSAPrivateKeySpec;
 import javax.crypto.Cipher;
 
 /**
- * BoringSSL through Conscrypt: an RSA private-key operation without padding, whose private exponent
- * is the secret.
- *
- * <p>An exponent a as long as the modulus or longer is taken in digits: {@code a = sum a_i 2^(k i)}
- * with {@code k = |N| - 1}, so {@code b^a = prod (b^(2^(k i)))^(a_i)}, where the bases are public.
- *
- * <p>Timing: independent of the secret and its length for one digit; with more digits the products
- * between them are BigInteger's. Moduli that BoringSSL does not take (known answers below 512 bits)
- * are computed by BigInteger. Secrets: RSAPrivateKeySpec forces copies on the heap.
+ * An engine that uses BoringSSL through Conscrypt. It exponentiates by running an unpadded RSA private-key operation with the secret as private exponent.
+ * <p>An exponent a as long as the modulus or longer is split into digits: {@code a = sum a_i 2^(k i)} with {@code k = |N| - 1}, so {@code b^a = prod (b^(2^(k i)))^(a_i)}, where the bases are public.
+ * <p>Timing: for one digit, independent of the secret and its length; several digits are multiplied with BigInteger. Moduli that BoringSSL rejects, such as test keys below 512 bits, fall back to BigInteger. Secrets: RSAPrivateKeySpec forces copies on the heap.
  */
 final class ConscryptEngine extends HeapEngine {
   static final String NAME = "conscrypt";
@@ -68,7 +62,7 @@ final class ConscryptEngine extends HeapEngine {
     Operands.checkModulus(modulus);
     BigInteger positive = Operands.invertIfNegative(base, exponent, modulus).mod(modulus);
     BigInteger size = exponent.abs();
-    // BoringSSL's private operation always costs a full-length power; short ones are BigInteger's.
+    // BoringSSL always does a full-length exponentiation, so BigInteger is faster for short ones.
     boolean worthIt = 4 * size.bitLength() > 3 * modulus.bitLength() && size.compareTo(modulus) < 0;
     if (worthIt && takes(modulus) && positive.compareTo(BigInteger.ONE) > 0) {
       return privateOperation(positive, size, modulus);

@@ -3,56 +3,58 @@ package io.countersign.protocol.engine;
 import java.util.Optional;
 
 /**
- * A symmetric key of 32 octets from which others follow: what two parties agreed on for more than
- * one channel's life, such as heartbeats (M27). HKDF-SHA256, HMAC-SHA256 and AES-256-GCM. Each key
- * is closed on its own: those that follow from it outlive it.
- *
- * <p>Secrets: the key; with libcrypto it is off the heap from the agreement to its erasure, else
- * there is no erase guarantee. Every use throws IllegalStateException once it is closed, or when
- * libcrypto's secure memory is full, and leaves nothing there then. Timing: that of HMAC and
- * AES-GCM in the library, which depends on lengths only; tags are compared in constant time. What
- * {@link #hmac} returns is for the caller to compare so. Thread: safe for concurrent use.
+ * A 32-byte symmetric key with HKDF-SHA256, HMAC-SHA256 and AES-256-GCM, used for channels and for longer-lived shared secrets such as heartbeat keys. Keys derived from it are independent objects, each closed on its own.
+ * <p>Secrets: the key. With libcrypto it stays off the heap from agreement to erasure; otherwise erasure is not guaranteed. Operations throw IllegalStateException after close, or when libcrypto's secure memory is full, and leak none of that memory. Timing: depends only on lengths, and GCM tags are compared in constant time; the caller must compare the result of {@link #hmac} in constant time. Thread-safe.
  */
 public abstract sealed class DerivedKey implements AutoCloseable
     permits OpensslDerivedKey, HeapDerivedKey {
-  /** Length of the key, and of an HMAC. */
+  /**
+   * Length of the key and of an HMAC, in bytes.
+   */
   public static final int OCTETS = Hkdf.OCTETS;
 
   /**
-   * A copy of 32 octets that are on the heap anyway; the caller wipes them. Keys that are agreed on
-   * never are: see {@link AgreementKey#secretWith}.
-   *
-   * @throws IllegalArgumentException if they are not 32
+   * Copies a key that is already on the heap; the caller wipes the array. Agreed keys avoid the heap: see {@link AgreementKey#secretWith}.
+   * @throws IllegalArgumentException if the length is not 32 bytes
    */
   public static DerivedKey of(byte[] octets) {
     if (octets.length != OCTETS) {
-      throw new IllegalArgumentException("a key has 32 octets, got " + octets.length);
+      throw new IllegalArgumentException("a key has 32 bytes, got " + octets.length);
     }
     return LibcryptoAgreement.USABLE
         ? new OpensslDerivedKey(SecureBuffer.of(octets))
         : new HeapDerivedKey(octets.clone());
   }
 
-  /** HKDF of this key: one for another purpose; the caller closes it. */
+  /**
+   * Derives a key for another purpose with HKDF; the caller closes it.
+   */
   public abstract DerivedKey derive(byte[] salt, byte[] info);
 
-  /** HMAC of this key as a key: the next of a chain, or the first of one; the caller closes it. */
+  /**
+   * Returns the HMAC of a label as a new key, the next in a key chain; the caller closes it.
+   */
   public abstract DerivedKey next(byte[] label);
 
-  /** The same key once more; the caller closes it. */
+  /**
+   * Returns an independent copy; the caller closes it.
+   */
   public abstract DerivedKey copy();
 
-  /** HMAC, 32 octets that may be shown. */
+  /**
+   * Returns the 32-byte HMAC of a message. The result is not secret.
+   */
   public abstract byte[] hmac(byte[] octets);
 
   /**
-   * Ciphertext and tag.
-   *
-   * @param nonce 12 octets, never used twice with this key
+   * Encrypts with AES-256-GCM and returns the ciphertext followed by the tag.
+   * @param nonce 12 bytes, never used twice with this key
    */
   public abstract byte[] seal(byte[] nonce, byte[] associatedData, byte[] plain);
 
-  /** What was sealed, or empty if it was not under this key. */
+  /**
+   * Decrypts with AES-256-GCM; returns empty if authentication fails.
+   */
   public final Optional<byte[]> open(byte[] nonce, byte[] associatedData, byte[] sealed) {
     return sealed.length < ShareFile.TAG_OCTETS
         ? Optional.empty()
@@ -61,11 +63,13 @@ public abstract sealed class DerivedKey implements AutoCloseable
 
   abstract Optional<byte[]> opened(byte[] nonce, byte[] associatedData, byte[] sealed);
 
-  /** libcrypto would read past the end of one that is shorter. */
+  /**
+   * Checks a nonce's length, since libcrypto would read past the end of a short one.
+   */
   static byte[] checked(byte[] nonce) {
     if (nonce.length != ShareFile.NONCE_OCTETS) {
       throw new IllegalArgumentException(
-          "a nonce has " + ShareFile.NONCE_OCTETS + " octets, got " + nonce.length);
+          "a nonce has " + ShareFile.NONCE_OCTETS + " bytes, got " + nonce.length);
     }
     return nonce;
   }

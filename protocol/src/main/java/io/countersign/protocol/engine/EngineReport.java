@@ -1,10 +1,9 @@
 package io.countersign.protocol.engine;
 
 /**
- * What a node's status shows of one engine (DESIGN.md "Decided now" 9).
- *
+ * The status of one engine, as a node reports it.
  * @param name {@code openssl}, {@code conscrypt} or {@code java}
- * @param usable whether the engine is there and passed its self-test
- * @param reason of a usable engine what it runs on, of another one why it is skipped
+ * @param usable true if the engine loaded and passed its self-test
+ * @param reason the library that a usable engine runs on, or why an unusable one is skipped
  */
 public record EngineReport(String name, boolean usable, String reason) {}

@@ -8,8 +8,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * Compares an engine with BigInteger on a random modulus, base and secret before it is trusted
- * (STACK.md, last section). The numbers are made for the test and protect nothing.
+ * Compares an engine's results with BigInteger's before the engine is used. The test values are random and protect nothing.
  */
 final class EngineSelfTest {
   private static final int MODULUS_BITS = 1024;
@@ -21,7 +20,9 @@ final class EngineSelfTest {
     this.engine = engine;
   }
 
-  /** Why the engine must not be used; empty if it computes rightly. */
+  /**
+   * Returns the reason why the engine must not be used, or empty if it passes.
+   */
   Optional<String> failure() {
     try {
       BigInteger modulus = new BigInteger(MODULUS_BITS, random).setBit(MODULUS_BITS - 1).setBit(0);

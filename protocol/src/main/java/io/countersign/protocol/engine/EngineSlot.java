@@ -6,9 +6,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One place in the order of engines: made and tested when first asked for, then kept. */
+/**
+ * Holds one engine, which is loaded and self-tested on first use and then cached.
+ */
 final class EngineSlot {
-  /** An engine that was made but not tested, or why it was not made. */
+  /**
+   * The result of loading an engine: the engine and its description, or null and the reason.
+   */
   record Attempt(@Nullable SecretArithmetic engine, String reason) {}
 
   private final String name;

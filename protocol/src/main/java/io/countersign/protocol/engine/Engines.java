@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The engines of this host, in the order of DESIGN.md "Decided now" 9: {@code openssl}, {@code
- * conscrypt}, {@code java}. Each is tried with a self-test when it is first asked for; one that
- * fails is skipped, and {@link #report()} keeps why.
+ * Selects an engine for secret arithmetic, in the order {@code openssl}, {@code conscrypt}, {@code java}. Each is self-tested on first use. One that fails is skipped, and {@link #report()} says why.
  */
 public final class Engines {
   private static final List<EngineSlot> SLOTS =
@@ -18,7 +16,9 @@ public final class Engines {
 
   private Engines() {}
 
-  /** The first usable engine; {@code java} at the least. */
+  /**
+   * Returns the first usable engine, with {@code java} as the last resort.
+   */
   public static SecretArithmetic best() {
     return SLOTS.stream()
         .flatMap(slot -> slot.engine().stream())
@@ -28,10 +28,9 @@ public final class Engines {
   }
 
   /**
-   * The engine that the configuration forces.
-   *
-   * @throws IllegalArgumentException if there is no engine of that name
-   * @throws IllegalStateException if it is not usable here, with the reason
+   * Returns the engine with this name.
+   * @throws IllegalArgumentException if there is none
+   * @throws IllegalStateException with the reason, if it is not usable on this host
    */
   public static SecretArithmetic named(String name) {
     EngineSlot slot =
@@ -58,12 +57,16 @@ public final class Engines {
     return SLOTS.stream().flatMap(slot -> slot.engine().stream()).toList();
   }
 
-  /** Those that somebody has asked for so far, usable or not, best first. */
+  /**
+   * Reports on the engines that have been tried so far, best first, without loading any other.
+   */
   public static List<EngineReport> tried() {
     return SLOTS.stream().filter(EngineSlot::isTried).map(EngineSlot::report).toList();
   }
 
-  /** All engines, usable or not, best first. */
+  /**
+   * Tries all engines and reports on each, best first.
+   */
   public static List<EngineReport> report() {
     return SLOTS.stream().map(EngineSlot::report).toList();
   }

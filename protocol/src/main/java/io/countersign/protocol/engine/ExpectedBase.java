@@ -7,9 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A public base that is known before its exponent is. Its squarings are done in advance, so that
- * the power then takes a quarter of the time. One is kept, for one power. Thread: safe for
- * concurrent use; who takes the powers out owns them.
+ * Precomputation for a public base that is known before its exponent. Doing the squarings in advance cuts the exponentiation to a quarter. It holds one base for a single use. Thread-safe: the thread that takes the precomputed powers owns them.
  */
 final class ExpectedBase {
   private final Montgomery modulus;
@@ -21,7 +19,9 @@ final class ExpectedBase {
     this.modulus = modulus;
   }
 
-  /** Prepares a base from 0 to N - 1, in the place of the one before. Takes as long as a power. */
+  /**
+   * Precomputes for a base in [0, N), replacing the previous one. This costs one exponentiation.
+   */
   void prepare(BigInteger base) {
     PublicComb comb = new PublicComb(modulus, base, BigInteger.ONE, CombShape.of(6, 4, longest()));
     Powers unwanted = kept.getAndSet(new Powers(base, comb));
@@ -31,7 +31,7 @@ final class ExpectedBase {
   }
 
   /**
-   * The power; empty if the base is not prepared, and for an exponent that is no proof's response.
+   * Returns the power, or empty if this base is not prepared or the exponent is not in the range of a proof's response.
    */
   Optional<BigInteger> pow(BigInteger base, BigInteger exponent) {
     Powers powers = kept.get();

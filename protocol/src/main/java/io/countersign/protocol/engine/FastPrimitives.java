@@ -5,13 +5,8 @@ import java.security.Security;
 import java.util.Optional;
 
 /**
- * AES-GCM, SHA-256 and ECDSA of Conscrypt for all of a process. Java's own need the processor's
- * instructions for them, which its quick compiler, with which many nodes run, does not use: a
- * record of 4 KiB takes ten times as long, and AES looks tables up by secret octets. Java's ECDSA
- * is half of a handshake, during which a node hears nobody. Java's TLS takes its ciphers from
- * whichever provider comes first, so this one is registered, unlike {@link FastProvider}, and has
- * nothing else. Secrets: keys of TLS connections pass through; where there is no libcrypto, also
- * what seals shares and messages. Thread: safe for concurrent use.
+ * Registers Conscrypt's AES-GCM, SHA-256 and ECDSA for the whole process, mainly for TLS. Many nodes run with only the C1 compiler, which does not use the processor's crypto instructions. The JDK's implementations then take ten times as long for a 4 KiB TLS record, and its AES uses secret-dependent table lookups. The JDK's ECDSA also takes half of a handshake, during which a node receives nothing.
+ * <p>JSSE uses the first provider that has an algorithm, so this one is registered globally, unlike {@link FastProvider}, and offers nothing else. Secrets: TLS keys pass through it and, without libcrypto, so do the keys of shares and messages. Thread-safe.
  */
 public final class FastPrimitives {
   private static final String NAME = "CountersignPrimitives";
@@ -19,14 +14,15 @@ public final class FastPrimitives {
   private FastPrimitives() {}
 
   /**
-   * For the beginning of a node's process. Where Conscrypt has no library for the host, all stays
-   * as it is. Idempotent.
+   * Registers the provider; call it when a node starts. Does nothing if Conscrypt has no native library for this host. Idempotent.
    */
   public static void install() {
     provider().ifPresent(found -> Security.insertProviderAt(found, 1));
   }
 
-  /** Not registered; empty where Conscrypt has no library for the host. */
+  /**
+   * Returns the provider without registering it; empty if Conscrypt has no native library for this host.
+   */
   static Optional<Provider> provider() {
     return FastProvider.forVerification().map(Primitives::new);
   }

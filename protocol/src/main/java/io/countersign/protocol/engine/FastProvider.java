@@ -5,18 +5,24 @@ import java.util.Optional;
 import org.conscrypt.Conscrypt;
 import org.jspecify.annotations.Nullable;
 
-/** Conscrypt as a provider of this process's own, never registered globally (STACK.md). */
+/**
+ * Loads Conscrypt as a JCA provider for explicit use. It is never registered globally.
+ */
 public final class FastProvider {
   private record Loaded(@Nullable Provider provider, String reason) {}
 
   private FastProvider() {}
 
-  /** For verifying RS256 and ES256 quickly; empty where Conscrypt has no library for the host. */
+  /**
+   * Returns the provider, for fast RS256 and ES256 verification; empty if Conscrypt has no native library for this host.
+   */
   public static Optional<Provider> forVerification() {
     return Optional.ofNullable(Holder.LOADED.provider());
   }
 
-  /** What was loaded, or why nothing was. */
+  /**
+   * Returns the loaded version, or the reason why loading failed.
+   */
   static String reason() {
     return Holder.LOADED.reason();
   }

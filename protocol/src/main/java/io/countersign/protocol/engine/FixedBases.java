@@ -7,17 +7,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bases of one modulus that are raised over and over: a key's v, and the values of its shares.
- * From the third use on their powers are prepared. Public values only. Thread: safe for concurrent
- * use.
+ * A cache of precomputed powers for the recurring bases of one modulus: a key's v and its verification values. A base is precomputed on its third use. Public values only. Thread-safe.
  */
 final class FixedBases {
   private static final int USES = 3;
 
-  /** The values of one row's shares, and v; 0.1 MiB each, v 1 MiB at 4096 bits. */
+  /**
+   * Enough for one row's verification values (0.1 MiB each) and v (1 MiB at 4096 bits).
+   */
   private static final int KEPT = 16;
 
-  /** Nonces and responses of proofs are so much longer than the modulus (CRYPTO.md 3.5). */
+  /**
+   * Bits by which proof nonces and responses are longer than the modulus.
+   */
   private static final int SLACK_BITS = 384;
 
   private static final int CHALLENGE_BITS = 256;
@@ -25,7 +27,9 @@ final class FixedBases {
   private final Montgomery modulus;
   private final Map<Base, Entry> entries = new LinkedHashMap<>(2 * KEPT, 0.75f, true);
 
-  /** A base and what its exponents are like. */
+  /**
+   * Cache key: a base, and the sign and length class of its exponents.
+   */
   private record Base(BigInteger base, int sign, boolean isShort) {}
 
   private static final class Entry {
@@ -39,8 +43,7 @@ final class FixedBases {
   }
 
   /**
-   * Prepared powers for a public exponent; empty for a base that was not used often, and for an
-   * exponent that no proof has.
+   * Returns precomputed powers for a public exponent; empty if the base is rarely used, or the exponent is 0 or longer than a proof's response.
    */
   synchronized Optional<PublicComb> forPublic(BigInteger base, BigInteger exponent) {
     boolean isShort = exponent.bitLength() <= CHALLENGE_BITS;
@@ -57,9 +60,8 @@ final class FixedBases {
   }
 
   /**
-   * Prepared powers for secrets.
-   *
-   * @param bits public bound of the secret's length
+   * Returns precomputed powers for secret exponents, if the base is used often.
+   * @param bits public bound on the secret's length
    */
   synchronized Optional<SecretComb> forSecrets(BigInteger base, int bits) {
     if (bits > longest()) {

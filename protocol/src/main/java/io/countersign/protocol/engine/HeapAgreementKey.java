@@ -16,9 +16,7 @@ import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * Agrees with the JDK where libcrypto is not there: its multiplication takes the same time for
- * every scalar. Secrets: the scalar is wiped at close, but each agreement makes it a BigInteger, so
- * there is no erase guarantee.
+ * ECDH with the JDK's constant-time implementation, for hosts without libcrypto. Secrets: the scalar is wiped on close, but each agreement copies it into a BigInteger, so erasure is not guaranteed.
  */
 final class HeapAgreementKey extends AgreementKey {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256r1");
@@ -27,7 +25,7 @@ final class HeapAgreementKey extends AgreementKey {
   private boolean closed;
 
   /**
-   * @param scalar copied; the caller wipes his
+   * Copies a private scalar; the caller wipes the array.
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
   HeapAgreementKey(byte[] scalar) {
@@ -58,9 +56,8 @@ final class HeapAgreementKey extends AgreementKey {
   }
 
   /**
-   * The first coordinate of {@code scalar * point}, 32 octets that the caller wipes.
-   *
-   * @param spki of a point on the curve
+   * Returns the x coordinate of {@code scalar * point} as 32 bytes, which the caller wipes.
+   * @param spki the peer's public key, already validated
    */
   synchronized byte[] agree(byte[] spki) {
     if (closed) {
@@ -78,7 +75,7 @@ final class HeapAgreementKey extends AgreementKey {
       agreement.doPhase(keys.generatePublic(new X509EncodedKeySpec(spki)), true);
       return agreement.generateSecret();
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java does not agree on P-256", missing);
+      throw new IllegalStateException("this Java runtime lacks ECDH on P-256", missing);
     }
   }
 

@@ -9,14 +9,18 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** With Java's providers; what they copy is not wiped. */
+/**
+ * A derived key on the heap, computed with Java's providers. Their internal copies are not wiped.
+ */
 final class HeapDerivedKey extends DerivedKey {
   private static final String HMAC = "HmacSHA256";
 
   private final byte[] key;
   private boolean closed;
 
-  /** Takes the octets over. */
+  /**
+   * Takes ownership of the key bytes.
+   */
   HeapDerivedKey(byte[] key) {
     this.key = key;
   }

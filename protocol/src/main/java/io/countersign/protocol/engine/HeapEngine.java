@@ -5,7 +5,9 @@ import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 
-/** What the two engines without native secrets share: secrets are arrays on the heap. */
+/**
+ * Base class of the engines that keep their secrets in arrays on the Java heap.
+ */
 abstract sealed class HeapEngine implements SecretArithmetic permits JavaEngine, ConscryptEngine {
   private final SecureRandom random = new SecureRandom();
 

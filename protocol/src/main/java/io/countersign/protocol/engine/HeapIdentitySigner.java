@@ -13,8 +13,7 @@ import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * Signs with BouncyCastle where libcrypto is not there. Secrets: the scalar is wiped at close, but
- * each signature makes it a BigInteger, so there is no erase guarantee.
+ * An identity signer that uses BouncyCastle, for hosts without libcrypto. Secrets: the scalar is wiped on close, but each signature copies it into a BigInteger, so erasure is not guaranteed.
  */
 final class HeapIdentitySigner implements IdentitySigner {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256r1");
@@ -25,7 +24,7 @@ final class HeapIdentitySigner implements IdentitySigner {
   private boolean closed;
 
   /**
-   * @param scalar copied; the caller wipes his
+   * Copies a private scalar; the caller wipes the array.
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
   HeapIdentitySigner(byte[] scalar) {

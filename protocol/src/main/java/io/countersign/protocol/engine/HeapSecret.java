@@ -7,8 +7,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A secret of the engines that compute on the heap. Secrets: its octets, wiped at close; each
- * operation makes it a BigInteger, which cannot be wiped, so these engines promise no erasure.
+ * A secret integer in an array on the Java heap. The array is wiped on close, but each operation copies it into a BigInteger, which cannot be wiped, so erasure is not guaranteed.
  */
 final class HeapSecret implements SecretInteger {
   private final HeapEngine engine;
@@ -17,7 +16,9 @@ final class HeapSecret implements SecretInteger {
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean closed;
 
-  /** Takes the array over. */
+  /**
+   * Takes ownership of the array.
+   */
   HeapSecret(HeapEngine engine, byte[] octets, int bits) {
     this.engine = engine;
     this.octets = octets;

@@ -11,8 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
 
 /**
- * A vault's key on the heap, for engines without native memory. Secrets: key and shares pass
- * through arrays that are wiped; the cipher may keep copies until they are collected.
+ * A vault key on the Java heap, for engines without native memory. Secrets: the key and shares pass through arrays that are wiped, but the cipher may keep copies until garbage collection.
  */
 final class HeapVaultKey implements VaultKey {
   private final SecretArithmetic engine;

@@ -5,8 +5,7 @@ import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
- * HKDF-SHA256 (RFC 5869) on the heap, where no libcrypto is needed or there is none. Secrets: what
- * goes in and comes out; Bouncy Castle's state is not wiped.
+ * HKDF-SHA256 (RFC 5869) on the Java heap, for hosts without libcrypto. Secrets: input and output; BouncyCastle's internal state is not wiped.
  */
 final class Hkdf {
   /** Length of every key that it derives. */
@@ -14,7 +13,9 @@ final class Hkdf {
 
   private Hkdf() {}
 
-  /** 32 octets, which the caller wipes. */
+  /**
+   * Derives 32 bytes, which the caller wipes.
+   */
   static byte[] derive(byte[] secret, byte[] salt, byte[] info) {
     HKDFBytesGenerator hkdf = new HKDFBytesGenerator(SHA256Digest.newInstance());
     hkdf.init(new HKDFParameters(secret, salt, info));

@@ -6,8 +6,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * An identity's public key: a point on P-256, parsed and checked once. Immutable; equal when the
- * keys are.
+ * A party's public identity key: a validated point on P-256. Immutable; compares by value.
  */
 public final class IdentityPublicKey {
   /** DER before the point: SEQUENCE { SEQUENCE { ecPublicKey, prime256v1 }, BIT STRING. */
@@ -29,9 +28,7 @@ public final class IdentityPublicKey {
   }
 
   /**
-   * Parses a SubjectPublicKeyInfo: named curve P-256, uncompressed point on the curve, DER without
-   * variation (91 octets).
-   *
+   * Parses a SubjectPublicKeyInfo in its one accepted form: 91 bytes of DER with the named curve P-256 and an uncompressed point on the curve.
    * @throws IllegalArgumentException for anything else
    */
   public static IdentityPublicKey fromSpki(byte[] spki) {
@@ -39,11 +36,7 @@ public final class IdentityPublicKey {
         || !Arrays.equals(spki, 0, SPKI_PREFIX.length, SPKI_PREFIX, 0, SPKI_PREFIX.length)
         || spki[SPKI_PREFIX.length] != UNCOMPRESSED) {
       throw new IllegalArgumentException(
-          "identity key must be a SubjectPublicKeyInfo of "
-              + SPKI_OCTETS
-              + " octets with the named curve P-256 and an uncompressed point, got "
-              + spki.length
-              + " octets of another form");
+          "identity key must be a SubjectPublicKeyInfo of " + SPKI_OCTETS + " bytes with the named curve P-256 and an uncompressed point, got " + spki.length + " bytes of another form");
     }
     byte[] point = Arrays.copyOfRange(spki, SPKI_PREFIX.length, SPKI_OCTETS);
     BigInteger x = new BigInteger(1, point, 1, P256.SCALAR_OCTETS);
@@ -55,29 +48,39 @@ public final class IdentityPublicKey {
     return new IdentityPublicKey(spki.clone());
   }
 
-  /** From an uncompressed point. */
+  /**
+   * Creates a key from an uncompressed point.
+   */
   static IdentityPublicKey fromPoint(byte[] point) {
     byte[] spki = Arrays.copyOf(SPKI_PREFIX, SPKI_PREFIX.length + point.length);
     System.arraycopy(point, 0, spki, SPKI_PREFIX.length, point.length);
     return fromSpki(spki);
   }
 
-  /** The SubjectPublicKeyInfo in DER, 91 octets; a copy. */
+  /**
+   * Returns a copy of the SubjectPublicKeyInfo in DER, 91 bytes.
+   */
   public byte[] spki() {
     return spki.clone();
   }
 
-  /** SHA-256 of {@link #spki()}, 32 octets; a copy. It stands in idkeys (amendment A1). */
+  /**
+   * Returns a copy of the SHA-256 hash of {@link #spki()}, which identifies a signer in session ids.
+   */
   public byte[] spkiSha256() {
     return spkiSha256.clone();
   }
 
-  /** The first 16 octets of {@link #spkiSha256()} in lower-case hex (DESIGN.md "Decided now" 3). */
+  /**
+   * Returns the key's serial: the first 16 bytes of {@link #spkiSha256()} in lower-case hex.
+   */
   public String serial() {
     return HexFormat.of().formatHex(spkiSha256, 0, SERIAL_OCTETS);
   }
 
-  /** The point, uncompressed: 65 octets. */
+  /**
+   * Returns the uncompressed point, 65 bytes.
+   */
   byte[] point() {
     return Arrays.copyOfRange(spki, SPKI_PREFIX.length, spki.length);
   }

@@ -3,19 +3,14 @@ package io.countersign.protocol.engine;
 import java.util.Arrays;
 
 /**
- * Signs a device's votes, partial signatures and hops: ECDSA P-256 with SHA-256, deterministic
- * after RFC 6979 (amendment A3). The same key and message give the same 64 octets from every
- * implementation.
- *
- * <p>Secrets: the private scalar; off the heap with libcrypto. Thread: safe for concurrent use
- * until closed.
+ * A party's private identity key, which signs votes, partial signatures, hops and other messages with ECDSA P-256 and SHA-256. Signatures are deterministic (RFC 6979): every implementation gives the same 64 bytes for the same key and message.
+ * <p>Secrets: the private scalar, which is off the heap with libcrypto. Thread-safe until closed.
  */
 public sealed interface IdentitySigner extends AutoCloseable
     permits OpensslIdentitySigner, HeapIdentitySigner {
 
   /**
-   * Loads a private key with the best implementation that is there.
-   *
+   * Loads a private key into the best available implementation.
    * @param pem an unencrypted PKCS#8 {@code PRIVATE KEY} block in PEM; the caller wipes it
    * @throws IllegalArgumentException if it is not a P-256 key in that form
    */
@@ -30,13 +25,14 @@ public sealed interface IdentitySigner extends AutoCloseable
     }
   }
 
-  /** The public half, with serial and hash. */
+  /**
+   * Returns the matching public key.
+   */
   IdentityPublicKey publicKey();
 
   /**
-   * Signs SHA-256 of the message.
-   *
-   * @return r and s, 32 octets each, big-endian
+   * Signs the SHA-256 hash of the message.
+   * @return r and s, 32 big-endian bytes each
    * @throws IllegalStateException if this signer was closed
    */
   byte[] sign(byte[] message);

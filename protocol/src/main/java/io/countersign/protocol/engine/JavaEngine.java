@@ -3,11 +3,8 @@ package io.countersign.protocol.engine;
 import java.math.BigInteger;
 
 /**
- * BigInteger alone, for hosts without native code.
- *
- * <p>Timing: depends on the secret; callers blind the bases of signatures, but proofs and the check
- * of a share at the start are not blinded. Secrets: each power leaves copies on the heap until they
- * are collected.
+ * An engine that uses only BigInteger, for hosts without native code.
+ * <p>Timing: depends on the secret. Callers blind the bases of partial signatures, but proofs and the share check at start-up are not blinded. Secrets: each exponentiation leaves copies on the heap until garbage collection.
  */
 final class JavaEngine extends HeapEngine {
   static final String NAME = "java";

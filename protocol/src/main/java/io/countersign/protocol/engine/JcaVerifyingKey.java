@@ -12,7 +12,9 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Optional;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 
-/** Verifies with Conscrypt where it is there, else with the JDK's own provider. */
+/**
+ * Verifies ECDSA signatures with Conscrypt if it is available, otherwise with the JDK's provider.
+ */
 final class JcaVerifyingKey implements VerifyingKey {
   private static final String ALGORITHM = "SHA256withECDSA";
 

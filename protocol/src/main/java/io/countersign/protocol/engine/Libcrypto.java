@@ -9,11 +9,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and prepares OpenSSL's libcrypto, 3.0 or later, once in a process. A host without it, or
- * without what JNA needs, is no error: {@link #usable()} says false and {@link #description()} why.
- *
- * <p>Names are tried in order; the system property {@code countersign.libcrypto} replaces them by
- * one name or path. The unversioned name is left out on macOS, where loading it ends the process.
+ * Loads and initializes OpenSSL's libcrypto, 3.0 or later, once per process. If it or JNA cannot be loaded, {@link #usable()} returns false and {@link #description()} gives the reason.
+ * <p>Library names are tried in order; the system property {@code countersign.libcrypto} replaces them with one name or path. The unversioned name is omitted on macOS, where loading it aborts the process.
  */
 final class Libcrypto {
   private static final String PROPERTY = "countersign.libcrypto";
@@ -28,8 +25,7 @@ final class Libcrypto {
   private static final long VERSION_WANTED = 0x3000_0000L;
 
   /**
-   * No exit handler, which would free what other threads still use when the JVM ends; no
-   * configuration file, which could load foreign code.
+   * Disables the exit handler, which would free memory that other threads still use when the JVM exits, and the configuration file, which could load foreign code.
    */
   private static final long INIT_NO_ATEXIT_NO_CONFIG = 0x0008_0000L | 0x0000_0080L;
 
@@ -38,12 +34,16 @@ final class Libcrypto {
 
   private static final long SECURE_HEAP_SMALLEST = 64;
 
-  /** What CRYPTO_secure_malloc_init returns; 0 is a failure. */
+  /**
+   * Results of CRYPTO_secure_malloc_init; 0 means failure.
+   */
   private static final int SECURE_AND_LOCKED = 1;
 
   private static final int SECURE_NOT_LOCKED = 2;
 
-  /** Whether libcrypto is loaded and its secure memory is set up, and on what, or why not. */
+  /**
+   * The result of loading: the library and its description, or null and the reason.
+   */
   private record Loaded(@Nullable NativeLibrary library, String description) {}
 
   private static final Loaded LOADED = load();
@@ -59,10 +59,8 @@ final class Libcrypto {
   }
 
   /**
-   * Binds further native methods of a class; each group of functions is bound on its own, so that a
-   * libcrypto without one of them still serves the others.
-   *
-   * @return whether all of them are there
+   * Binds the native methods of a class. Each group of functions is bound separately, so that a libcrypto that lacks one group can still serve the others.
+   * @return true if all the functions exist
    */
   static boolean bind(Class<?> natives) {
     NativeLibrary library = LOADED.library();
@@ -86,8 +84,7 @@ final class Libcrypto {
     } catch (LinkageError noJna) {
       return new Loaded(
           null,
-          "JNA cannot load its library, which needs a writable folder that is not mounted noexec"
-              + " (name one with -Djna.tmpdir=DIR): "
+          "JNA cannot load its library, which needs a writable directory that is not mounted noexec" + " (name one with -Djna.tmpdir=DIR): "
               + firstLine(noJna));
     }
   }
@@ -119,7 +116,9 @@ final class Libcrypto {
     return new Loaded(null, reasons.toString());
   }
 
-  /** Without its secure memory there is no erasing, so then it is not used at all. */
+  /**
+   * Sets up secure memory. Without it secrets could not be erased, so libcrypto is then not used at all.
+   */
   private static Loaded prepared(NativeLibrary library, String version) {
     LibcryptoNumbers.OPENSSL_init_crypto(INIT_NO_ATEXIT_NO_CONFIG, 0);
     if (LibcryptoNumbers.CRYPTO_secure_malloc_initialized() == 1 && hasRoom()) {
@@ -148,7 +147,9 @@ final class Libcrypto {
     };
   }
 
-  /** Whether the secure memory that somebody else set up, once for the process, is enough. */
+  /**
+   * Returns true if the secure memory that other code in this process has set up is large enough.
+   */
   private static boolean hasRoom() {
     long room = LibcryptoNumbers.CRYPTO_secure_zalloc(SECURE_HEAP_OCTETS / 4, 0, 0);
     if (room == 0) {

@@ -1,12 +1,18 @@
 package io.countersign.protocol.engine;
 
-/** libcrypto's Diffie-Hellman on elliptic curves, named as there; see {@link LibcryptoNumbers}. */
+/**
+ * JNA bindings for libcrypto's ECDH, under their C names; see {@link LibcryptoNumbers}.
+ */
 @SuppressWarnings("MemberName")
 final class LibcryptoAgreement {
-  /** Whether this libcrypto has all of them. */
+  /**
+   * True if the loaded libcrypto has all functions of this class.
+   */
   private static final boolean BOUND = Libcrypto.bind(LibcryptoAgreement.class);
 
-  /** Whether it also has what session keys need besides: curves, HMAC, AES-GCM. */
+  /**
+   * True if it also has the other functions that session keys need: curves, HMAC and AES-GCM.
+   */
   static final boolean USABLE = BOUND && LibcryptoCurves.BOUND && LibcryptoCiphers.BOUND;
 
   private LibcryptoAgreement() {}

@@ -1,14 +1,16 @@
 package io.countersign.protocol.engine;
 
 /**
- * libcrypto's digests, key derivation and ciphers, named as there; see {@link LibcryptoNumbers}.
+ * JNA bindings for libcrypto's digests, key derivation and ciphers, under their C names; see {@link LibcryptoNumbers}.
  */
 @SuppressWarnings("MemberName")
 final class LibcryptoCiphers {
   static final int EVP_CTRL_AEAD_GET_TAG = 0x10;
   static final int EVP_CTRL_AEAD_SET_TAG = 0x11;
 
-  /** Whether this libcrypto has all of them. */
+  /**
+   * True if the loaded libcrypto has all functions of this class.
+   */
   static final boolean BOUND = Libcrypto.bind(LibcryptoCiphers.class);
 
   private LibcryptoCiphers() {}

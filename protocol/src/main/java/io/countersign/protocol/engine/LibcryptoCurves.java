@@ -1,12 +1,16 @@
 package io.countersign.protocol.engine;
 
-/** libcrypto's elliptic curves and ECDSA, named as there; see {@link LibcryptoNumbers}. */
+/**
+ * JNA bindings for libcrypto's elliptic curves, ECDSA and HMAC, under their C names; see {@link LibcryptoNumbers}.
+ */
 @SuppressWarnings("MemberName")
 final class LibcryptoCurves {
   static final int NID_P256 = 415;
   static final int POINT_UNCOMPRESSED = 4;
 
-  /** Whether this libcrypto has all of them. */
+  /**
+   * True if the loaded libcrypto has all functions of this class.
+   */
   static final boolean BOUND = Libcrypto.bind(LibcryptoCurves.class);
 
   private LibcryptoCurves() {}

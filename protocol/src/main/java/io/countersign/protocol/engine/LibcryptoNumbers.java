@@ -1,9 +1,7 @@
 package io.countersign.protocol.engine;
 
 /**
- * libcrypto's big numbers and secure memory, named as there. Pointers and sizes are {@code long}:
- * direct mapping of plain numbers is the fastest that JNA has (0.1 us a call; 0.28 us by an
- * interface). Arrays are copied by JNA into memory that it does not wipe: public octets only.
+ * JNA bindings for libcrypto's big numbers and secure memory, under their C names. Pointers and sizes are {@code long}, because direct mapping of primitives is JNA's fastest call (0.1 us, against 0.28 us through an interface). JNA copies arrays into memory that it does not wipe, so pass only public data in them.
  */
 @SuppressWarnings("MemberName")
 final class LibcryptoNumbers {

@@ -6,25 +6,21 @@ import java.util.List;
 import org.bouncycastle.crypto.digests.SHAKEDigest;
 
 /**
- * Randomness to which several parties contributed (M12): the octets of a source of one's own, each
- * XOR one of SHAKE256 over all seeds. It is unpredictable as long as the source is, or any one seed
- * was not known.
- *
- * <p>Secrets: the state, on the heap; the process that deals must end afterwards. Thread: safe for
- * concurrent use.
+ * A random generator to which several parties contribute: the output of a local generator XOR SHAKE256 of all their seeds. It is unpredictable if the local generator is, or if any one seed is secret.
+ * <p>Secrets: the state, on the heap; the dealing process must exit afterwards. Thread-safe.
  */
 public final class MixedRandom extends SecureRandom {
   private static final long serialVersionUID = 1;
 
   /**
-   * @param own fresh randomness
-   * @param seeds of equal length; the caller wipes them
+   * Creates the generator.
+   * @param own the local generator
+   * @param seeds all of equal length; the caller wipes them
    */
   public MixedRandom(SecureRandom own, List<byte[]> seeds) {
     super(new Mixing(own, seeds), null);
   }
 
-  /** The generator. */
   private static final class Mixing extends SecureRandomSpi {
     private static final long serialVersionUID = 1;
 

@@ -6,9 +6,7 @@ import java.lang.ref.Reference;
 import java.math.BigInteger;
 
 /**
- * A public modulus prepared for libcrypto's powers. Its native memory is freed when no one holds
- * this object any more, so it may be dropped from a cache while another thread computes with it.
- * Immutable.
+ * A public modulus with libcrypto's Montgomery context, and exponentiation modulo it. The native memory is freed when this object becomes unreachable, so a cache may evict it while another thread is still using it. Immutable.
  */
 final class Montgomery {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -35,8 +33,7 @@ final class Montgomery {
   }
 
   /**
-   * {@code base^exponent mod n} for a secret exponent. Timing: shows the exponent's length in words
-   * of 64 bits, nothing else.
+   * Returns {@code base^exponent mod n} for a secret exponent. Timing reveals only the exponent's length in 64-bit words.
    */
   BigInteger secretPower(BigInteger base, Bignum exponent) {
     try (Bignum x = Bignum.of(base);
@@ -53,9 +50,8 @@ final class Montgomery {
   }
 
   /**
-   * {@code base^exponent mod n} for public operands, exponent of any sign. Timing: shows them.
-   *
-   * @throws IllegalArgumentException if the exponent is negative and the base is no unit
+   * Returns {@code base^exponent mod n} for public operands; not constant-time.
+   * @throws IllegalArgumentException if the exponent is negative and the base has no inverse
    */
   BigInteger publicPower(BigInteger base, BigInteger exponent) {
     try (Bignum x = signed(base, exponent);
@@ -63,7 +59,7 @@ final class Montgomery {
         Bignum y = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {
 
-      // A search for primes is little else than powers of 2, which need hardly any products.
+      // Prime search mostly computes powers of 2, for which libcrypto has a faster function.
       boolean ofTwo = base.equals(BigInteger.TWO) && exponent.signum() > 0;
       Libcrypto.check(
           ofTwo
@@ -79,9 +75,8 @@ final class Montgomery {
   }
 
   /**
-   * The base or its inverse: that whose {@code |exponent|}-th power is wanted.
-   *
-   * @throws IllegalArgumentException if the exponent is negative and the base is no unit
+   * Returns the base, or its inverse if the exponent is negative.
+   * @throws IllegalArgumentException if that inverse does not exist
    */
   Bignum signed(BigInteger base, BigInteger exponent) {
     return Bignum.of(
@@ -94,7 +89,7 @@ final class Montgomery {
         Bignum factor = Bignum.of(b);
         BignumContext context = BignumContext.ordinary()) {
       enter(product, product, context);
-      // With one factor in Montgomery's form the product is not in it.
+      // With only one factor in Montgomery form, the product is in normal form.
       multiply(product, product, factor, context);
       return new BigInteger(1, product.publicOctets(octets));
     } finally {
@@ -105,7 +100,7 @@ final class Montgomery {
   /** {@code a^x b^y mod n} in one pass for public operands, as {@link #publicPower}. */
   BigInteger publicProduct(BigInteger a, BigInteger x, BigInteger b, BigInteger y) {
     if (x.signum() == 0 || y.signum() == 0) {
-      // For libcrypto's function 0^0 is 0 here.
+      // BN_mod_exp2_mont would take 0^0 to be 0.
       return x.signum() == 0 ? publicPower(b, y) : publicPower(a, x);
     }
     try (Bignum first = signed(a, x);
@@ -132,12 +127,16 @@ final class Montgomery {
     }
   }
 
-  /** Bases of this modulus that are raised over and over. */
+  /**
+   * Returns the cache of precomputed powers for recurring bases.
+   */
   FixedBases fixedBases() {
     return fixedBases;
   }
 
-  /** The base of this modulus that will be raised once, soon. */
+  /**
+   * Returns the precomputation for a base that will soon be used once.
+   */
   ExpectedBase expectedBase() {
     return expectedBase;
   }
@@ -147,7 +146,9 @@ final class Montgomery {
     return n;
   }
 
-  /** The number in Montgomery's form, where {@link #multiply} takes it. */
+  /**
+   * Converts a number to Montgomery form, as {@link #multiply} needs.
+   */
   void enter(Bignum result, Bignum value, BignumContext context) {
     Libcrypto.check(
         LibcryptoNumbers.BN_to_montgomery(
@@ -155,7 +156,9 @@ final class Montgomery {
         "BN_to_montgomery");
   }
 
-  /** The public number behind Montgomery's form. */
+  /**
+   * Converts a public number from Montgomery form, in place, and returns it.
+   */
   BigInteger leave(Bignum value, BignumContext context) {
     Libcrypto.check(
         LibcryptoNumbers.BN_from_montgomery(
@@ -165,8 +168,7 @@ final class Montgomery {
   }
 
   /**
-   * The product of two numbers in Montgomery's form. Timing: independent of numbers as long as the
-   * modulus in words.
+   * Multiplies two numbers in Montgomery form. Constant-time if both have as many words as the modulus.
    */
   void multiply(Bignum result, Bignum a, Bignum b, BignumContext context) {
     Libcrypto.check(

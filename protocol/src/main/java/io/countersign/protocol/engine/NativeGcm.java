@@ -4,11 +4,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * One AES-256-GCM operation whose key stays in native memory; a share's plaintext does too, a
- * message's ({@code ...Octets}) is on the heap. Cleared when closed. Thread: one.
+ * One AES-256-GCM operation whose key stays in native memory. A share's plaintext stays there too; the methods that take or return plaintext arrays are for messages. Cleared on close. Not thread-safe.
  */
 final class NativeGcm implements AutoCloseable {
-  /** Looked up once: libcrypto takes longer for that than to seal a message. */
+  /**
+   * Fetched once, because the lookup takes longer than encrypting a message.
+   */
   private static final long AES_256_GCM =
       Libcrypto.checked(LibcryptoCiphers.EVP_CIPHER_fetch(0, "AES-256-GCM", 0), "EVP_CIPHER_fetch");
 
@@ -18,8 +19,9 @@ final class NativeGcm implements AutoCloseable {
   private final int[] written = new int[1];
 
   /**
-   * @param key address of 32 octets
-   * @param nonce 12 octets, never used twice with this key
+   * Prepares the operation.
+   * @param key the address of 32 bytes
+   * @param nonce 12 bytes, never used twice with this key
    */
   NativeGcm(long key, byte[] nonce) {
     this.context = Libcrypto.checked(LibcryptoCiphers.EVP_CIPHER_CTX_new(), "EVP_CIPHER_CTX_new");
@@ -27,7 +29,9 @@ final class NativeGcm implements AutoCloseable {
     this.nonce = nonce;
   }
 
-  /** Ciphertext and tag. */
+  /**
+   * Encrypts from secure memory and returns the ciphertext followed by the tag.
+   */
   byte[] seal(byte[] associatedData, SecureBuffer plain) {
     byte[] both = new byte[plain.length() + ShareFile.TAG_OCTETS];
     beginSealing(associatedData);
@@ -37,7 +41,9 @@ final class NativeGcm implements AutoCloseable {
     return withTag(both);
   }
 
-  /** Ciphertext and tag of a plaintext that is on the heap anyway. */
+  /**
+   * Encrypts from the heap and returns the ciphertext followed by the tag.
+   */
   byte[] sealOctets(byte[] associatedData, byte[] plain) {
     byte[] both = new byte[plain.length + ShareFile.TAG_OCTETS];
     beginSealing(associatedData);
@@ -69,7 +75,9 @@ final class NativeGcm implements AutoCloseable {
     return both;
   }
 
-  /** Whether the tag was right; the plaintext must not be used when it was not. */
+  /**
+   * Decrypts into secure memory and returns true if the tag is valid. Otherwise the plaintext must not be used.
+   */
   boolean open(byte[] associatedData, byte[] ciphertext, byte[] tag, SecureBuffer plain) {
     beginOpening(associatedData, tag);
     Libcrypto.check(
@@ -79,7 +87,9 @@ final class NativeGcm implements AutoCloseable {
     return isTagRight();
   }
 
-  /** The plaintext to the heap, or empty and nothing of it if the tag was wrong. */
+  /**
+   * Decrypts to the heap; returns empty if the tag is invalid.
+   */
   Optional<byte[]> openOctets(byte[] associatedData, byte[] sealed) {
     int length = sealed.length - ShareFile.TAG_OCTETS;
     byte[] plain = new byte[length];

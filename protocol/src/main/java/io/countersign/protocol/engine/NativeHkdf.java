@@ -8,11 +8,10 @@ final class NativeHkdf {
 
   /**
    * Derives a key.
-   *
-   * @param to 32 octets
+   * @param to a buffer of 32 bytes
    */
   static void derive(SecureBuffer secret, byte[] salt, byte[] info, SecureBuffer to) {
-    // RFC 5869 2.3: T(1), the only block that 32 octets need, hashes info and its number.
+    // RFC 5869 2.3: 32 bytes need only T(1), the HMAC of info followed by the byte 1.
     byte[] first = Arrays.copyOf(info, info.length + 1);
     first[info.length] = 1;
     try (SecureBuffer extractor = SecureBuffer.of(salt);
@@ -22,7 +21,9 @@ final class NativeHkdf {
     }
   }
 
-  /** HMAC-SHA256 under a key, of public octets, to 32 octets. */
+  /**
+   * Writes the 32-byte HMAC-SHA256 of public data to a secure buffer.
+   */
   static void hmac(SecureBuffer with, byte[] of, SecureBuffer to) {
     Libcrypto.checked(
         LibcryptoCurves.HMAC(

@@ -2,7 +2,9 @@ package io.countersign.protocol.engine;
 
 import java.math.BigInteger;
 
-/** P-256 in libcrypto: group, order and what inverts modulo it. Made once, never freed. */
+/**
+ * P-256 operations in libcrypto. The singleton holds the group, its order q and a Montgomery context for q, and is never freed.
+ */
 final class NativeP256 {
   static final NativeP256 INSTANCE = new NativeP256();
 
@@ -26,7 +28,9 @@ final class NativeP256 {
     }
   }
 
-  /** Whether the number is in 1..q-1. */
+  /**
+   * Returns true if the number is in 1..q-1.
+   */
   boolean isScalar(Bignum number) {
     return !number.isZero() && LibcryptoCurves.BN_cmp(number.address(), order.address()) < 0;
   }
@@ -47,8 +51,7 @@ final class NativeP256 {
   }
 
   /**
-   * r of a signature: the first coordinate of {@code nonce * G}, modulo q. Timing: libcrypto's
-   * constant-time multiplication of the base point.
+   * Computes a signature's r: the x coordinate of {@code nonce * G}, modulo q. Constant-time.
    */
   void firstCoordinate(Bignum nonce, Bignum r, BignumContext context) {
     long point = multiple(nonce, context.address());
@@ -79,11 +82,9 @@ final class NativeP256 {
   }
 
   /**
-   * The first coordinate of a private key times a point, 32 octets. Timing: libcrypto's
-   * constant-time multiplication.
-   *
+   * Computes the ECDH secret: the x coordinate of a private key times a point. Constant-time.
    * @param point uncompressed
-   * @param to address of 32 octets of secure memory
+   * @param to the address of 32 bytes of secure memory
    * @throws IllegalStateException if the point is not on the curve
    */
   void agree(long key, byte[] point, long to) {

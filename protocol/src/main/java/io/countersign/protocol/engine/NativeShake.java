@@ -1,6 +1,8 @@
 package io.countersign.protocol.engine;
 
-/** SHAKE256 over octets on and off the heap; its state is cleared when closed. Thread: one. */
+/**
+ * SHAKE256 in libcrypto, over data on or off the heap. Its state is cleared on close. Not thread-safe.
+ */
 final class NativeShake implements AutoCloseable {
   private final long context;
 

@@ -1,14 +1,14 @@
 package io.countersign.protocol.engine;
 
 /**
- * The nonce of a deterministic signature: RFC 6979, 3.2 with HMAC-SHA256. Its state is in secure
- * memory, that of the MAC in libcrypto's own; both are cleared when it is closed, once. Thread:
- * one.
+ * Generates the nonce of a deterministic ECDSA signature (RFC 6979, 3.2, with HMAC-SHA256). K and V are in secure memory and the HMAC state in libcrypto's ordinary memory. Close it exactly once to clear both. Not thread-safe.
  */
 final class NonceGenerator6979 implements AutoCloseable {
   private static final int HASH = 32;
 
-  /** V, one octet, the scalar, the message's hash: what step d hashes. */
+  /**
+   * Offsets in the state, which is the input of step d: V, one byte, the scalar, the message hash.
+   */
   private static final int V = 0;
 
   private static final int SEPARATOR = HASH;
@@ -16,7 +16,9 @@ final class NonceGenerator6979 implements AutoCloseable {
   private static final int DIGEST = SCALAR + P256.SCALAR_OCTETS;
   private static final int ALL = DIGEST + HASH;
 
-  /** Looked up once: libcrypto takes longer for that than for a MAC. */
+  /**
+   * Fetched once, because the lookup takes longer than computing a MAC.
+   */
   private static final long SHA_256 =
       Libcrypto.checked(LibcryptoCurves.EVP_MD_fetch(0, "SHA256", 0), "EVP_MD_fetch");
 
@@ -25,11 +27,12 @@ final class NonceGenerator6979 implements AutoCloseable {
   private final long hmac = Libcrypto.checked(LibcryptoCurves.HMAC_CTX_new(), "HMAC_CTX_new");
 
   /**
-   * @param scalar the private scalar, 32 octets
+   * Runs steps b to g.
+   * @param scalar the private scalar, 32 bytes
    * @param hash SHA-256 of the message
    */
   NonceGenerator6979(SecureBuffer scalar, byte[] hash) {
-    state.fill(V, HASH, (byte) 0x01); // b; key is zero: c
+    state.fill(V, HASH, (byte) 0x01); // Step b. Step c: the key starts as zero.
     state.copy(scalar, SCALAR);
     state.write(P256.bits2octets(hash), DIGEST);
     state.fill(SEPARATOR, 1, (byte) 0x00);
@@ -40,20 +43,26 @@ final class NonceGenerator6979 implements AutoCloseable {
     mac(HASH, state); // g
   }
 
-  /** Step h: the next candidate; it is to be used if it is in 1..q-1 and gives r, s not 0. */
+  /**
+   * Returns the next candidate (step h). It is usable if it is in 1..q-1 and neither r nor s is 0.
+   */
   Bignum next() {
     mac(HASH, state);
     return Bignum.of(state, V, HASH);
   }
 
-  /** The state's change after a candidate that was not used. */
+  /**
+   * Updates the state after a rejected candidate.
+   */
   void reject() {
     state.fill(SEPARATOR, 1, (byte) 0x00);
     mac(SEPARATOR + 1, key);
     mac(HASH, state);
   }
 
-  /** HMAC under K of the first octets of the state, to K or to V. */
+  /**
+   * Writes the HMAC under K of a prefix of the state to K or to V.
+   */
   private void mac(int octets, SecureBuffer to) {
     Libcrypto.check(
         LibcryptoCurves.HMAC_Init_ex(hmac, key.address(), HASH, SHA_256, 0), "HMAC_Init_ex");
@@ -63,7 +72,7 @@ final class NonceGenerator6979 implements AutoCloseable {
 
   @Override
   public void close() {
-    LibcryptoCurves.HMAC_CTX_free(hmac); // Which clears it.
+    LibcryptoCurves.HMAC_CTX_free(hmac); // This also clears it.
     key.close();
     state.close();
   }

@@ -5,12 +5,11 @@ import java.util.Arrays;
 import org.bouncycastle.crypto.digests.SHAKEDigest;
 
 /**
- * The derivation of proof nonces (CRYPTO.md 3.5): the first octets of SHAKE256 over
- *
- * <pre>  I2OSP(|share|, 4) || share || I2OSP(|statement|, 4) || statement || 64 fresh octets</pre>
- *
- * where the share has the full length of its bound, and surplus top bits are cleared. Share or
- * fresh octets alone make it unpredictable. The openssl engine computes the same natively.
+ * Derives proof nonces as a prefix of SHAKE256 over
+ * 
+ * <pre>  I2OSP(|share|, 4) || share || I2OSP(|statement|, 4) || statement || 64 random bytes</pre>
+ * 
+ * where the share is padded to its full length, and surplus top bits are cleared. Either the share or the random bytes suffice to make it unpredictable. The openssl engine computes the same natively.
  */
 final class Nonces {
   static final int FRESH_OCTETS = 64;

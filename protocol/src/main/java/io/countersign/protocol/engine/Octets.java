@@ -2,7 +2,9 @@ package io.countersign.protocol.engine;
 
 import java.math.BigInteger;
 
-/** Public numbers as octets, big-endian and unsigned. Not for secrets: nothing is wiped. */
+/**
+ * Encodes public numbers as unsigned big-endian bytes. Not for secrets: nothing is wiped.
+ */
 final class Octets {
   private Octets() {}
 
@@ -20,7 +22,7 @@ final class Octets {
     int significant = Math.min(signed.length, lengthOf(value));
     if (value.signum() < 0 || significant > length) {
       throw new IllegalArgumentException(
-          "number of " + value.bitLength() + " bits does not fit in " + length + " octets");
+          "number of " + value.bitLength() + " bits does not fit in " + length + " bytes");
     }
     byte[] octets = new byte[length];
     System.arraycopy(

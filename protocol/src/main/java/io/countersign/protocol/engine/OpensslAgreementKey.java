@@ -4,8 +4,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Agrees with libcrypto; the private scalar is in its secure memory. Timing: libcrypto's
- * constant-time multiplication.
+ * ECDH with libcrypto's constant-time implementation. The private scalar is in secure memory.
  */
 final class OpensslAgreementKey extends AgreementKey {
   private final long key;
@@ -18,7 +17,7 @@ final class OpensslAgreementKey extends AgreementKey {
         Libcrypto.checked(
             LibcryptoCurves.EC_KEY_new_by_curve_name(LibcryptoCurves.NID_P256),
             "EC_KEY_new_by_curve_name");
-    // libcrypto keeps its copy where the scalar was: in secure memory.
+    // libcrypto's copy is in secure memory because the scalar is.
     int set = LibcryptoCurves.EC_KEY_set_private_key(key, scalar.address());
     VectorRegisters.overwrite();
     if (set != 1) {
@@ -28,7 +27,7 @@ final class OpensslAgreementKey extends AgreementKey {
   }
 
   /**
-   * @param octets the private scalar, copied; the caller wipes his
+   * Copies a private scalar; the caller wipes the array.
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
   static OpensslAgreementKey of(byte[] octets) {
@@ -41,7 +40,9 @@ final class OpensslAgreementKey extends AgreementKey {
     }
   }
 
-  /** By rejection, so that every scalar is as likely; one candidate in 2^32 is not below q. */
+  /**
+   * Generates a uniform scalar by rejection sampling; one candidate in 2^32 is rejected.
+   */
   static OpensslAgreementKey generate() {
     try (SecureBuffer scalar = new SecureBuffer(P256.SCALAR_OCTETS)) {
       while (true) {
@@ -57,8 +58,7 @@ final class OpensslAgreementKey extends AgreementKey {
   }
 
   /**
-   * Writes the first coordinate of {@code scalar * point}, 32 octets.
-   *
+   * Writes the x coordinate of {@code scalar * point}, 32 bytes.
    * @param point uncompressed, on the curve
    */
   void agree(byte[] point, SecureBuffer to, int offset) {

@@ -3,11 +3,15 @@ package io.countersign.protocol.engine;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** In libcrypto's secure memory. */
+/**
+ * A derived key in libcrypto's secure memory.
+ */
 final class OpensslDerivedKey extends DerivedKey {
   private final SecureBuffer key;
 
-  /** Takes the octets over. */
+  /**
+   * Takes ownership of the key bytes.
+   */
   OpensslDerivedKey(SecureBuffer key) {
     this.key = key;
   }
@@ -27,7 +31,9 @@ final class OpensslDerivedKey extends DerivedKey {
     return filled(same -> same.copy(key, 0));
   }
 
-  /** A key in secure memory of its own, which is free again if computing it fails. */
+  /**
+   * Computes a key into a new secure buffer, which is freed if the computation fails.
+   */
   static OpensslDerivedKey filled(Consumer<SecureBuffer> computation) {
     SecureBuffer made = new SecureBuffer(OCTETS);
     try {

@@ -8,17 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * libcrypto through JNA, secrets in its secure memory: the engine of devices (DESIGN.md "Decided
- * now" 9, invariant I1).
- *
- * <p>Timing: {@code BN_mod_exp_mont_consttime}; the exponent's length in 64-bit words may show.
- * Secrets: never on the Java heap, except the array that {@link #load} is given, which its caller
- * wipes; {@link ShareSealing} opens shares without one.
+ * The preferred engine: libcrypto through JNA, with secrets in its secure memory (I1).
+ * <p>Timing: {@code BN_mod_exp_mont_consttime}, which may reveal the exponent's length in 64-bit words. Secrets: never on the Java heap, except the array passed to {@link #load}, which the caller wipes. {@link ShareSealing} decrypts shares without such an array.
  */
 final class OpensslEngine implements SecretArithmetic {
   static final String NAME = "openssl";
 
-  /** Keys in use at one device at a time. */
+  /**
+   * Size of the modulus cache: about as many keys as a device uses at a time.
+   */
   private static final int MODULI_KEPT = 8;
 
   private final ModularPower power = new NativePower();
@@ -48,7 +46,9 @@ final class OpensslEngine implements SecretArithmetic {
     }
   }
 
-  /** A secret from octets that are off the heap already; the caller closes them. */
+  /**
+   * Creates a secret from a secure buffer, which the caller closes.
+   */
   OpensslSecret take(SecureBuffer octets, int bits) {
     Bignum number = Bignum.of(octets);
     if (number.bitLength() > bits) {
@@ -67,7 +67,9 @@ final class OpensslEngine implements SecretArithmetic {
     }
   }
 
-  /** {@link Nonces#derive} without the heap. */
+  /**
+   * Computes {@link Nonces#derive} without using the heap.
+   */
   OpensslSecret nonce(SecretInteger share, byte[] statement, SecureBuffer fresh, int bits) {
     Operands.checkBits(bits);
     if (!(share instanceof OpensslSecret secret)) {
@@ -93,7 +95,9 @@ final class OpensslEngine implements SecretArithmetic {
     return keptOrNew(modulus).publicPower(base.mod(modulus), exponent);
   }
 
-  /** A modulus that no secret has used is not kept: it may be a prime that a dealer tests. */
+  /**
+   * Returns the context of a modulus without adding it to the cache, since it may be a secret prime that a dealer is testing.
+   */
   private Montgomery keptOrNew(BigInteger modulus) {
     Montgomery kept;
     synchronized (moduli) {
@@ -107,7 +111,9 @@ final class OpensslEngine implements SecretArithmetic {
     return power;
   }
 
-  /** Public powers with all that libcrypto has for several of them. */
+  /**
+   * Public exponentiation with libcrypto's optimizations for products and recurring bases.
+   */
   private final class NativePower implements ModularPower {
     @Override
     public BigInteger pow(BigInteger base, BigInteger exponent, BigInteger modulus) {
@@ -150,7 +156,9 @@ final class OpensslEngine implements SecretArithmetic {
     }
   }
 
-  /** The modulus prepared for powers; the ones used last are kept. */
+  /**
+   * Returns the Montgomery context of a modulus from a least-recently-used cache.
+   */
   Montgomery prepared(BigInteger modulus) {
     synchronized (moduli) {
       Montgomery prepared = moduli.get(modulus);

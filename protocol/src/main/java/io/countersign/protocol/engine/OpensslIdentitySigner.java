@@ -18,7 +18,7 @@ final class OpensslIdentitySigner implements IdentitySigner {
   private boolean closed;
 
   /**
-   * @param octets the private scalar, copied; the caller wipes his
+   * Copies a private scalar; the caller wipes the array.
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
   OpensslIdentitySigner(byte[] octets) {

@@ -8,9 +8,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A secret in libcrypto's secure memory (invariant I1). Secrets: the number; only powers and
- * responses of proofs come out. Closing waits for computations under way; a secret that nobody
- * closed is erased when it is collected.
+ * A secret integer in libcrypto's secure memory (I1). Only powers and proof responses leave it. Closing waits for running computations. A secret that is never closed is erased on garbage collection.
  */
 final class OpensslSecret implements SecretInteger {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -22,7 +20,9 @@ final class OpensslSecret implements SecretInteger {
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean closed;
 
-  /** Takes the number over. */
+  /**
+   * Takes ownership of the number.
+   */
   OpensslSecret(OpensslEngine engine, Bignum number, int bits) {
     this.engine = engine;
     this.number = number;
@@ -130,7 +130,9 @@ final class OpensslSecret implements SecretInteger {
     }
   }
 
-  /** {@code z = r + c a}, the one number that leaves (CRYPTO.md 3.5). */
+  /**
+   * Returns the proof response {@code z = r + c a}, which is public.
+   */
   private BigInteger plus(Bignum product) {
     use.readLock().lock();
     try (Bignum z = Bignum.secure()) {
@@ -142,7 +144,9 @@ final class OpensslSecret implements SecretInteger {
     }
   }
 
-  /** The secret's octets at full length, for the derivation of a nonce; the caller closes them. */
+  /**
+   * Copies the secret at its full length into a secure buffer, which the caller closes.
+   */
   SecureBuffer octets() {
     use.readLock().lock();
     try {

@@ -3,11 +3,12 @@ package io.countersign.protocol.engine;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 
 /**
- * A vault's key in libcrypto's secure memory; shares are decrypted from the file straight into that
- * memory (invariant I1).
+ * A vault key in libcrypto's secure memory. Shares are decrypted straight into that memory (I1).
  */
 final class OpensslVaultKey implements VaultKey {
-  /** What scrypt may use beyond the bounds of {@link ScryptCost}. */
+  /**
+   * Memory limit for scrypt, above anything that {@link ScryptCost} allows.
+   */
   private static final long SCRYPT_MEMORY_MAX = 512L << 20;
 
   private final OpensslEngine engine;
@@ -15,7 +16,9 @@ final class OpensslVaultKey implements VaultKey {
   private final SecureBuffer derived;
   private boolean closed;
 
-  /** Takes the derived octets over. */
+  /**
+   * Takes ownership of the derived bytes.
+   */
   private OpensslVaultKey(OpensslEngine engine, VaultHeader header, SecureBuffer derived) {
     this.engine = engine;
     this.header = header;

@@ -5,7 +5,9 @@ import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.util.Arrays;
 
-/** Verifies with libcrypto; its key object is freed when this one is collected. */
+/**
+ * Verifies ECDSA signatures with libcrypto. The native key is freed when this object is garbage-collected.
+ */
 final class OpensslVerifyingKey implements VerifyingKey {
   private static final Cleaner CLEANER = Cleaner.create();
 
@@ -27,8 +29,8 @@ final class OpensslVerifyingKey implements VerifyingKey {
     byte[] second = Arrays.copyOfRange(signature, P256.SCALAR_OCTETS, P256.SIGNATURE_OCTETS);
     long parsed = Libcrypto.checked(LibcryptoCurves.ECDSA_SIG_new(), "ECDSA_SIG_new");
     try {
-      // The signature owns both numbers from here on. ECDSA_do_verify checks that they are in
-      // 1..q-1; it answers -1 for what it cannot parse, which is no right signature either.
+      // The signature object now owns both numbers. ECDSA_do_verify checks that they are in 1..q-1,
+      // and returns -1 for input that it cannot parse, which also counts as invalid.
       Libcrypto.check(
           LibcryptoCurves.ECDSA_SIG_set0(
               parsed,

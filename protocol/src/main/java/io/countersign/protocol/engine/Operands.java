@@ -5,15 +5,17 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * The checks that every engine makes before it touches a secret, so that all refuse the same input
- * with the same words (STACK.md, last section). Operands are public; the texts show none of their
- * digits but their size.
+ * Argument checks that every engine makes before it uses a secret, so that all engines reject the same input with the same message. Messages give an operand's size but not its digits.
  */
 final class Operands {
-  /** Challenges of proofs are SHA-256 values (CRYPTO.md 3.5). */
+  /**
+   * Proof challenges are SHA-256 values.
+   */
   private static final int CHALLENGE_BITS = 256;
 
-  /** A proof's nonce is 384 bits longer than the share; the largest share of a 4096-bit key. */
+  /**
+   * A generous upper bound: a proof nonce for a 4096-bit key has 4096 + 384 bits.
+   */
   private static final int SECRET_BITS_MAX = 1 << 16;
 
   private static final BigInteger SMALLEST_MODULUS = BigInteger.valueOf(5);
@@ -32,7 +34,9 @@ final class Operands {
     }
   }
 
-  /** The base of a secret power: in 2..N-2 and coprime to N. */
+  /**
+   * Requires the base of a secret exponentiation to be in 2..N-2 and coprime to N.
+   */
   static void checkBase(BigInteger base, BigInteger modulus) {
     if (base.compareTo(BigInteger.TWO) < 0
         || base.compareTo(modulus.subtract(BigInteger.TWO)) > 0) {
@@ -74,14 +78,15 @@ final class Operands {
     return (bits + 7) / 8;
   }
 
-  /** Of the first of {@link #octets}, the bits in use. */
+  /**
+   * Returns a mask for the bits in use in the most significant byte.
+   */
   static int topMask(int bits) {
     return 0xff >>> (8 * octets(bits) - bits);
   }
 
   /**
-   * A secret's octets at the full length of its bound, a copy that the caller wipes.
-   *
+   * Returns a copy of a secret, padded to the full length of its bound. The caller wipes it.
    * @throws IllegalArgumentException if it does not fit
    */
   static byte[] fixedLength(byte[] magnitude, int bits) {
@@ -101,9 +106,8 @@ final class Operands {
   }
 
   /**
-   * The base whose {@code |exponent|}-th power is {@code base^exponent mod modulus}.
-   *
-   * @throws IllegalArgumentException if the exponent is negative and the base is no unit
+   * Returns the base, or its inverse if the exponent is negative.
+   * @throws IllegalArgumentException if that inverse does not exist
    */
   static BigInteger invertIfNegative(BigInteger base, BigInteger exponent, BigInteger modulus) {
     if (exponent.signum() >= 0) {

@@ -30,7 +30,9 @@ final class P256 {
     return y.multiply(y).subtract(right).mod(P).signum() == 0;
   }
 
-  /** Whether a signature's half or a private scalar is in 1..q-1. */
+  /**
+   * Returns true if the value is in 1..q-1, as a private scalar and a signature's r and s must be.
+   */
   static boolean isScalar(BigInteger value) {
     return value.signum() > 0 && value.compareTo(Q) < 0;
   }

@@ -5,8 +5,7 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * A fresh P-256 key pair on its way to a key file. Secrets: the private key, on the heap until
- * {@link #close()} wipes it.
+ * A newly generated P-256 key pair, encoded for a key file. Secrets: the private key, on the heap until {@link #close()} wipes it.
  */
 public final class P256KeyPair implements AutoCloseable {
   private static final byte[] BEGIN =
@@ -38,7 +37,9 @@ public final class P256KeyPair implements AutoCloseable {
     return pem;
   }
 
-  /** The public key as SubjectPublicKeyInfo DER, 91 octets; a copy. */
+  /**
+   * Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes.
+   */
   public byte[] spki() {
     return spki.clone();
   }

@@ -5,13 +5,14 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 
-/** Makes identity keys (DESIGN.md "Decided now" 3). */
+/**
+ * Generates P-256 key pairs for the parties of a ring.
+ */
 public final class P256Keys {
   private P256Keys() {}
 
   /**
-   * A fresh P-256 key pair, made by the JDK, which keeps a copy of the private key on the heap
-   * until it is collected: to be called where keys are dealt, not in a device that signs.
+   * Generates a key pair with the JDK, which leaves a copy of the private key on the heap until garbage collection. Call it during setup, not in a running device.
    */
   public static P256KeyPair generate() {
     try {
@@ -20,7 +21,7 @@ public final class P256Keys {
       KeyPair pair = generator.generateKeyPair();
       return new P256KeyPair(pair.getPrivate().getEncoded(), pair.getPublic().getEncoded());
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java makes no P-256 keys", missing);
+      throw new IllegalStateException("this Java runtime cannot generate P-256 keys", missing);
     }
   }
 }

@@ -6,11 +6,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The passphrase of a share vault, for the second or so that a key is derived from it. It is read
- * from its file straight into memory off the heap, with libcrypto into its secure memory: an array
- * on the heap may be copied by a garbage collection before it is wiped (invariant I1).
- *
- * <p>Secrets: the passphrase; erased when closed. Thread: one.
+ * The passphrase of a share vault, held only while the vault key is derived. It is read from its file straight into off-heap memory, secure memory if libcrypto is available, because the garbage collector may copy a heap array before it is wiped (I1).
+ * <p>Erased on close. Not thread-safe.
  */
 public final class Passphrase implements AutoCloseable {
   private final @Nullable SecureBuffer secure;
@@ -24,9 +21,8 @@ public final class Passphrase implements AutoCloseable {
   }
 
   /**
-   * The first line of a file, without its end.
-   *
-   * @throws IOException if the file cannot be read, is empty or longer than 4096 octets
+   * Reads the first line of a file, without its line ending.
+   * @throws IOException if the file cannot be read, is empty or is longer than 4096 bytes
    */
   public static Passphrase read(Path file) throws IOException {
     Passphrase passphrase = new Passphrase(SecretFile.workspace(SecretFile.MAX_LINE_BYTES));
@@ -45,7 +41,9 @@ public final class Passphrase implements AutoCloseable {
     }
   }
 
-  /** A copy of octets that are on the heap anyway; the caller wipes them. */
+  /**
+   * Copies a passphrase that is already on the heap; the caller wipes the array.
+   */
   public static Passphrase of(byte[] passphrase) {
     Passphrase copy = new Passphrase(passphrase.length);
     copy.octets.put(0, passphrase);
@@ -56,7 +54,9 @@ public final class Passphrase implements AutoCloseable {
     return length;
   }
 
-  /** Where the passphrase is; only with libcrypto. */
+  /**
+   * Returns the passphrase's address in secure memory. Requires libcrypto.
+   */
   long address() {
     if (secure == null) {
       throw new IllegalStateException("without libcrypto a passphrase is not in its memory");
@@ -64,7 +64,9 @@ public final class Passphrase implements AutoCloseable {
     return secure.address();
   }
 
-  /** A copy on the heap, for engines that have nothing else; the caller wipes it. */
+  /**
+   * Returns a copy on the heap, for engines without native memory; the caller wipes it.
+   */
   byte[] copy() {
     byte[] copy = new byte[length];
     octets.get(0, copy);

@@ -25,8 +25,7 @@ final class PrivateKeyFile {
   private PrivateKeyFile() {}
 
   /**
-   * The private scalar, 32 octets that the caller wipes.
-   *
+   * Returns the private scalar as 32 bytes, which the caller wipes.
    * @throws IllegalArgumentException if the file is not a P-256 key in that form
    */
   static byte[] p256Scalar(byte[] pem) {
@@ -66,7 +65,7 @@ final class PrivateKeyFile {
     contents(ecPrivateKey, INTEGER);
     ByteBuffer scalar = contents(ecPrivateKey, OCTET_STRING);
     if (scalar.remaining() != P256.SCALAR_OCTETS) {
-      throw malformed("its scalar has " + scalar.remaining() + " octets, wanted 32");
+      throw malformed("its scalar has " + scalar.remaining() + " bytes, wanted 32");
     }
     byte[] octets = new byte[P256.SCALAR_OCTETS];
     scalar.get(octets);

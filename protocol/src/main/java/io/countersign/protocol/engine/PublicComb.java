@@ -6,9 +6,7 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * Prepared powers of one base for public exponents: a further power costs a fifth of one without
- * them. Their native memory is freed when it is closed or no one holds this object any more.
- * Timing: shows the exponent. Thread: safe for concurrent use until closed.
+ * Precomputed powers of one base for public exponents, which cut an exponentiation to a fifth (see {@link CombShape}). The native memory is freed on close or garbage collection. Not constant-time. Thread-safe until closed.
  */
 final class PublicComb implements AutoCloseable {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -19,8 +17,9 @@ final class PublicComb implements AutoCloseable {
   private final Cleaner.Cleanable freeing;
 
   /**
-   * @param sign of all exponents
-   * @throws IllegalArgumentException if the sign is negative and the base is no unit
+   * Precomputes the tables.
+   * @param sign has the sign of all future exponents
+   * @throws IllegalArgumentException if the sign is negative and the base has no inverse
    */
   PublicComb(Montgomery modulus, BigInteger base, BigInteger sign, CombShape shape) {
     this.modulus = modulus;
@@ -34,7 +33,9 @@ final class PublicComb implements AutoCloseable {
     this.freeing = CLEANER.register(this, () -> owned.forEach(Bignum::close));
   }
 
-  /** The power of an exponent's size, which the shape holds. */
+  /**
+   * Returns the power for an exponent's absolute value, which must fit the shape.
+   */
   BigInteger pow(BigInteger exponent) {
     try (Bignum power = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {

@@ -11,14 +11,14 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Makes the RSA keys of agents' cards (DESIGN.md "Decided now" 3). */
+/**
+ * Generates the RSA keys of approvers' cards.
+ */
 public final class RsaKeys {
   private RsaKeys() {}
 
   /**
-   * A fresh RSA key pair, e = 65537, as keys of the JDK's own provider; found by Conscrypt where it
-   * is there, which is several times faster.
-   *
+   * Generates an RSA key pair with e = 65537. It uses Conscrypt if available, which is several times faster, but always returns keys of the JDK's provider.
    * @param bits 2048, 3072 or 4096
    * @throws IllegalArgumentException for another size
    */
@@ -35,7 +35,7 @@ public final class RsaKeys {
       generator.initialize(new RSAKeyGenParameterSpec(bits, RSAKeyGenParameterSpec.F4));
       return ofThisJava(generator.generateKeyPair());
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java makes no RSA keys", missing);
+      throw new IllegalStateException("this Java runtime cannot generate RSA keys", missing);
     }
   }
 

@@ -1,9 +1,7 @@
 package io.countersign.protocol.engine;
 
 /**
- * Cost of turning a passphrase into a vault's key (scrypt, RFC 7914). A file's header carries it;
- * the bounds keep a hostile header from costing more than 256 MiB or making guessing cheap.
- *
+ * The scrypt parameters (RFC 7914) that derive a vault key from a passphrase. They are stored in each share file's header. The bounds stop a hostile header from using more than 256 MiB or making guessing cheap.
  * @param logN base-2 logarithm of N, 14..18
  * @param r block size, 8..16
  * @param p parallelization, 1..4
@@ -29,7 +27,7 @@ public record ScryptCost(int logN, int r, int p) {
     }
     if ((128L * r) << logN > MEMORY_MAX) {
       throw new IllegalArgumentException(
-          "scrypt must not need more than " + MEMORY_MAX + " octets, got " + ((128L * r) << logN));
+          "scrypt must not need more than " + MEMORY_MAX + " bytes, got " + ((128L * r) << logN));
     }
   }
 

@@ -7,12 +7,8 @@ import java.nio.LongBuffer;
 import java.util.List;
 
 /**
- * Prepared powers of one public base for secret exponents.
- *
- * <p>Timing: every look-up reads its whole table and keeps the wanted entry by masks, and every
- * power does the same products, so neither time nor memory access depends on the exponent. Secrets:
- * exponent, chosen entries and products are in secure memory, what is computed from them on the way
- * in local variables only; the tables are public. Thread: safe for concurrent use.
+ * Precomputed powers of one public base for secret exponents (see {@link CombShape}).
+ * <p>Timing: every lookup reads the whole table and selects an entry by masking, and every exponentiation does the same multiplications, so neither time nor memory access depends on the exponent. Secrets: the exponent, the selected entries and the products are in secure memory, and values derived from them only in local variables. The tables are public. Thread-safe.
  */
 final class SecretComb {
   private static final int TEETH = 5;
@@ -23,11 +19,14 @@ final class SecretComb {
   private final CombShape shape;
   private final int words;
 
-  /** By table, then word, then entry: a look-up reads on without gaps. */
+  /**
+   * Indexed by table, then word, then entry, so that a lookup reads sequentially.
+   */
   private final long[] tables;
 
   /**
-   * @param bits of the longest secret
+   * Precomputes the tables.
+   * @param bits the greatest length of a secret
    */
   SecretComb(Montgomery modulus, BigInteger base, int bits) {
     this.modulus = modulus;
@@ -45,8 +44,7 @@ final class SecretComb {
   }
 
   /**
-   * Libcrypto reads a number without its leading zero octets, which takes another time; such an
-   * entry is kept with the modulus added, where there is room.
+   * Stores a table entry. libcrypto skips leading zero bytes, which would affect timing, so the modulus is added to such an entry if the sum fits.
    */
   private void keep(Bignum value, int table, int entry) {
     byte[] octets = value.publicOctets(words * Long.BYTES);
@@ -63,9 +61,8 @@ final class SecretComb {
   }
 
   /**
-   * The base raised to a secret.
-   *
-   * @param exponent big-endian, at the full length of its bound
+   * Raises the base to a secret.
+   * @param exponent big-endian, padded to the full length of its bound
    */
   BigInteger pow(SecureBuffer exponent) {
     ByteBuffer bits = exponent.view();
@@ -88,7 +85,9 @@ final class SecretComb {
     }
   }
 
-  /** The entry of a place, though all are read. */
+  /**
+   * Selects one entry in constant time by reading them all.
+   */
   private void choose(int table, int place, LongBuffer entry) {
     for (int word = 0; word < words; word++) {
       int from = (table * words + word) * ENTRIES;
@@ -107,7 +106,7 @@ final class SecretComb {
     for (int tooth = 0; tooth < TEETH; tooth++) {
       int position = shape.position(tooth, table, bit);
       int octet = exponent.capacity() - 1 - position / Byte.SIZE;
-      // Where the exponent ends is public.
+      // The exponent's padded length is public, so this branch is safe.
       int value = octet < 0 ? 0 : exponent.get(octet) >> (position % Byte.SIZE) & 1;
       place |= value << tooth;
     }

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The reader of all files that hold a secret: keys, passphrases, PINs and passwords. A file may be
- * a pipe. The returned array is the only copy in this process, whereas the JDK's readers leave one
- * in a cached buffer outside the heap (invariant I1).
+ * Reads files that hold a secret: keys, passphrases, PINs and passwords. A file may be a pipe. The returned array is the only copy in this process, whereas the JDK's readers leave one in a cached buffer outside the heap (I1).
  */
 public final class SecretFile {
   /** Longest file of a passphrase, PIN or password, in bytes. */
@@ -51,7 +49,9 @@ public final class SecretFile {
     return copied(workspace(MAX_LINE_BYTES), work -> firstLine(file, work));
   }
 
-  /** The same at the start of a direct buffer of {@link #workspace} bytes; returns its length. */
+  /**
+   * Reads the first line into the start of a direct buffer of {@link #workspace} bytes and returns its length.
+   */
   static int firstLine(Path file, ByteBuffer work) throws IOException {
     int size = toUtf8(file, work, fill(file, work, MAX_LINE_BYTES));
     int length = 0;

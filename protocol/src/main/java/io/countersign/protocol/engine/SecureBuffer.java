@@ -5,17 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Octets of a secret in libcrypto's secure memory: between guard pages, locked where the host
- * allows it, left out of core files, zeroed when closed (invariant I1). Thread: one.
+ * A buffer in libcrypto's secure memory, which lies between guard pages, is locked if the host allows it, and is excluded from core dumps. It is zeroed on close (I1). Not thread-safe.
  */
 final class SecureBuffer implements AutoCloseable {
   private final int length;
   private long address;
 
   /**
-   * Zeroed octets.
-   *
-   * @throws IllegalStateException if the secure memory is full
+   * Allocates a zeroed buffer.
+   * @throws IllegalStateException if secure memory is full
    */
   SecureBuffer(int length) {
     this.length = length;
@@ -24,7 +22,9 @@ final class SecureBuffer implements AutoCloseable {
             LibcryptoNumbers.CRYPTO_secure_zalloc(length, 0, 0), "CRYPTO_secure_zalloc");
   }
 
-  /** A copy of octets that came from outside; the caller wipes his. */
+  /**
+   * Copies an array into a new buffer; the caller wipes the array.
+   */
   static SecureBuffer of(byte[] octets) {
     SecureBuffer buffer = new SecureBuffer(Math.max(1, octets.length));
     buffer.copy(ByteBuffer.wrap(octets), 0);
@@ -53,37 +53,44 @@ final class SecureBuffer implements AutoCloseable {
       throw Operands.closed();
     }
     if (offset < 0 || offset > length) {
-      throw new IndexOutOfBoundsException("offset " + offset + " of " + length + " octets");
+      throw new IndexOutOfBoundsException("offset " + offset + " of " + length + " bytes");
     }
     return address + offset;
   }
 
-  /** A part that is no secret, such as a check value or a signature. */
+  /**
+   * Copies a part that is not secret, such as a check value or a MAC, to the heap.
+   */
   byte[] publicOctets(int offset, int count) {
     at(offset + count);
     return new Pointer(address()).getByteArray(offset, count);
   }
 
-  /** Sets public octets. */
+  /**
+   * Fills a range with a public value.
+   */
   void fill(int offset, int count, byte value) {
     at(offset + count);
     new Pointer(at(offset)).setMemory(0, count, value);
   }
 
-  /** Writes public octets. */
+  /**
+   * Writes public bytes.
+   */
   void write(byte[] octets, int offset) {
     at(offset + octets.length);
     new Pointer(at(offset)).write(0, octets, 0, octets.length);
   }
 
-  /** Copies all of another buffer here, past the heap. */
+  /**
+   * Copies all of another buffer into this one without using the heap.
+   */
   void copy(SecureBuffer from, int offset) {
     copy(from.view(), offset);
   }
 
   /**
-   * Octet by octet: a copy in bulk would stay in the {@link VectorRegisters}. Best effort, for a
-   * compiler may make one of it.
+   * Copies byte by byte, because a bulk copy would leave data in the {@link VectorRegisters}. Best effort: the JIT compiler may vectorize the loop.
    */
   private void copy(ByteBuffer from, int offset) {
     ByteBuffer to = view().slice(offset, from.capacity());
@@ -92,12 +99,16 @@ final class SecureBuffer implements AutoCloseable {
     }
   }
 
-  /** All of it, to be read and written past the heap; not to be used once this is closed. */
+  /**
+   * Returns a direct view of the whole buffer, which must not be used after close.
+   */
   ByteBuffer view() {
     return new Pointer(address()).getByteBuffer(0, length);
   }
 
-  /** Keeps only the bits of the mask in the first octet. */
+  /**
+   * Applies a bit mask to the first byte.
+   */
   void maskFirst(int mask) {
     Pointer first = new Pointer(at(0));
     first.setByte(0, (byte) (first.getByte(0) & mask));

@@ -4,23 +4,21 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The key of one channel from one party to another, and AES-256-GCM with it (M7).
- *
+ * The AES-256-GCM key of a one-way channel between two parties.
+ * 
  * <pre>
- *   key   = HKDF-SHA256(salt, ikm = ECDH(E, R) || ECDH(S, R), info), 32 octets   (RFC 5869)
- *   nonce = 0 as 4 octets || the message's number as 8 octets, big-endian
+ *   key   = HKDF-SHA256(salt, ikm = ECDH(E, R) || ECDH(S, R), info), 32 bytes   (RFC 5869)
+ *   nonce = 4 zero bytes || the message number as 8 bytes, big-endian
  * </pre>
- *
- * where E is the sender's key for this channel, S his own agreement key, R the recipient's. A key
- * seals each number once at most, for it refuses every number that is not greater than the one
- * before: no nonce is ever used twice.
- *
- * <p>Secrets: the key, a {@link DerivedKey}. What is sealed is on the heap before and after, as
- * every message is. libcrypto is preferred for its speed too: nodes run with the C1 compiler, which
- * has no intrinsics for Java's AES-GCM. Thread: safe for concurrent use.
+ * 
+ * E is the sender's ephemeral key for this channel, S the sender's agreement key and R the recipient's. Message numbers must strictly increase, so no nonce is ever reused.
+ * 
+ * <p>Secrets: the key, a {@link DerivedKey}; plaintexts are on the heap. libcrypto is also preferred for speed, because nodes run with the C1 compiler, which has no intrinsics for Java's AES-GCM. Thread-safe.
  */
 public final class SessionKey implements AutoCloseable {
-  /** What a sealed message is longer than what was sealed. */
+  /**
+   * Bytes that encryption adds to a message.
+   */
   public static final int TAG_OCTETS = ShareFile.TAG_OCTETS;
 
   private static final int NONCE_OCTETS = 12;
@@ -33,12 +31,11 @@ public final class SessionKey implements AutoCloseable {
   }
 
   /**
-   * The key of a channel, as its sender computes it.
-   *
-   * @param ephemeral E; the caller closes it at once, so that nobody can compute the key later
+   * Derives a channel's key on the sender's side.
+   * @param ephemeral E; the caller closes it at once, so that the sender's keys cannot reveal the channel key later
    * @param own S
    * @param recipient R as SubjectPublicKeyInfo
-   * @throws IllegalArgumentException if R is no point on P-256
+   * @throws IllegalArgumentException if R is not a point on P-256
    */
   public static SessionKey toRecipient(
       AgreementKey ephemeral, AgreementKey own, byte[] recipient, byte[] salt, byte[] info) {
@@ -46,12 +43,11 @@ public final class SessionKey implements AutoCloseable {
   }
 
   /**
-   * The key of a channel, as its recipient computes it.
-   *
+   * Derives a channel's key on the recipient's side.
    * @param own R
    * @param ephemeral E as SubjectPublicKeyInfo
    * @param sender S as SubjectPublicKeyInfo
-   * @throws IllegalArgumentException if E or S is no point on P-256
+   * @throws IllegalArgumentException if E or S is not a point on P-256
    */
   public static SessionKey fromSender(
       AgreementKey own, byte[] ephemeral, byte[] sender, byte[] salt, byte[] info) {
@@ -59,9 +55,8 @@ public final class SessionKey implements AutoCloseable {
   }
 
   /**
-   * Ciphertext and tag.
-   *
-   * @param number greater than every one that this key sealed, from 1
+   * Encrypts a message and returns the ciphertext followed by the tag.
+   * @param number at least 1, and greater than every earlier number
    * @throws IllegalStateException if it is not, or the key was closed
    */
   public synchronized byte[] seal(long number, byte[] associatedData, byte[] plain) {
@@ -74,8 +69,7 @@ public final class SessionKey implements AutoCloseable {
   }
 
   /**
-   * What was sealed, or empty if the tag is not right.
-   *
+   * Decrypts a message; returns empty if authentication fails.
    * @throws IllegalStateException if the key was closed
    */
   public Optional<byte[]> open(long number, byte[] associatedData, byte[] sealed) {

@@ -9,16 +9,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The octets of a share file, format {@code CSSH} version 1; numbers are big-endian:
- *
+ * The binary format of a share file, {@code CSSH} version 1. Numbers are big-endian:
+ * 
  * <pre>
  *   magic "CSSH" | version 1 | kdf 1 | log2(N) | r | p | salt (16) | check value (16) | nonce (12)
  *   | key id (32) | device serial (16) | row (2) | bits (4) | length of family (1) | family
- *   | first 8 octets of SHA-256 of all before          (tells damage from a wrong passphrase)
+ *   | first 8 bytes of SHA-256 of all the above   (distinguishes damage from a wrong passphrase)
  *   | AES-256-GCM ciphertext (ceil(bits/8)) | tag (16)
  * </pre>
- *
- * All before the ciphertext is the associated data. Immutable; nothing here is secret.
+ * 
+ * Everything before the ciphertext is the associated data. Immutable; holds no secret.
  */
 final class ShareFile {
   static final int NONCE_OCTETS = 12;
@@ -30,7 +30,9 @@ final class ShareFile {
   private static final int KEY_ID_OCTETS = 32;
   private static final int SERIAL_OCTETS = 16;
 
-  /** All of the header but the family's letters and the digest. */
+  /**
+   * Length of the header without the family name and the digest.
+   */
   private static final int FIXED_OCTETS =
       4 + 1 + VaultHeader.OCTETS + NONCE_OCTETS + KEY_ID_OCTETS + SERIAL_OCTETS + 2 + 4 + 1;
 
@@ -49,7 +51,9 @@ final class ShareFile {
     this.sealed = sealed;
   }
 
-  /** A file with a fresh nonce whose ciphertext is yet to come. */
+  /**
+   * Creates a header with a random nonce and no ciphertext yet.
+   */
   static ShareFile fresh(VaultHeader vault, ShareLabel label) {
     byte[] nonce = new byte[NONCE_OCTETS];
     new SecureRandom().nextBytes(nonce);
@@ -66,7 +70,9 @@ final class ShareFile {
     return new ShareFile(vault, label, nonce, header.array(), new byte[0]);
   }
 
-  /** The whole file, given ciphertext and tag. */
+  /**
+   * Returns the whole file: this header followed by ciphertext and tag.
+   */
   byte[] with(byte[] ciphertextAndTag) {
     return ByteBuffer.allocate(header.length + ciphertextAndTag.length)
         .put(header)
@@ -75,15 +81,14 @@ final class ShareFile {
   }
 
   /**
-   * Parses without authenticating.
-   *
-   * @throws ShareFileException.NotReadable if it is no share file or of an unknown version
-   * @throws ShareFileException.Damaged if header or length are not as they were written
+   * Parses a file without authenticating it.
+   * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
+   * @throws ShareFileException.Damaged if the header or the length is corrupt
    */
   static ShareFile parse(byte[] file) {
     if (file.length < MAGIC.length + 1 || !Arrays.equals(file, 0, 4, MAGIC, 0, 4)) {
       throw new ShareFileException.NotReadable(
-          "not a share file: wanted it to begin with CSSH, got " + file.length + " other octets");
+          "not a share file: wanted it to begin with CSSH, got " + file.length + " other bytes");
     }
     if (file[MAGIC.length] != VERSION) {
       throw new ShareFileException.NotReadable(
@@ -105,7 +110,7 @@ final class ShareFile {
     if (file.length < octets + TAG_OCTETS) {
       throw new ShareFileException.Damaged(
           "share file",
-          "it has " + file.length + " octets, wanted at least " + (octets + TAG_OCTETS));
+          "it has " + file.length + " bytes, wanted at least " + (octets + TAG_OCTETS));
     }
     return octets;
   }
@@ -130,7 +135,7 @@ final class ShareFile {
     ShareFile parsed = new ShareFile(vault, label, nonce, header, sealed);
     int wanted = label.octets() + TAG_OCTETS;
     if (sealed.length != wanted) {
-      throw parsed.damaged("it has " + sealed.length + " sealed octets, wanted " + wanted);
+      throw parsed.damaged("it has " + sealed.length + " encrypted bytes, wanted " + wanted);
     }
     return parsed;
   }
@@ -176,7 +181,9 @@ final class ShareFile {
     return nonce.clone();
   }
 
-  /** All before the ciphertext. */
+  /**
+   * Returns the header, which is everything before the ciphertext.
+   */
   byte[] associatedData() {
     return header.clone();
   }

@@ -1,8 +1,7 @@
 package io.countersign.protocol.engine;
 
 /**
- * A share file was not opened. Its kinds differ in what the operator does next; none carries a
- * secret.
+ * Thrown when a share file cannot be opened. Each subclass calls for a different action by the operator. Messages never contain a secret.
  */
 public abstract sealed class ShareFileException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -11,7 +10,9 @@ public abstract sealed class ShareFileException extends RuntimeException {
     super(message);
   }
 
-  /** The passphrase is not the one the vault was made with: give the right passphrase file. */
+  /**
+   * The passphrase does not match the vault. Supply the correct passphrase file.
+   */
   public static final class WrongPassphrase extends ShareFileException {
     private static final long serialVersionUID = 1L;
 
@@ -22,7 +23,9 @@ public abstract sealed class ShareFileException extends RuntimeException {
     }
   }
 
-  /** The passphrase is right and the file is not as it was sealed: restore it from the backup. */
+  /**
+   * The file is corrupt or was altered. Restore it from a backup.
+   */
   public static final class Damaged extends ShareFileException {
     private static final long serialVersionUID = 1L;
 

@@ -3,12 +3,11 @@ package io.countersign.protocol.engine;
 import java.util.regex.Pattern;
 
 /**
- * What a share file says of its share, in clear and bound to the ciphertext.
- *
- * @param keyId the key record's id (CRYPTO.md Appendix A), 64 lower-case hex digits
- * @param deviceSerial the device's serial, 32 lower-case hex digits (DESIGN.md "Decided now" 3)
- * @param family {@code add}, {@code mult}, {@code poly}, {@code polyz} or {@code plain}
- * @param row the row of the perfect hash family, from 0; 0 for polynomial families
+ * The metadata of a share file, stored in the clear and authenticated with the ciphertext.
+ * @param keyId the id of the key's public data, 64 lower-case hex digits
+ * @param deviceSerial the serial of the device's identity key, 32 lower-case hex digits
+ * @param family {@code add}, {@code mult}, {@code poly} or {@code plain}
+ * @param row the row of the perfect hash family, from 0; 0 for a polynomial
  * @param bits the public bound on the share's length ({@code shareBits}), 1..65536
  */
 public record ShareLabel(String keyId, String deviceSerial, String family, int row, int bits) {
@@ -30,7 +29,9 @@ public record ShareLabel(String keyId, String deviceSerial, String family, int r
     Operands.checkBits(bits);
   }
 
-  /** Length of the share in octets: always the full {@code bits}, so that no length tells. */
+  /**
+   * Returns the stored length in bytes. It depends only on {@code bits}, so it reveals nothing about the share.
+   */
   int octets() {
     return Operands.octets(bits);
   }

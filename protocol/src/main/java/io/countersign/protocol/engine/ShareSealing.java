@@ -4,16 +4,14 @@ import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 
 /**
- * Key shares at rest (invariant I1): scrypt turns a passphrase into a vault's key, AES-256-GCM
- * seals each share under it with the whole header as associated data.
+ * Encryption of key shares at rest (I1). scrypt derives a vault key from a passphrase, and AES-256-GCM encrypts each share under it with the file's header as associated data. A vault is the set of share files under one key.
  */
 public final class ShareSealing {
   private ShareSealing() {}
 
   /**
-   * Makes a new vault's key with a fresh salt: one scrypt.
-   *
-   * @param passphrase at least one octet; the caller closes it
+   * Derives the key of a new vault with a random salt. Runs scrypt once.
+   * @param passphrase not empty; the caller closes it
    */
   public static VaultKey newVault(Passphrase passphrase, ScryptCost cost, SecretArithmetic engine) {
     requirePassphrase(passphrase);
@@ -24,12 +22,10 @@ public final class ShareSealing {
   }
 
   /**
-   * Derives the key of the vault that a share file belongs to: one scrypt. Then {@link
-   * VaultKey#open} opens this file and all others of the vault.
-   *
-   * @throws ShareFileException.WrongPassphrase if the passphrase is not the vault's
-   * @throws ShareFileException.Damaged if the file's header is not as it was written
-   * @throws ShareFileException.NotReadable if it is no share file or of an unknown version
+   * Derives the key of the vault that a share file belongs to. Runs scrypt once; {@link VaultKey#open} then decrypts any file of that vault.
+   * @throws ShareFileException.WrongPassphrase if the passphrase does not match
+   * @throws ShareFileException.Damaged if the file's header is corrupt
+   * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
    */
   public static VaultKey vaultOf(byte[] file, Passphrase passphrase, SecretArithmetic engine) {
     requirePassphrase(passphrase);
@@ -55,10 +51,9 @@ public final class ShareSealing {
   }
 
   /**
-   * What a share file says of its share, not yet authenticated.
-   *
-   * @throws ShareFileException.Damaged if the file's header is not as it was written
-   * @throws ShareFileException.NotReadable if it is no share file or of an unknown version
+   * Reads a share file's metadata without authenticating it.
+   * @throws ShareFileException.Damaged if the file's header is corrupt
+   * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
    */
   public static ShareLabel labelOf(byte[] file) {
     return ShareFile.parse(file).label();
@@ -66,7 +61,7 @@ public final class ShareSealing {
 
   private static void requirePassphrase(Passphrase passphrase) {
     if (passphrase.length() == 0) {
-      throw new IllegalArgumentException("passphrase must have at least 1 octet, got none");
+      throw new IllegalArgumentException("passphrase must have at least 1 byte, got none");
     }
   }
 }

@@ -5,9 +5,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 
 /**
- * What all files of one vault have in common: the cost and salt of the key's derivation and a check
- * value. scrypt gives 48 octets: 32 of the key, then the 16 of the check value, from which nothing
- * follows about the key; so a wrong passphrase is told apart from a damaged share. Immutable.
+ * The header fields that all share files of one vault have in common: scrypt cost, salt and a check value. scrypt yields 48 bytes, 32 for the key and 16 for the check value. The check value reveals nothing about the key and distinguishes a wrong passphrase from a damaged share. Immutable.
  */
 final class VaultHeader {
   static final int KEY_OCTETS = 32;
@@ -17,7 +15,9 @@ final class VaultHeader {
 
   private static final byte KDF_SCRYPT = 1;
 
-  /** In a file: kdf, logN, r, p, salt, check. */
+  /**
+   * Encoded length: kdf, logN, r, p, salt and check value.
+   */
   static final int OCTETS = 4 + SALT_OCTETS + CHECK_OCTETS;
 
   private final ScryptCost cost;
@@ -30,7 +30,9 @@ final class VaultHeader {
     this.check = check;
   }
 
-  /** Of a new vault; the check value comes with {@link #withCheck}. */
+  /**
+   * Creates the header of a new vault; {@link #withCheck} adds the check value.
+   */
   static VaultHeader fresh(ScryptCost cost) {
     byte[] salt = new byte[SALT_OCTETS];
     new SecureRandom().nextBytes(salt);
@@ -82,7 +84,9 @@ final class VaultHeader {
     return salt.clone();
   }
 
-  /** Whether both are of one vault. */
+  /**
+   * Returns true if both headers belong to the same vault.
+   */
   boolean same(VaultHeader other) {
     return cost.equals(other.cost)
         && MessageDigest.isEqual(salt, other.salt)

@@ -3,42 +3,32 @@ package io.countersign.protocol.engine;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 
 /**
- * The key that a device's share files are sealed under, derived once from the passphrase, so that
- * many shares cost one scrypt (DESIGN.md, "Secrets at rest"; invariant I1).
- *
- * <p>Secrets: the wrapping key, and each share while it is sealed or opened. With the openssl
- * engine both stay in native memory; with the others they pass through arrays that are wiped.
- *
- * <p>Thread: safe for concurrent use until closed.
+ * The key that encrypts a device's share files (I1). It is derived once from the passphrase, so that scrypt runs only once for all shares.
+ * <p>Secrets: the key, and each share while it is encrypted or decrypted. With the openssl engine both stay in native memory; with the others they pass through arrays that are wiped. Thread-safe until closed.
  */
 public sealed interface VaultKey extends AutoCloseable permits OpensslVaultKey, HeapVaultKey {
 
   /**
-   * Seals a share as a file that carries all but the passphrase.
-   *
-   * @param label what the file says of the share; bound to the ciphertext
+   * Encrypts a share into a file that can be opened with the passphrase alone.
+   * @param label the share's metadata, authenticated with the ciphertext
    * @param share big-endian, unsigned, below {@code 2^label.bits()}; the caller wipes it
-   * @return the file's octets, format {@code CSSH} version 1
+   * @return the file's contents, format {@code CSSH} version 1
    * @throws IllegalArgumentException if the share does not fit in its bits
    * @throws IllegalStateException if this key was closed
    */
   byte[] seal(ShareLabel label, byte[] share);
 
   /**
-   * Opens a file that was sealed under this key, straight into the engine.
-   *
-   * @throws ShareFileException.Damaged naming key and row, if the file is not as it was sealed
-   * @throws ShareFileException.NotReadable if it is no share file, of an unknown version, or of
-   *     another vault
+   * Decrypts a share file straight into the engine.
+   * @throws ShareFileException.Damaged naming key and row, if the file is corrupt or was altered
+   * @throws ShareFileException.NotReadable if it is not a share file, has an unknown version or belongs to another vault
    * @throws IllegalStateException if this key was closed
    */
   SecretInteger open(byte[] file);
 
   /**
-   * As {@link #open(byte[])}, and only if the file is of the share that is expected there: files of
-   * one vault can be swapped without a tag that mismatches.
-   *
-   * @throws ShareFileException.Damaged also if the file is of another share
+   * Like {@link #open(byte[])}, but requires the expected label, because files of one vault could be swapped without invalidating their tags.
+   * @throws ShareFileException.Damaged also if the file holds another share
    */
   default SecretInteger open(byte[] file, ShareLabel expected) {
     ShareLabel found = ShareSealing.labelOf(file);

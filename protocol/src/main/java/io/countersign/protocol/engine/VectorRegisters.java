@@ -3,19 +3,21 @@ package io.countersign.protocol.engine;
 import com.sun.jna.Memory;
 
 /**
- * What the C library has copied stays in the processor's vector registers. A core file holds them,
- * and when Java gives compiled code up it saves them to ordinary memory, which nobody wipes (I1).
- * Thread: safe for concurrent use; each has its own.
+ * Overwrites the processor's vector registers, where the C library's copy routines leave pieces of secrets. Core dumps include those registers, and JVM deoptimization saves them to ordinary memory that is never wiped (I1). Thread-safe; it affects only the calling thread.
  */
 final class VectorRegisters {
-  /** So long that {@code memmove} uses all its registers, so short that it does not do without. */
+  /**
+   * Long enough that {@code memmove} uses all its registers, but not so long that it bypasses them.
+   */
   private static final byte[] ZEROS = new byte[1024];
 
   private static final Memory SCRATCH = new Memory(ZEROS.length);
 
   private VectorRegisters() {}
 
-  /** Sends zeros the same way. Best effort: Java cannot name a register. */
+  /**
+   * Copies zeros through the registers. Best effort, since Java cannot address a register.
+   */
   static void overwrite() {
     SCRATCH.write(0, ZEROS, 0, ZEROS.length);
   }

@@ -1,8 +1,12 @@
 package io.countersign.protocol.engine;
 
-/** A public key in the form that one implementation verifies with. Immutable. */
+/**
+ * A public P-256 key, prepared for one ECDSA implementation. Immutable.
+ */
 sealed interface VerifyingKey permits OpensslVerifyingKey, JcaVerifyingKey {
-  /** The fastest there is: libcrypto, then Conscrypt, then the JDK. */
+  /**
+   * Prepares a key for the fastest available implementation: libcrypto, then Conscrypt, then the JDK.
+   */
   static VerifyingKey of(byte[] spki, byte[] point) {
     return LibcryptoCurves.BOUND
         ? new OpensslVerifyingKey(point)
@@ -10,9 +14,8 @@ sealed interface VerifyingKey permits OpensslVerifyingKey, JcaVerifyingKey {
   }
 
   /**
-   * Whether the signature is right.
-   *
-   * @param signature r and s, 32 octets each
+   * Returns true if the signature is valid.
+   * @param signature r and s, 32 bytes each
    */
   boolean verify(byte[] message, byte[] signature);
 }

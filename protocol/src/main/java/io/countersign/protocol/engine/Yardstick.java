@@ -5,9 +5,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * One constant-time exponentiation by libcrypto with all numbers in its memory already: nothing a
- * device does with a share can cost less. For benches; the numbers are chance and protect nothing.
- * Thread: one.
+ * A benchmark baseline: one constant-time exponentiation in libcrypto with all operands already in native memory. No use of a share can cost less. The operands are random and protect nothing. Not thread-safe.
  */
 public final class Yardstick implements AutoCloseable {
   private final Bignum base;
@@ -26,12 +24,16 @@ public final class Yardstick implements AutoCloseable {
         "BN_MONT_CTX_set");
   }
 
-  /** For exponents as long as an odd modulus; empty where libcrypto cannot be used. */
+  /**
+   * Creates a baseline with an exponent as long as the odd modulus; empty without libcrypto.
+   */
   public static Optional<Yardstick> of(BigInteger modulus, Random random) {
     return Libcrypto.usable() ? Optional.of(new Yardstick(modulus, random)) : Optional.empty();
   }
 
-  /** Computes it once. */
+  /**
+   * Runs the exponentiation once.
+   */
   public void run() {
     Libcrypto.check(
         LibcryptoNumbers.BN_mod_exp_mont_consttime(

@@ -1,23 +1,15 @@
 /**
- * Everything that needs native speed or native memory (DESIGN.md "Decided now" 9, invariant I1):
- *
+ * Cryptographic primitives that need native speed or native memory. This is the only package that loads native code. It does not decide what is signed or where files are kept. It is flat because package-private access protects the secrets (I1).
  * <ul>
- *   <li>{@link io.countersign.protocol.engine.Engines}: modular exponentiation with a secret
- *       exponent by libcrypto off the heap through JNA, else Conscrypt, else plain Java;
- *   <li>{@link io.countersign.protocol.engine.ShareSealing}: key shares at rest, opened straight
- *       into an engine;
- *   <li>{@link io.countersign.protocol.engine.IdentitySigner} and {@link
- *       io.countersign.protocol.engine.IdentityVerifier}: deterministic ECDSA P-256 of devices
- *       (amendment A3);
- *   <li>{@link io.countersign.protocol.engine.AgreementKey} and {@link
- *       io.countersign.protocol.engine.SessionKey}: keys of channels between parties, and AES-GCM
- *       with them (M7);
- *   <li>keys for all of these, and {@link io.countersign.protocol.engine.SecretFile} to read them
- *       without leaving copies.
+ * <li>Secret exponentiation: {@link Engines} selects {@code OpensslEngine}, {@code ConscryptEngine} or {@code JavaEngine}.
+ * <li>Shares at rest: {@link ShareSealing}, {@link VaultKey}, {@code ShareFile}.
+ * <li>Identity signatures: {@link IdentitySigner}, {@link IdentityVerifier}.
+ * <li>Encryption between parties: {@link AgreementKey}, {@link SessionKey}, {@link DerivedKey}.
+ * <li>Generating keys: {@link P256Keys}, {@link RsaKeys}, {@link MixedRandom}.
+ * <li>Reading secrets without leaving copies: {@link SecretFile}, {@link Passphrase}.
+ * <li>Precomputation: {@code Montgomery}, {@code FixedBases}, {@code PublicComb}, {@code SecretComb}.
  * </ul>
- *
- * <p>The only package that loads native code. It does not decide what is signed, name keys, or keep
- * files; it computes with what it is given.
+ * <p>Classes named {@code Openssl*} implement these with libcrypto, and {@code Heap*} are the fallbacks on the Java heap. {@code Libcrypto*} are the JNA bindings; {@code Native*}, {@code Bignum} and {@code SecureBuffer} wrap them.
  */
 @NullMarked
 package io.countersign.protocol.engine;

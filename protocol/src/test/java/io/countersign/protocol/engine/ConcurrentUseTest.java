@@ -14,7 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** Secrets are shared by threads, closed under their hands, and meet more moduli than are kept. */
+/**
+ * Tests secrets that are shared by threads, closed while in use, or used with more moduli than the cache holds.
+ */
 class ConcurrentUseTest {
   private static final int THREADS = 4;
 

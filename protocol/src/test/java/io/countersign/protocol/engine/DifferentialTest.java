@@ -12,8 +12,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * All engines give the same number, or the same error with the same words, for whatever they are
- * given; and the number is BigInteger's.
+ * Differential tests: for any input, all engines return BigInteger's result or throw the same error.
  */
 class DifferentialTest {
   private static final long SEED = 0x5eed_2026_11L;

@@ -11,10 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A process of its own that uses a share, an identity key and an agreement key (the same scalar,
- * for one scan to find either) as a device does, for {@link EraseTest} to look into. It says {@code
- * idle} while it holds them, {@code closed} when it has closed them, and goes on when it is sent a
- * line.
+ * A child process whose memory {@link EraseTest} scans. It uses a share, an identity key and an agreement key as a device does; the two keys have the same scalar, so one scan finds either. It prints {@code idle} while it holds them and {@code closed} afterwards, and continues when it reads a line.
  */
 final class EraseProbe {
   private EraseProbe() {}

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Invariant I1: a device with the off-heap engine keeps its share out of heap dumps and core files
- * while idle, and nowhere when closed. Looked at from outside, in a process that did the work.
+ * Scans a child process to check that the openssl engine keeps a share out of heap dumps and core dumps, and leaves no copy after close (I1).
  */
 class EraseTest {
   private static final int SHARE_BITS = 2048;

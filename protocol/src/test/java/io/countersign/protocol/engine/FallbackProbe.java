@@ -3,11 +3,12 @@ package io.countersign.protocol.engine;
 import java.math.BigInteger;
 import java.util.Arrays;
 
-/** Prints what this process computes with, for {@link FallbackTest}. */
+/**
+ * Prints which engines this process uses, for {@link FallbackTest}.
+ */
 final class FallbackProbe {
   private FallbackProbe() {}
 
-  /** No arguments. */
   public static void main(String[] arguments) {
     Engines.report().forEach(System.out::println);
     System.out.println("best " + Engines.best().name());

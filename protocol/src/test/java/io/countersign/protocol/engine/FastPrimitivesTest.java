@@ -20,7 +20,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What Java's TLS asks of a provider, compared with Java's own. */
+/**
+ * Compares the provider with the JDK's own on the operations that TLS uses.
+ */
 class FastPrimitivesTest {
   private static final int TAG = 16;
   private static final int LARGEST_RECORD = 16 * 1024 + 256;

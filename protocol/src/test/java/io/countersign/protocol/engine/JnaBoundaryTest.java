@@ -8,7 +8,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** Native code is reached from one package only (DESIGN.md "Decided now" 10). */
+/**
+ * Checks that only one package calls native code.
+ */
 class JnaBoundaryTest {
   private final JavaClasses countersign =
       new ClassFileImporter()

@@ -10,7 +10,9 @@ class MixedRandomTest {
   private static final byte[] ONE = {1};
   private static final byte[] TWO = {2};
 
-  /** A source that gives nothing at all. */
+  /**
+   * A generator that yields no randomness.
+   */
   private static final class Broken extends SecureRandom {
     private static final long serialVersionUID = 1;
 

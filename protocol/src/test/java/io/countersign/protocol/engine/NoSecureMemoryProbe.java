@@ -7,7 +7,8 @@ final class NoSecureMemoryProbe {
   private NoSecureMemoryProbe() {}
 
   public static void main(String[] args) throws Exception {
-    // It is set up once in a process; who comes second gets 0, as where memory is short.
+    // Secure memory is set up once per process. A second call returns 0, as it does when memory is
+    // short.
     NativeLibrary.getInstance("libcrypto.so.3")
         .getFunction("CRYPTO_secure_malloc_init")
         .invokeInt(new Object[] {65_536L, 64L});

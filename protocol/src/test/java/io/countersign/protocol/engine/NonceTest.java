@@ -10,7 +10,9 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The nonces of proofs (CRYPTO.md 3.5). */
+/**
+ * Tests the derivation of proof nonces.
+ */
 class NonceTest {
   private static final long SEED = 42;
 

@@ -65,7 +65,9 @@ final class ProbedProcess implements AutoCloseable {
         && Files.isReadable(Path.of("/proc/" + process.pid() + "/smaps"));
   }
 
-  /** What a core file would hold of the secret, and with {@code locked} also what it leaves out. */
+  /**
+   * Finds the secret in the memory that a core dump would contain and, with {@code locked}, also in the rest.
+   */
   Set<String> inMemory(SecretScanner scanner, boolean locked) throws IOException {
     Set<String> found = new TreeSet<>();
     try (RandomAccessFile memory = new RandomAccessFile("/proc/" + process.pid() + "/mem", "r")) {

@@ -14,9 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Looks for any eight consecutive octets of a secret, at every eighth octet of it, in the forms in
- * which programs keep numbers: big-endian, little-endian, BigInteger's words in memory, hexadecimal
- * of both cases, base64 at each alignment, decimal.
+ * Searches memory for any aligned 8-byte piece of a secret, in the forms in which programs keep numbers: big-endian, little-endian, BigInteger's words, hexadecimal in both cases, base64 at each alignment, and decimal.
  */
 final class SecretScanner {
   private static final int WINDOW = 8;
@@ -58,7 +56,9 @@ final class SecretScanner {
     }
   }
 
-  /** Where pieces of the secret are, as {@code offset: form at piece}, at most ten. */
+  /**
+   * Returns up to ten matches, each as {@code offset: form at piece}.
+   */
   Set<String> find(InputStream from) throws IOException {
     Set<String> found = new HashSet<>();
     byte[] block = new byte[1 << 16];

@@ -17,7 +17,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What heartbeats take of libcrypto's secure memory, which is small, they give back. */
+/**
+ * Tests that heartbeat key operations do not leak libcrypto's limited secure memory.
+ */
 class SecureMemoryTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final byte[] ANY = new byte[12];

@@ -239,7 +239,9 @@ class SessionKeyTest {
     }
   }
 
-  /** RFC 5869, appendix A.1; its first 32 octets. */
+  /**
+   * The first 32 bytes of RFC 5869, appendix A.1.
+   */
   @Test
   void hkdfIsThatOfTheRfc() {
     HexFormat hex = HexFormat.of();

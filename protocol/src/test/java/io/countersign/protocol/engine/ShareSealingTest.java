@@ -33,7 +33,9 @@ class ShareSealingTest {
                   + "f93ef81e9c18db02efe88d77932570b0b04a140adae6329410f725c151892e2014569641"
                   + "eb7891353452b271be014e");
 
-  /** Magic and version: what tells that it is a share file at all. */
+  /**
+   * Length of the magic and version, which identify a share file.
+   */
   private static final int MAGIC_AND_VERSION = 5;
 
   private final byte[] share = new byte[128];
@@ -166,7 +168,7 @@ class ShareSealingTest {
       }
       assertThatIllegalArgumentException()
           .isThrownBy(() -> ShareSealing.newVault(passphrase(""), CHEAP, engine))
-          .withMessage("passphrase must have at least 1 octet, got none");
+          .withMessage("passphrase must have at least 1 byte, got none");
     }
   }
 
