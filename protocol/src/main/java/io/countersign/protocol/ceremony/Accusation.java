@@ -4,16 +4,15 @@ import io.countersign.protocol.evidence.EvidenceException;
 import java.util.Optional;
 
 /**
- * Whether an objection is more than its speaker's word: what it says follows from the messages that
- * were there, and from the evidence with it, for anybody who looks. Wrong seeds and wrong shares
- * never do, for they were sealed.
+ * Checks whether an objection can be proven from the earlier messages and the evidence attached to it. An objection to a wrong seed or share never can, because those are encrypted.
  */
 final class Accusation {
   private final Board before;
   private final CeremonyMessage.Objects objection;
 
   /**
-   * @param before all that was said before the objection
+   * Prepares the check.
+   * @param before the ceremony's state just before the objection
    */
   Accusation(Board before, CeremonyMessage.Objects objection) {
     this.before = before;
@@ -25,12 +24,16 @@ final class Accusation {
         || before.stage().stream().anyMatch(stage -> isSame(() -> followFrom(stage)));
   }
 
-  /** A message that accuses its speaker as soon as it is put beside the others. */
+  /**
+   * Returns true if applying this message raises the fault that the objection reports.
+   */
   private boolean isRefused(String evidence) {
     return isSame(() -> before.take(Said.read(evidence)));
   }
 
-  /** What the table computes from the messages of others when it is its turn. */
+  /**
+   * Repeats the computation that the table makes in this stage, which throws if a party cheated.
+   */
   private void followFrom(Stage stage) {
     if (stage.kind() == Kind.ROSTER) {
       TableMessages.members(before);
@@ -51,12 +54,14 @@ final class Accusation {
     }
   }
 
-  /** For people; empty where it is only a word. */
+  /**
+   * Returns a sentence for the report if the message is a provable objection.
+   */
   static Optional<String> proof(Board before, Said said) {
     if (said.message() instanceof CeremonyMessage.Objects objects
         && new Accusation(before, objects).isProven()) {
       return Optional.of(
-          "%s did wrong, whoever says so: %s"
+          "the transcript proves that %s is at fault: %s"
               .formatted(objects.fault().who(), objects.fault().check()));
     }
     return Optional.empty();

@@ -11,28 +11,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What somebody knows of a ceremony: every message that he took, each checked against the plan and
- * against all before it. Seats, the table and the check of a transcript have the same, so all of
- * them come to the same conclusions. Immutable; no secrets.
- *
- * <p>A message is taken only in its {@link Stage}. Whatever order and repetition it comes in, the
- * board is the same once all are there.
+ * The public state of a ceremony, like a bulletin board: every accepted message, each checked against the plan and all earlier messages. The participants, the table and the offline transcript check all use it, so they reach the same conclusions. Immutable; holds no secrets.
+ * <p>A message is accepted only during its {@link Stage}. Order within a stage and duplicates do not affect the result.
  */
 public final class Board {
   private final Plan plan;
   private final String ceremony;
   private final List<Stage> stages;
 
-  /** By {@link #slot}, in the order in which they were taken. */
+  /**
+   * Accepted messages by {@link #slot}, in order of acceptance.
+   */
   private final Map<String, Said> said;
 
   private final Facts facts;
   private final Conclusions conclusions;
 
   /**
-   * What follows from the messages.
-   *
-   * @param signatures of the rounds that are over
+   * The state derived from the accepted messages.
+   * @param signatures the signatures of each completed round
    */
   record Facts(
       Optional<IdentityPublicKey> administrator,
@@ -93,16 +90,14 @@ public final class Board {
   }
 
   /**
-   * Before anything was said. Several parties of one process can begin with the same board: then
-   * what one of them has checked the others need not check again.
+   * Creates an empty board. Parties in one process can start from the same instance and then share the results of expensive checks.
    */
   public static Board of(Plan plan) {
     return new Board(plan, plan.id(), Stage.of(plan), Map.of(), Facts.NONE, new Conclusions());
   }
 
   /**
-   * A board that had these messages, such as that of another process.
-   *
+   * Rebuilds a board from its messages, such as those of another process.
    * @throws EvidenceException as {@link #take}
    * @throws CeremonyException as {@link #take}
    */
@@ -114,19 +109,18 @@ public final class Board {
     return board;
   }
 
-  /** Where a message has its place: nobody says the same twice. */
+  /**
+   * Returns a message's key. Each party may send one message per kind and round.
+   */
   private static String slot(Kind kind, int round, String from) {
     return kind.label() + "/" + round + "/" + from;
   }
 
   /**
-   * Takes a message.
-   *
-   * @return this board itself if the message was on it already
-   * @throws EvidenceException if it is no message for this board, which is as it was. {@code
-   *     ceremony:early} if others must come before it; {@code ceremony:over} once nothing counts
-   *     any more
-   * @throws CeremonyException if somebody did wrong, who is named
+   * Checks a message and returns the board with it added.
+   * @return this board if it already has the message
+   * @throws EvidenceException if the message is rejected without blame, such as {@code ceremony:early} if other messages must come first, or {@code ceremony:over} if the ceremony has stopped or can no longer be stopped
+   * @throws CeremonyException naming a party that broke the protocol
    */
   public Board take(Said next) {
     CeremonyMessage message = next.message();
@@ -152,7 +146,7 @@ public final class Board {
           new Fault(
               "ceremony:equivocation",
               next.from(),
-              "it said two different things as its " + next.kind().label()),
+              "it sent two different messages of kind " + next.kind().label()),
           List.of(known.text(), next.text()));
     }
     requireTurn(next);
@@ -167,7 +161,7 @@ public final class Board {
       if (facts.outcome().isPresent()) {
         throw new EvidenceException(
             "ceremony:over",
-            "the ring's record is signed: the ceremony cannot be stopped any more");
+            "the ring's configuration record is signed, so the ceremony can no longer be stopped");
       }
       return;
     }
@@ -177,52 +171,66 @@ public final class Board {
         || now.get().round() != next.message().round()) {
       throw new EvidenceException(
           "ceremony:early",
-          "%s comes in its turn; now is %s"
+          "%s is out of turn; waiting for %s"
               .formatted(next, now.map(this::describe).orElse("none")));
     }
     if (!now.get().speakers().contains(next.from())) {
       throw new EvidenceException(
-          "ceremony:speaker", next.from() + " has no " + next.kind().label());
+          "ceremony:speaker", next.from() + " is not expected to send " + next.kind().label());
     }
   }
 
-  /** The stage that is not complete yet; empty at the end, and once the ceremony has stopped. */
+  /**
+   * Returns the first incomplete stage; empty once the ceremony has finished or stopped.
+   */
   public Optional<Stage> stage() {
     return facts.fault().isPresent()
         ? Optional.empty()
         : stages.stream().filter(stage -> !missing(stage).isEmpty()).findFirst();
   }
 
-  /** Whether everybody has said what he says in a stage. */
+  /**
+   * Returns true if all messages of a stage have arrived.
+   */
   public boolean isOver(Kind kind, int round) {
     return stages.stream()
         .filter(stage -> stage.kind() == kind && stage.round() == round)
         .allMatch(stage -> missing(stage).isEmpty());
   }
 
-  /** Who has still to speak in a stage. */
+  /**
+   * Returns the parties whose message for a stage has not arrived.
+   */
   public List<String> missing(Stage stage) {
     return stage.speakers().stream()
         .filter(name -> !said.containsKey(slot(stage.kind(), stage.round(), name)))
         .toList();
   }
 
-  /** Whose turn it is, for people: {@code hello of amber, birch}. */
+  /**
+   * Describes the missing messages of a stage, such as {@code hello of amber, birch}.
+   */
   public String describe(Stage stage) {
     return stage.kind().label() + " of " + String.join(", ", missing(stage));
   }
 
-  /** All messages in the order in which they were taken, compact JWS. */
+  /**
+   * Returns all messages as compact JWS, in order of acceptance.
+   */
   public List<String> texts() {
     return said.values().stream().map(Said::text).toList();
   }
 
-  /** What somebody said. */
+  /**
+   * Returns a party's message of one kind and round.
+   */
   public Optional<Said> said(Kind kind, int round, String from) {
     return Optional.ofNullable(said.get(slot(kind, round, from)));
   }
 
-  /** What all speakers of a kind and round said, by name. */
+  /**
+   * Returns all messages of one kind and round, by sender.
+   */
   Map<String, Said> said(Kind kind, int round) {
     Map<String, Said> found = new LinkedHashMap<>();
     said.values().stream()
@@ -235,20 +243,23 @@ public final class Board {
     return plan;
   }
 
-  /** The roster's message. */
+  /**
+   * Returns the roster message, once the table has sent it.
+   */
   public Optional<Said> roster() {
     return said(Kind.ROSTER, 1, Plan.TABLE);
   }
 
-  /** The parties, from the roster on. */
+  /**
+   * Returns the verified participants, once there is a roster.
+   */
   public Optional<Members> members() {
     return facts.members();
   }
 
   /**
-   * The roster as people compare it.
-   *
-   * @throws IllegalStateException before there is one
+   * Returns the roster in the form that people compare.
+   * @throws IllegalStateException if there is no roster yet
    */
   public RosterView rosterView() {
     return RosterView.of(
@@ -257,14 +268,15 @@ public final class Board {
         roster().orElseThrow(IllegalStateException::new));
   }
 
-  /** What was dealt. */
+  /**
+   * Returns the public data of the keys dealt so far.
+   */
   public Optional<Deal> deal() {
     return facts.deal();
   }
 
   /**
-   * What the swa key signs first.
-   *
+   * Returns the documents that the admin key signs in a round.
    * @throws IllegalStateException before the keys are dealt
    */
   public List<Outputs.Output> outputs(int round) {
@@ -280,7 +292,9 @@ public final class Board {
 
   private record OutputList(List<Outputs.Output> outputs) {}
 
-  /** The messages on which rests what is signed in a round. */
+  /**
+   * Returns the messages that determine the documents of a round, for use as a cache key.
+   */
   List<String> signedBefore(int round) {
     List<String> texts = new ArrayList<>();
     texts.add(roster().orElseThrow(IllegalStateException::new).text());
@@ -304,12 +318,16 @@ public final class Board {
         roster().orElseThrow(IllegalStateException::new).hash());
   }
 
-  /** What everybody gets, once it is signed. */
+  /**
+   * Returns the ceremony's result, once it is signed.
+   */
   public Optional<Outcome> outcome() {
     return facts.outcome();
   }
 
-  /** Why the ceremony has stopped. */
+  /**
+   * Returns the fault that stopped the ceremony, if any.
+   */
   public Optional<Fault> fault() {
     return facts.fault();
   }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Who may say what, and what follows from it: one rule for each {@link Kind}. */
+/**
+ * Validates a ceremony message and derives the new state from it, with one rule for each {@link Kind}.
+ */
 final class BoardRules {
   private final Plan plan;
   private final Board board;
@@ -26,10 +28,8 @@ final class BoardRules {
   }
 
   /**
-   * Whose name a message has, his key must have signed it: the one that he showed first.
-   *
-   * @throws EvidenceException {@code ceremony:signature}, or {@code ceremony:early} if he has not
-   *     shown one
+   * Verifies that a message is signed with the key that its sender first announced.
+   * @throws EvidenceException {@code ceremony:signature}, or {@code ceremony:early} if the sender has not announced a key
    */
   void requireSpeaker(Said next) {
     Optional<IdentityPublicKey> key =
@@ -51,10 +51,9 @@ final class BoardRules {
   }
 
   /**
-   * What is known after a message, whose turn it is.
-   *
-   * @throws EvidenceException if it is no message for this board
-   * @throws CeremonyException if its speaker, or somebody before him, did wrong
+   * Returns the state after a message of the current stage.
+   * @throws EvidenceException if the message is rejected without blame
+   * @throws CeremonyException if its sender or an earlier one broke the protocol
    */
   Facts learn(Said next) {
     if (next.kind().afterRoster()) {
@@ -90,7 +89,9 @@ final class BoardRules {
     };
   }
 
-  /** An objection is its speaker's word, unless its evidence says more. */
+  /**
+   * Adds the objector's name to a fault, since an objection is only a claim unless its evidence proves it.
+   */
   private static Fault found(Said said, Fault fault) {
     return new Fault(
         fault.check(), fault.who(), fault.detail() + " (found by " + said.from() + ")");
@@ -114,15 +115,15 @@ final class BoardRules {
                   .said(Kind.OPENED, 1, Plan.TABLE)
                   .orElseThrow(IllegalStateException::new)
                   .message();
-      require(roster.administrator().equals(opened.administrator()), "another administrator");
+      require(roster.administrator().equals(opened.administrator()), "it names a different temporary administrator");
       List<Said> hellos = new ArrayList<>();
       for (Plan.Seat seat : plan.seats()) {
         hellos.add(board.said(Kind.HELLO, 1, seat.name()).orElseThrow(IllegalStateException::new));
       }
       require(
           roster.hellos().equals(hellos.stream().map(Said::text).toList()),
-          "it does not have the hellos that were heard, in the plan's order");
-      // The hellos are in it, and so is the administrator.
+          "it does not list the hello messages that were received, in the plan's order");
+      // The roster's text is a complete cache key: it contains the hellos and the administrator.
       return facts.members(
           board
               .conclusions()
@@ -150,8 +151,7 @@ final class BoardRules {
   }
 
   /**
-   * Who has seen another roster, or shows a different one to each, is found here, before anything
-   * secret is made.
+   * Requires a message to name this board's roster. This detects parties that were shown different rosters, before any secret is generated.
    */
   private void requireRoster(Said next) {
     String ours = board.roster().map(Said::hash).orElse("");
@@ -172,7 +172,9 @@ final class BoardRules {
     return same(next, "deal", dealt, ours);
   }
 
-  /** Where the ring exists nothing is signed here, so this is the end of what can be stopped. */
+  /**
+   * Applies a lead device's erasure statement. When keys are added to an existing ring, no signing rounds follow, so the last such statement is the point of no return.
+   */
   private Facts erased(Said next, CeremonyMessage.Erased erased) {
     Facts same = sameDeal(next, erased.dealt());
     boolean isLast =
@@ -189,7 +191,9 @@ final class BoardRules {
     return same(next, "ring's record", record, ours);
   }
 
-  /** Of further keys each device says that it has them, and that goes into the ring's record. */
+  /**
+   * Applies an installation message. For keys added to an existing ring it must carry the device's signed receipts, which go into the configuration record.
+   */
   private Facts installed(Said next, CeremonyMessage.Installed installed) {
     Facts same = sameRecord(next, installed.record());
     Deal deal = board.deal().orElseThrow(IllegalStateException::new);
@@ -258,9 +262,8 @@ final class BoardRules {
   }
 
   /**
-   * What a message of the table has shown to be signed.
-   *
-   * @param outcome after the last round
+   * The verified signatures of one round.
+   * @param outcome present after the last round
    */
   private record Signatures(List<Octets> octets, Optional<Outcome> outcome) {}
 
@@ -273,7 +276,9 @@ final class BoardRules {
     return found.outcome().map(learned::outcome).orElse(learned);
   }
 
-  /** The table says nothing that the swa key does not say itself. */
+  /**
+   * Verifies the table's signatures under the admin key, so that the table need not be trusted.
+   */
   private Signatures signatures(Said next, CeremonyMessage.Signed signed) {
     List<Outputs.Output> outputs = board.outputs(signed.round());
     RSAPublicKey swa = board.deal().orElseThrow(IllegalStateException::new).swaKey();
@@ -287,7 +292,7 @@ final class BoardRules {
     if (!good) {
       throw new CeremonyException(
           new Fault(
-              "ceremony:signed", Plan.TABLE, "it passed on what the swa key has not signed so"),
+              "ceremony:signed", Plan.TABLE, "it sent signatures that do not verify under the admin key (swa)"),
           List.of(next.text()));
     }
     return new Signatures(

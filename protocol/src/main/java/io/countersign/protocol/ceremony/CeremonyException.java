@@ -3,24 +3,25 @@ package io.countersign.protocol.ceremony;
 import java.util.List;
 
 /**
- * A check of a ceremony that failed, and whose fault it is. Whoever finds one stops the run; until
- * the end nothing that exists is valid for anything.
+ * Thrown when a ceremony check fails, naming the party at fault. The party that detects it stops the ceremony. Nothing that an unfinished ceremony has produced is valid.
  */
 public final class CeremonyException extends RuntimeException {
   private final Fault fault;
   private final List<String> evidence;
 
   /**
-   * @param check name of the check, such as {@code ceremony:seed}
-   * @param who name of the party at fault; empty where the check accuses nobody
-   * @param detail value seen, value wanted, what to do; never a secret
+   * Creates an exception without evidence.
+   * @param check the check code, such as {@code ceremony:seed}
+   * @param who the party at fault; empty if the check blames nobody
+   * @param detail the actual value, the expected value and the next step; never a secret
    */
   public CeremonyException(String check, String who, String detail) {
     this(new Fault(check, who, detail), List.of());
   }
 
   /**
-   * @param evidence messages that show it to anybody, compact JWS; signed by the party at fault
+   * Creates an exception with evidence.
+   * @param evidence compact JWS messages, signed by the party at fault, that prove the fault
    */
   public CeremonyException(Fault fault, List<String> evidence) {
     super(fault.toString());
@@ -32,7 +33,9 @@ public final class CeremonyException extends RuntimeException {
     return fault;
   }
 
-  /** Messages that show it to anybody. */
+  /**
+   * Returns the signed messages that prove the fault.
+   */
   public List<String> evidence() {
     return evidence;
   }

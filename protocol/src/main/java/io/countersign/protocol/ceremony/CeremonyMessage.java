@@ -5,13 +5,8 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import java.util.List;
 
 /**
- * What the parties of a ceremony say to one another; each goes as the payload of a compact JWS,
- * ES256 by the speaker's identity key ({@link Said}). Everybody hears everything; what is for one
- * party alone is a {@link SealedOctets}.
- *
- * <p>Common fields: {@code v} is the version, 1; {@code ceremony} the {@link Plan#id()}; {@code
- * from} the speaker's name, {@link Plan#TABLE} for the table; {@code roster} the SHA-256 of the
- * roster's payload in hex.
+ * The messages of a ceremony. Each is the payload of a compact JWS, signed with ES256 by the sender's identity key ({@link Said}). Every party sees every message; data for a single party is encrypted as {@link SealedOctets}.
+ * <p>Common fields: {@code v} is the version, 1; {@code ceremony} the {@link Plan#id()}; {@code from} the sender's name, or {@link Plan#TABLE} for the table, which relays all messages; {@code roster} the SHA-256 of the roster's payload in hex.
  */
 public sealed interface CeremonyMessage {
   int VERSION = 1;
@@ -22,21 +17,23 @@ public sealed interface CeremonyMessage {
 
   String from();
 
-  /** Hash of the roster that it rests on; empty before there is one. */
+  /**
+   * Returns the hash of the roster that the message refers to; empty before there is one.
+   */
   default String roster() {
     return "";
   }
 
-  /** Which time the same speaker says the same kind: 1, or the round. */
+  /**
+   * Returns the signing round, or 1 for a message that is sent only once.
+   */
   default int round() {
     return 1;
   }
 
   /**
    * The table opens the ceremony.
-   *
-   * @param administrator certificate of the temporary administrator (M10), self-signed, DER in hex;
-   *     the table signs with its key. What is in the roster counts, for people compare that
+   * @param administrator the self-signed certificate of the temporary administrator, DER in hex. The table signs with its key. The copy in the roster is authoritative, because people compare the roster
    */
   record Opened(int v, String ceremony, String from, String administrator)
       implements CeremonyMessage {
@@ -46,22 +43,17 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A party takes its seat. Signed by the identity key in it.
-   *
+   * A party joins and announces its keys. The message is signed by the identity key that it contains.
    * @param role as in the plan
    * @param address as in the plan
    * @param identity SubjectPublicKeyInfo of the P-256 signature key, DER in hex
    * @param agreement SubjectPublicKeyInfo of the P-256 agreement key, DER in hex
    * @param tls TLS certificate, DER in hex
-   * @param software SHA-256 of the software that it runs, hex (M9)
-   * @param cards of an agents' node, in the plan's order; else empty
-   * @param ceremonyKey of a device: SubjectPublicKeyInfo of an agreement key for this ceremony
-   *     alone, DER in hex; shares travel under it, and it is destroyed once they are at rest, so
-   *     that no transcript can be opened later with the keys that stay. Else empty
-   * @param commitment of a device: {@link SeedCommitment} to its seed for each lead of the plan,
-   *     hex, one after another; else empty
-   * @param made of a device: its manufacturer's certificates of its identity key, DER in hex, each
-   *     signed by the next, the last by him; else empty
+   * @param software SHA-256 of the software that it runs, hex
+   * @param cards an agents' node's cards, in the plan's order; otherwise empty
+   * @param ceremonyKey a device's single-use agreement key, SubjectPublicKeyInfo DER in hex; otherwise empty. Shares are encrypted to it and it is destroyed once they are stored, so long-term keys cannot decrypt a transcript
+   * @param commitment a device's {@link SeedCommitment} for each lead device, concatenated hex; otherwise empty
+   * @param made a device's certificate chain from its identity key to its manufacturer, DER in hex; otherwise empty
    */
   record Hello(
       int v,
@@ -86,9 +78,10 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * @param agent his name
+   * An approver's card.
+   * @param agent the approver's name
    * @param userKey SubjectPublicKeyInfo of the card's RSA user key, DER in hex
-   * @param made the manufacturer's certificates of that key, as in {@link Hello}
+   * @param made the manufacturer's certificate chain for that key, as in {@link Hello}
    */
   record Card(String agent, String userKey, List<String> made) {
     public Card {
@@ -97,12 +90,10 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * The table shows who is there (M9 to M11). Its payload's SHA-256 is what people compare.
-   *
+   * The table lists all participants. People compare the SHA-256 of this payload.
    * @param administrator as in {@link Opened}
-   * @param hellos each party's {@link Hello} as it came, in the plan's order
-   * @param certificates temporary X.509 certificates of the devices, then of the agents, in the
-   *     plan's order, DER in hex
+   * @param hellos each party's {@link Hello} unchanged, in the plan's order
+   * @param certificates temporary X.509 certificates of the devices, then of the approvers, in the plan's order, DER in hex
    */
   record Roster(
       int v,
@@ -119,7 +110,9 @@ public sealed interface CeremonyMessage {
     }
   }
 
-  /** A party and its person agree to exactly this roster. */
+  /**
+   * A party and its operator accept exactly this roster.
+   */
   record Agreed(int v, String ceremony, String from, String roster) implements CeremonyMessage {
     public Agreed {
       requireVersion(v);
@@ -127,9 +120,8 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A device reveals its seeds to the leads (M12), to each its own.
-   *
-   * @param seeds 32 octets each, sealed to the leads other than itself, in the plan's order
+   * A device reveals its seeds to the lead devices, a separate one to each.
+   * @param seeds 32 bytes each, encrypted to the lead devices other than itself, in the plan's order
    */
   record Reveal(int v, String ceremony, String from, String roster, List<SealedOctets> seeds)
       implements CeremonyMessage {
@@ -140,8 +132,7 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A lead has dealt its keys of the plan (M12, M26).
-   *
+   * A lead device publishes the keys that it has dealt.
    * @param keys in the plan's order
    */
   record Dealt(int v, String ceremony, String from, String roster, List<DealtKey> keys)
@@ -153,10 +144,10 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * @param name of the key
-   * @param families public records, in the order of {@link
-   *     io.countersign.protocol.thresholdrsa.Family}
-   * @param shares one for each of the key's devices, by index: a {@link SharePacket}, sealed to it
+   * One dealt key.
+   * @param name the key's name
+   * @param families its public data, in the order of {@link io.countersign.protocol.thresholdrsa.Family}
+   * @param shares an encrypted {@link SharePacket} for each of the key's devices, by index
    */
   record DealtKey(String name, List<PublicRecordEntry> families, List<SealedOctets> shares) {
     public DealtKey {
@@ -166,8 +157,7 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A device has checked its shares and has them at rest, synced.
-   *
+   * A device has verified its shares and synced them to disk.
    * @param dealt {@link Deal#hash()}
    */
   record Holds(int v, String ceremony, String from, String roster, String dealt)
@@ -177,7 +167,9 @@ public sealed interface CeremonyMessage {
     }
   }
 
-  /** The process that dealt has ended; no key exists whole, and no share but at its device. */
+  /**
+   * A lead device declares that its dealing process has exited, so that no complete key exists and each share exists only at its device.
+   */
   record Erased(int v, String ceremony, String from, String roster, String dealt)
       implements CeremonyMessage {
     public Erased {
@@ -186,9 +178,8 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A device's partial signatures for the outputs of one round that it signs (M13, M14).
-   *
-   * @param round of {@link Outputs}: 1 or 2
+   * A device's partial signatures for the documents that it signs in one round.
+   * @param round 1 or 2; see {@link Outputs}
    * @param parts in the order of the outputs
    */
   record Partials(int v, String ceremony, String from, String roster, int round, List<Part> parts)
@@ -200,16 +191,16 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * @param output its name
-   * @param y the partial signature, k octets in hex
-   * @param proof that it is right (CRYPTO.md 3.5), hex
+   * One partial signature.
+   * @param output the name of the signed document
+   * @param y the partial signature in hex, as long as the modulus
+   * @param proof its proof of correctness, hex
    */
   record Part(String output, String y, String proof) {}
 
   /**
-   * The table has combined the partial signatures of one round.
-   *
-   * @param signatures in the order of the outputs, k octets in hex each
+   * The table publishes the combined signatures of one round.
+   * @param signatures in the order of the outputs, in hex
    */
   record Signed(
       int v, String ceremony, String from, String roster, int round, List<String> signatures)
@@ -221,12 +212,9 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A party has all it needs in its place, synced.
-   *
-   * @param record SHA-256 of the payload of the ring's record, hex
-   * @param receipts for a ring that exists: of each key of which it has shares, in the plan's
-   *     order, its signature of {@link io.countersign.protocol.evidence.KeyRecord#receipt}, in hex.
-   *     Only now, for before this a ceremony can be ended, and the shares destroyed
+   * A party has installed its files and synced them to disk.
+   * @param record SHA-256 of the configuration record's payload, hex
+   * @param receipts when keys are added to an existing ring: the device's signature of {@link io.countersign.protocol.evidence.KeyRecord#receipt} for each key that it has shares of, in the plan's order, hex. They come this late because an earlier abort would destroy the shares
    */
   record Installed(
       int v, String ceremony, String from, String roster, String record, List<String> receipts)
@@ -237,7 +225,9 @@ public sealed interface CeremonyMessage {
     }
   }
 
-  /** The table has heard {@link Installed} from all. */
+  /**
+   * The table has received {@link Installed} from every party.
+   */
   record Finished(int v, String ceremony, String from, String roster, String record)
       implements CeremonyMessage {
     public Finished {
@@ -246,10 +236,9 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A party found a fault and stops; so does everybody who hears it.
-   *
+   * A party reports a fault and stops, as does every party that receives the report.
    * @param roster empty before there is one
-   * @param evidence messages that show it to anybody, compact JWS; may be none
+   * @param evidence compact JWS messages that prove the fault; may be empty
    */
   record Objects(
       int v, String ceremony, String from, String roster, Fault fault, List<String> evidence)
@@ -261,8 +250,7 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * The table ends the ceremony on its person's word.
-   *
+   * The table aborts the ceremony at its operator's request.
    * @param roster empty before there is one
    */
   record Aborted(int v, String ceremony, String from, String roster, String reason)

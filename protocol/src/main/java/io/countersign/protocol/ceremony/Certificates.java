@@ -38,9 +38,7 @@ import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 /**
- * X.509 v3 certificates (RFC 5280) whose every octet follows from what is certified, so that each
- * party computes for itself what is signed. Serial number and key identifier are the {@link
- * io.countersign.protocol.engine.IdentityPublicKey#serial() serial} of the key.
+ * Builds X.509 v3 certificates (RFC 5280) deterministically, so that each party can compute the bytes to be signed for itself. The serial number and key identifier are the {@link io.countersign.protocol.engine.IdentityPublicKey#serial() serial} of the key.
  */
 final class Certificates {
   /** RSASSA-PKCS1-v1_5 with SHA-256. */
@@ -62,9 +60,8 @@ final class Certificates {
   private Certificates() {}
 
   /**
-   * One side of a certificate.
-   *
-   * @param unit what it is: {@code authority}, {@code device}, {@code agent}
+   * The issuer or subject of a certificate.
+   * @param unit the organizational unit, such as {@code authority}, {@code device} or {@code agent}
    * @param spki SubjectPublicKeyInfo, DER
    */
   record Holder(String ring, String unit, String name, Octets spki) {
@@ -82,8 +79,7 @@ final class Certificates {
   }
 
   /**
-   * What is signed. A holder certified by himself is an authority; others are not.
-   *
+   * Builds the TBSCertificate. It is a CA certificate if and only if issuer and subject are equal.
    * @param notBefore seconds since 1970
    * @param notAfter seconds since 1970
    */
@@ -127,9 +123,8 @@ final class Certificates {
   }
 
   /**
-   * The certificate.
-   *
-   * @param signature as X.509 has it: k octets of RSA, or a DER sequence of r and s
+   * Assembles a certificate.
+   * @param signature in X.509 form: the RSA signature, or a DER sequence of r and s
    */
   static Octets signed(Octets toBeSigned, AlgorithmIdentifier algorithm, byte[] signature) {
     try {
@@ -139,14 +134,13 @@ final class Certificates {
       parts.add(new DERBitString(signature));
       return der(new DERSequence(parts));
     } catch (IOException e) {
-      throw new UncheckedIOException("not what toBeSigned made", e);
+      throw new UncheckedIOException("cannot parse the TBSCertificate", e);
     }
   }
 
   /**
-   * A certificate that is its DER alone.
-   *
-   * @throws CertificateException if it cannot be read or has more in it
+   * Parses a certificate that must be exactly one DER value.
+   * @throws CertificateException if it is malformed or has extra data
    */
   static X509Certificate read(Octets der) throws CertificateException {
     X509Certificate read =
@@ -154,7 +148,7 @@ final class Certificates {
             CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(der.toByteArray()));
     if (!Octets.of(read.getEncoded()).equals(der)) {
-      throw new CertificateException("there is more than its DER");
+      throw new CertificateException("it contains data besides the DER certificate");
     }
     return read;
   }
@@ -170,7 +164,7 @@ final class Certificates {
     try {
       return Octets.of(value.toASN1Primitive().getEncoded(ASN1Encoding.DER));
     } catch (IOException e) {
-      throw new UncheckedIOException("no DER", e);
+      throw new UncheckedIOException("cannot encode as DER", e);
     }
   }
 }

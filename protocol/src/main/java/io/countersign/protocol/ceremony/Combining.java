@@ -16,15 +16,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns the devices' {@link CeremonyMessage.Partials} into signatures; who gave a wrong one is
- * named by his own proof (CRYPTO.md 3.2). Needs no secret.
+ * Combines the devices' {@link CeremonyMessage.Partials} into signatures. If one fails, the proofs identify the device that sent a wrong value. It uses no secret.
  */
 final class Combining {
   private final Plan plan;
   private final PublicRecord record;
   private final Combiner combiner;
 
-  /** By name of the device. */
+  /**
+   * Messages by device name.
+   */
   private final Map<String, Said> partials;
 
   Combining(Plan plan, Deal deal, Map<String, Said> partials) {
@@ -35,8 +36,7 @@ final class Combining {
   }
 
   /**
-   * A verified signature for each output, k octets.
-   *
+   * Returns a verified signature for each output.
    * @throws CeremonyException {@code ceremony:partial}, naming the device
    */
   List<Octets> combine(List<Outputs.Output> outputs) {
@@ -88,7 +88,7 @@ final class Combining {
   private Said said(int device) {
     Said said = partials.get(name(device));
     if (said == null) {
-      throw new IllegalStateException("nothing of " + name(device));
+      throw new IllegalStateException("no partial signatures from " + name(device));
     }
     return said;
   }

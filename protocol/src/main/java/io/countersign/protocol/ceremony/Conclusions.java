@@ -6,22 +6,21 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What was concluded from messages by dear checks, for all boards that began as the same one: of
- * the seats of one process each has its own board, and the same messages mean the same to all. What
- * failed is not kept. Thread: safe for concurrent use; who needs what another is at waits for him.
+ * A cache of the results of expensive checks, shared by all boards that started from the same instance. Participants in one process thus verify each message only once. Failures are not cached. Thread-safe: a caller waits while another is computing.
  */
 final class Conclusions {
   private final Map<Question, Object> known = new HashMap<>();
 
-  /** What is asked of which messages. */
+  /**
+   * Cache key: the type of the result and the messages that determine it.
+   */
   private record Question(Class<?> type, List<String> messages) {}
 
   /**
-   * What follows from some messages.
-   *
-   * @param type of what follows: one thing of each type follows from the same messages
-   * @param messages everything that it depends on beside the plan, octet for octet
-   * @param check concludes it, or throws
+   * Returns a cached result, or computes it.
+   * @param type the result's type; the same messages must determine one result per type
+   * @param messages the exact text of everything that the result depends on, apart from the plan
+   * @param check computes the result, or throws
    */
   synchronized <T> T of(Class<T> type, List<String> messages, Supplier<T> check) {
     Question question = new Question(type, List.copyOf(messages));

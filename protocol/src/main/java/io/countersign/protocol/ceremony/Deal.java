@@ -23,8 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What the leads dealt, as far as it is public, checked against the plan. It is whole when each of
- * them has spoken. Immutable.
+ * The public data of the dealt keys and their encrypted shares, checked against the plan. It is complete once every lead device has sent its message. Immutable.
  */
 public final class Deal {
   private final Plan plan;
@@ -45,11 +44,10 @@ public final class Deal {
   }
 
   /**
-   * Checks all public records of one lead (CRYPTO.md 2.6, A9).
-   *
-   * @param before what other leads dealt
-   * @param said signed by this one
-   * @throws CeremonyException {@code ceremony:dealt}, naming him
+   * Verifies the public data of one lead device's keys and adds them.
+   * @param before the keys of other lead devices
+   * @param said this lead device's message, with its signature verified
+   * @throws CeremonyException {@code ceremony:dealt}, naming the lead device
    */
   static Deal check(Plan plan, Members members, Optional<Deal> before, Said said) {
     Deal deal = new Deal(plan, members, before);
@@ -66,7 +64,7 @@ public final class Deal {
 
   private void read(List<PlanKey> wanted, CeremonyMessage.Dealt dealt) {
     List<String> names = dealt.keys().stream().map(CeremonyMessage.DealtKey::name).toList();
-    require(names.equals(wanted.stream().map(PlanKey::name).toList()), "other keys");
+    require(names.equals(wanted.stream().map(PlanKey::name).toList()), "it dealt other keys than the plan lists");
     Set<BigInteger> moduli = new HashSet<>();
     records.values().forEach(known -> moduli.add(known.values().iterator().next().modulus()));
     for (int i = 0; i < names.size(); i++) {
@@ -77,7 +75,7 @@ public final class Deal {
           "key %s has %d shares for %d devices"
               .formatted(key.name(), given.shares().size(), key.devices().size()));
       Map<Family, PublicRecord> families = families(key, given.families());
-      // CRYPTO.md 1.1: of two thresholds for one key the lower one rules.
+      // If one key were dealt twice, the lower threshold would be the effective one.
       require(
           moduli.add(families.values().iterator().next().modulus()),
           "key " + key.name() + " has the modulus of another");
@@ -95,7 +93,7 @@ public final class Deal {
       PublicRecord record = entry.toRecord();
       record.checkSizes();
       record.check(Engines.best().publicPower());
-      require(PublicRecordEntry.of(record).equals(entry), "a record in another form");
+      require(PublicRecordEntry.of(record).equals(entry), "a key's public data is not in canonical form");
       require(
           record.threshold().equals(key.tOfN()) && record.modulusBits() == key.bits(),
           "key %s is %s with %d bits, the plan wants %s with %d"
@@ -109,14 +107,18 @@ public final class Deal {
     return families;
   }
 
-  /** SHA-256 over the payloads of all leads' messages, hex: names what was dealt. */
+  /**
+   * Returns a hex SHA-256 hash over the payloads of all lead devices' messages, which identifies the dealt keys.
+   */
   public String hash() {
     Enc all = new Enc().text("countersign/ceremony-deal");
     plan.leads().forEach(lead -> all.text(hashes.getOrDefault(lead, "")));
     return all.sha256().hex();
   }
 
-  /** The public records of a key. */
+  /**
+   * Returns a key's public data by family.
+   */
   public Map<Family, PublicRecord> records(String key) {
     Map<Family, PublicRecord> found = records.get(key);
     if (found == null) {
@@ -125,9 +127,11 @@ public final class Deal {
     return found;
   }
 
-  /** The record under which the swa key signs. */
+  /**
+   * Returns the public data of the admin key.
+   */
   public PublicRecord swa() {
-    // PlanCheck: it signs in one mode, so it has one family.
+    // PlanCheck allows the admin key only one mode, so it has one family.
     return records(RingRecord.SWA).values().iterator().next();
   }
 
@@ -136,15 +140,16 @@ public final class Deal {
   }
 
   /**
-   * The sealed packet of a device.
-   *
-   * @param index in that key, from 1
+   * Returns a device's encrypted share packet.
+   * @param index the device's index in that key, from 1
    */
   public SealedOctets share(String key, int index) {
     return given(key).shares().get(index - 1);
   }
 
-  /** The administrative record of a key, as plan, members and public records give it. */
+  /**
+   * Builds a key's metadata from the plan, the participants and the key's public data.
+   */
   KeyRecord keyRecord(PlanKey key) {
     Map<String, String> keyIds = new HashMap<>();
     records(key.name()).forEach((f, record) -> keyIds.put(f.label(), record.keyId().toString()));
@@ -172,7 +177,9 @@ public final class Deal {
         key.existed());
   }
 
-  /** The further keys of which a device has shares, in the plan's order; none for a new ring. */
+  /**
+   * Returns the metadata of the added keys that a device has shares of, in the plan's order; empty for a new ring.
+   */
   public List<KeyRecord> furtherOf(String device) {
     return plan.addsKeys()
         ? plan.keys().stream()
@@ -182,15 +189,16 @@ public final class Deal {
         : List.of();
   }
 
-  /** The keys for a ring that exists (M26), which its devices have not in their places yet. */
+  /**
+   * Returns the result of adding keys to an existing ring, before the devices have installed them.
+   */
   Outcome outcome() {
     return outcome(Optional.empty());
   }
 
   /**
-   * The keys for a ring that exists (M26).
-   *
-   * @param receipts what each device said of {@link #furtherOf} its keys
+   * Returns the result of adding keys to an existing ring.
+   * @param receipts each device's receipts for the keys in {@link #furtherOf}
    */
   Outcome outcome(Function<String, List<String>> receipts) {
     return outcome(Optional.of(receipts));
@@ -221,7 +229,9 @@ public final class Deal {
         .toList();
   }
 
-  /** Which of a device's further keys this is, from 0. */
+  /**
+   * Returns the position of a key among a device's added keys, from 0.
+   */
   private int place(PlanKey key, String device) {
     return furtherOf(device).stream().map(KeyRecord::name).toList().indexOf(key.name());
   }

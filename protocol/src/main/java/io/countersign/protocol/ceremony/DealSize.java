@@ -7,12 +7,12 @@ import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import java.util.List;
 
 /**
- * How long the message of the lead will be, in which all keys are: where n is large a device holds
- * hundreds of integers (CRYPTO.md 2.2). What no party could read is refused before anything is
- * made.
+ * Estimates the size of a lead device's message, which contains all shares. With many devices each holds hundreds of integers, so a plan whose message would be too large to read is rejected before any key is generated.
  */
 final class DealSize {
-  /** For names, punctuation and what else is small. */
+  /**
+   * Allowance for names, punctuation and other small fields.
+   */
   private static final int ROOM = 64 * 1024;
 
   private DealSize() {}

@@ -1,11 +1,10 @@
 package io.countersign.protocol.ceremony;
 
 /**
- * Why a ceremony stops.
- *
- * @param check name of the check that failed, such as {@code ceremony:seed}
- * @param who name of the party at fault; empty where nobody is accused
- * @param detail value seen, value wanted, what to do; never a secret
+ * The reason why a ceremony stopped.
+ * @param check the code of the failed check, such as {@code ceremony:seed}
+ * @param who the party at fault; empty if nobody is blamed
+ * @param detail the actual value, the expected value and the next step; never a secret
  */
 public record Fault(String check, String who, String detail) {
   @Override

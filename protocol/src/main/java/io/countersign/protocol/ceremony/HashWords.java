@@ -5,8 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A hash as words that people can say and hear: proquints (Wilkerson 2009, arXiv 0901.4016), 16
- * bits each as consonant, vowel, consonant, vowel, consonant. They need no list and no language.
+ * Encodes a hash as pronounceable words for comparing aloud: proquints (Wilkerson 2009, arXiv 0901.4016), 16 bits each as consonant, vowel, consonant, vowel, consonant. They need no word list and no common language.
  */
 public final class HashWords {
   private static final String CONSONANTS = "bdfghjklmnprstvz";
@@ -15,7 +14,8 @@ public final class HashWords {
   private HashWords() {}
 
   /**
-   * @param hash an even number of octets
+   * Returns one word for every two bytes.
+   * @param hash an even number of bytes
    */
   public static List<String> of(Octets hash) {
     byte[] octets = hash.toByteArray();

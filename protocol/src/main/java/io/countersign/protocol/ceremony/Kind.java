@@ -3,7 +3,9 @@ package io.countersign.protocol.ceremony;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 
-/** The kinds of a ceremony's messages, in the order in which they are first said. */
+/**
+ * The kinds of ceremony message, in protocol order.
+ */
 public enum Kind {
   OPENED("opened", CeremonyMessage.Opened.class),
   HELLO("hello", CeremonyMessage.Hello.class),
@@ -31,7 +33,9 @@ public enum Kind {
     this.body = body;
   }
 
-  /** The word in transcripts and for people. */
+  /**
+   * Returns the name used in transcripts and in output.
+   */
   public String label() {
     return label;
   }
@@ -41,7 +45,9 @@ public enum Kind {
     return PREFIX + label + SUFFIX;
   }
 
-  /** Whether such a message rests on the roster, and names it. */
+  /**
+   * Returns true if such a message must name the roster's hash.
+   */
   boolean afterRoster() {
     return switch (this) {
       case OPENED, HELLO, ROSTER, OBJECTS, ABORTED -> false;
@@ -63,7 +69,8 @@ public enum Kind {
   }
 
   /**
-   * @throws EvidenceException check {@code ceremony:message} for a type that is none
+   * Returns the kind with this JWS type.
+   * @throws EvidenceException {@code ceremony:message} for an unknown type
    */
   static Kind ofType(String type) {
     for (Kind kind : values()) {
@@ -72,6 +79,6 @@ public enum Kind {
       }
     }
     throw new EvidenceException(
-        "ceremony:message", "'" + Name.printable(type) + "' is no message of a ceremony");
+        "ceremony:message", "'" + Name.printable(type) + "' is not a ceremony message");
   }
 }

@@ -28,21 +28,21 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
- * What a manufacturer says of a device or a card that he made (M6, M20, M21): its key is certified
- * by him, or by the thing that he certified, as cards do for keys that they make later. The
- * certificate that he signed himself names the thing: its subject's common name is the model, its
- * serial number that of the thing.
- *
- * @param manufacturer as the plan names him
- * @param model one that the plan approves
- * @param serial tells two things of one model apart; empty if the certificate has none
- * @param thing SHA-256 of the key that he certified: no two parties or agents may have one thing
+ * A verified manufacturer's attestation of a device or card. Its key is certified by the manufacturer, directly or through a factory-certified key of the same hardware, as cards do for keys that they generate later. In the certificate that the manufacturer signed, the subject's common name is the model and the subject's serial number identifies the unit.
+ * @param manufacturer the manufacturer's name in the plan
+ * @param model a model that the plan approves
+ * @param serial the unit's serial number; empty if the certificate has none
+ * @param thing SHA-256 of the key that the manufacturer certified; no two parties or approvers may share it
  */
 record Manufacture(String manufacturer, String model, String serial, Octets thing) {
-  /** A key, what certified it, and what certified that. */
+  /**
+   * The longest accepted certificate chain.
+   */
   static final int MOST = 4;
 
-  /** What a certificate is wanted of. */
+  /**
+   * The kinds of hardware that can be attested.
+   */
   enum Kind {
     DEVICE,
     CARD;
@@ -51,7 +51,9 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
       return this == DEVICE;
     }
 
-    /** For people. */
+    /**
+     * Returns the plural noun used in messages.
+     */
     String label() {
       return isDevice() ? "devices" : "cards";
     }
@@ -61,20 +63,20 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
     }
   }
 
-  /** Whether a plan wants things of this kind to be certified. */
+  /**
+   * Returns true if the plan requires attestation for this kind of hardware.
+   */
   static boolean isWanted(Plan plan, Kind kind) {
     return plan.manufacturers().stream().anyMatch(one -> !kind.models(one).isEmpty());
   }
 
   /**
-   * Checks what somebody shows of a key.
-   *
-   * @param whose for people
+   * Verifies a key's certificate chain against the plan's manufacturers.
+   * @param whose the owner's name, for messages
    * @param spki SubjectPublicKeyInfo of the key
-   * @param chain certificates, DER in hex: of the key, then of what signed it; the last one is
-   *     signed by the manufacturer
-   * @return empty if the plan wants none and none is shown
-   * @throws EvidenceException check {@code ceremony:manufacturer}
+   * @param chain certificates as DER in hex, from the key's own to the one that the manufacturer signed
+   * @return empty if the plan requires no attestation and none is presented
+   * @throws EvidenceException {@code ceremony:manufacturer}
    */
   static Optional<Manufacture> check(
       Plan plan, Kind kind, String whose, Octets spki, List<String> chain) {
@@ -114,7 +116,7 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
         reasons.add("not by " + one.name() + ": " + wrong.get());
       } else if (!isApproved(model, kind.models(one))) {
         reasons.add(
-            "by %s, who made a '%s'; approved are %s"
+            "by %s, but its model is '%s'; approved are %s"
                 .formatted(one.name(), Name.printable(model), kind.models(one)));
       } else {
         return new Manufacture(
@@ -128,20 +130,21 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
   }
 
   /**
-   * Notes whose it is: one card with several keys is not several people.
-   *
-   * @param made by device or agent
-   * @throws EvidenceException check {@code ceremony:manufacturer}
+   * Records the owner, and rejects hardware that already has one, so that one card cannot count as several people.
+   * @param made attestations by device or approver name
+   * @throws EvidenceException {@code ceremony:manufacturer}
    */
   void addTo(Map<String, Manufacture> made, String whose) {
     made.forEach(
         (other, his) ->
             require(
-                !his.thing().equals(thing), "%s and %s show one %s".formatted(other, whose, this)));
+                !his.thing().equals(thing), "%s and %s present the same %s".formatted(other, whose, this)));
     made.put(whose, this);
   }
 
-  /** Why a chain does not end at a manufacturer, if it does not. */
+  /**
+   * Returns the reason why a chain does not lead to this manufacturer, or empty if it does.
+   */
   private static Optional<String> wrong(
       Plan plan, Plan.Manufacturer manufacturer, List<X509Certificate> chain)
       throws GeneralSecurityException {
@@ -176,7 +179,9 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
     return found.size() == 1 && found.get(0) instanceof ASN1String text ? text.getString() : "";
   }
 
-  /** {@code Acme HSM 2 (serial 17)}, for people. */
+  /**
+   * Returns a text such as {@code Acme HSM 2 (serial 17)}.
+   */
   @Override
   public String toString() {
     String number = serial.isEmpty() ? "" : " (serial " + Name.printable(serial) + ")";

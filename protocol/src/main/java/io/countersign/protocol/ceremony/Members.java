@@ -17,17 +17,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who takes part: the {@link CeremonyMessage.Hello} of every party of the plan, each checked by
- * itself and against the others'. Immutable.
+ * The participants of a ceremony: every party's {@link CeremonyMessage.Hello}, checked on its own and against the others. Immutable.
  */
 public final class Members {
   private final Plan plan;
   private final Map<String, Member> members = new LinkedHashMap<>();
 
-  /** By device and by agent; empty where the plan does not ask. */
+  /**
+   * Attestations by device and approver name; empty if the plan requires none.
+   */
   private final Map<String, Manufacture> made = new LinkedHashMap<>();
 
-  /** One party and the keys that it showed. */
+  /**
+   * One party and the keys that it announced.
+   */
   public record Member(
       Plan.Seat seat, Said said, CeremonyMessage.Hello hello, IdentityPublicKey identity) {
     public String name() {
@@ -40,10 +43,8 @@ public final class Members {
   }
 
   /**
-   * Reads one party's hello and checks all that it says alone.
-   *
-   * @throws EvidenceException check {@code ceremony:hello} or {@code ceremony:signature}. Anybody
-   *     can have made it: it accuses nobody
+   * Validates one hello message on its own.
+   * @throws EvidenceException {@code ceremony:hello} or {@code ceremony:signature}; this blames nobody, since anyone could have sent the message
    */
   static Member member(Plan plan, Said said) {
     CeremonyMessage.Hello hello = (CeremonyMessage.Hello) said.message();
@@ -70,7 +71,9 @@ public final class Members {
     return new Member(seat, said, hello, identity);
   }
 
-  /** A device of a ring that exists is who it was (M26). */
+  /**
+   * Requires a device of an existing ring to announce the keys in the configuration record.
+   */
   private static void requireSameKeys(RingRecord.PartyEntry known, CeremonyMessage.Hello hello) {
     require(
         hello.identity().equals(known.identity())
@@ -100,10 +103,10 @@ public final class Members {
           "%s has the cards of %s, the plan wants %s".formatted(name, printable(agents), wanted));
       for (CeremonyMessage.Card card : hello.cards()) {
         byte[] key = RecordKeys.card(card.agent(), card.userKey()).getEncoded();
-        // What the swa key certifies has no room for anything else.
+        // The admin key will certify these bytes, so they must be canonical and hide nothing.
         require(
             Octets.of(key).hex().equals(card.userKey()),
-            "the user key of " + card.agent() + " has more than one form");
+            "the user key of " + card.agent() + " is not in canonical form");
       }
       if (seat.kind() == Role.DEVICE) {
         RecordKeys.agreement(name, hello.ceremonyKey());
@@ -115,7 +118,7 @@ public final class Members {
       } else {
         require(
             hello.ceremonyKey().isEmpty() && hello.commitment().isEmpty() && hello.made().isEmpty(),
-            name + " is no device and gives a seed, a key for shares or a device's certificate");
+            name + " is not a device but sent a seed commitment, a key for shares or a device certificate");
       }
     } catch (IllegalArgumentException e) {
       throw refused(name + ": " + Name.printable(String.valueOf(e.getMessage())));
@@ -129,13 +132,10 @@ public final class Members {
   }
 
   /**
-   * All parties of the plan together.
-   *
+   * Checks all participants against each other.
    * @param hellos in the plan's order
-   * @throws EvidenceException {@code ceremony:roster} if somebody is missing, doubled or in another
-   *     place
-   * @throws CeremonyException {@code ceremony:software} (M9), {@code ceremony:key}, {@code
-   *     ceremony:certificate}, {@code ceremony:manufacturer} (M20), naming who
+   * @throws EvidenceException {@code ceremony:roster} if a party is missing, repeated or out of order
+   * @throws CeremonyException {@code ceremony:software}, {@code ceremony:key}, {@code ceremony:certificate} or {@code ceremony:manufacturer}, naming the party
    */
   static Members of(Plan plan, List<Member> hellos) {
     List<String> names = hellos.stream().map(Member::name).toList();
@@ -152,7 +152,9 @@ public final class Members {
     return members;
   }
 
-  /** M9: both sides compare what they run, and stop. The lead's is what the others are held to. */
+  /**
+   * Requires every party to run the same software as the lead device.
+   */
   private void checkSoftware() {
     Member lead = of(plan.lead());
     for (Member member : members.values()) {
@@ -161,14 +163,16 @@ public final class Members {
             new Fault(
                 "ceremony:software",
                 member.name(),
-                "it runs software %s, the lead %s runs %s: install the same on both, then begin anew"
+                "it runs software %s, the lead %s runs %s: install the same on both, then start again"
                     .formatted(member.hello().software(), lead.name(), lead.hello().software())),
             List.of(member.said().text(), lead.said().text()));
       }
     }
   }
 
-  /** No two parties show one key, and no two agents one card: each must be somebody of his own. */
+  /**
+   * Requires all announced keys to be distinct, so that no party or card counts twice.
+   */
   private void checkKeys() {
     Map<String, String> owners = new HashMap<>();
     for (Member member : members.values()) {
@@ -229,7 +233,9 @@ public final class Members {
         new Fault(check, member.name(), detail), List.of(member.said().text()));
   }
 
-  /** Who made what, one for each device and agent; empty where the plan does not ask. */
+  /**
+   * Returns the attestation of each device and approver; empty if the plan requires none.
+   */
   Map<String, Manufacture> made() {
     return Collections.unmodifiableMap(made);
   }
@@ -245,7 +251,9 @@ public final class Members {
     return member;
   }
 
-  /** In the plan's order. */
+  /**
+   * Returns all participants in the plan's order.
+   */
   public List<Member> all() {
     return List.copyOf(members.values());
   }
@@ -271,7 +279,9 @@ public final class Members {
     return new Certificates.Holder(plan.ring(), "agent", agent.name(), card(agent));
   }
 
-  /** The parties as the ring's record has them. */
+  /**
+   * Returns the parties as entries for the configuration record.
+   */
   List<RingRecord.PartyEntry> parties() {
     return members.values().stream()
         .map(Member::hello)
@@ -289,7 +299,9 @@ public final class Members {
         .toList();
   }
 
-  /** The agents as the ring's record has them. */
+  /**
+   * Returns the approvers as entries for the configuration record.
+   */
   List<RingRecord.AgentEntry> agents() {
     return plan.agents().stream()
         .map(

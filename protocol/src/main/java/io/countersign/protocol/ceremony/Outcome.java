@@ -9,13 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a ceremony made for everybody to have; verified.
- *
- * @param record the ring's record number 0: {@code ring.jws}; empty where the ring existed
- * @param pin SHA-256 of its payload, for {@code node.conf}; where the ring existed {@link
- *     Deal#hash()}
- * @param certificates X.509, DER: {@code swa} by itself, each device and each agent by it, by name
- * @param further keys for a ring that existed (M26); they count once they are in its record
+ * The verified public result of a ceremony.
+ * @param record configuration record 0, stored as {@code ring.jws}; empty if the ring already existed
+ * @param pin SHA-256 of its payload, for {@code node.conf}; {@link Deal#hash()} if the ring already existed
+ * @param certificates X.509 DER by name: the admin key's self-signed one, and those that it issued to each device and approver
+ * @param further keys added to an existing ring; they take effect once its configuration record lists them
  */
 public record Outcome(
     String record, Octets pin, Map<String, Octets> certificates, List<FurtherKey> further) {
@@ -24,19 +22,19 @@ public record Outcome(
     further = List.copyOf(further);
   }
 
-  /** Whether it has the word of all devices that they hold their shares of further keys. */
+  /**
+   * Returns true if every added key has its devices' receipts.
+   */
   public boolean isHeld() {
     return further.stream().noneMatch(key -> key.holders().isEmpty());
   }
 
   /**
-   * A key whose shares are at their devices.
-   *
-   * @param record what is agreed of it
-   * @param families its public records
-   * @param holders its devices' word, as in {@link
-   *     io.countersign.protocol.evidence.RingRecord.KeyEntry}; none before all have given theirs
-   * @param agents names of those who may approve for it
+   * A key that was dealt for an existing ring.
+   * @param record its metadata
+   * @param families its public data
+   * @param holders its devices' signed receipts, as in {@link io.countersign.protocol.evidence.RingRecord.KeyEntry}; empty until all have arrived
+   * @param agents the names of its approvers
    */
   public record FurtherKey(
       KeyRecord record,

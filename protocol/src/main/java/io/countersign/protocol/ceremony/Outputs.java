@@ -20,19 +20,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the swa key signs first (M13, M14), computed to the octet by every party for itself from
- * plan, roster and deal:
- *
+ * The documents that the admin key ({@code swa}) signs during a ceremony. Every party computes their exact bytes from the plan, the roster and the dealt keys:
+ * 
  * <pre>
- * round 1  the administrative record of each key
- * round 2  the ring's record number 0, which contains those signatures; the certificates of the swa
- *          key itself, of each device, of each agent
+ * round 1  the metadata of each key
+ * round 2  configuration record 0, which contains those signatures, and the certificates of the
+ *          admin key itself, of each device and of each approver
  * </pre>
- *
- * <p>All that is worth something is of round 2, whose signatures come in one message.
+ * 
+ * <p>Only the results of round 2 confer any authority, and they arrive in a single message.
  */
 public final class Outputs {
-  /** How many rounds there are. */
+  /**
+   * The number of signing rounds.
+   */
   public static final int ROUNDS = 2;
 
   private static final String RECORD = "ring";
@@ -47,15 +48,15 @@ public final class Outputs {
   private final Certificates.Holder authority;
 
   /**
-   * One thing that is signed.
-   *
+   * One document to be signed.
    * @param name such as {@code key/main}, {@code certificate/amber} or {@code ring}
-   * @param header what the devices sign under; binds ceremony, roster, deal and name
+   * @param header the session header, which binds the ceremony, the roster, the dealt keys and the name
    */
   public record Output(String name, Octets toBeSigned, SessionHeader header) {}
 
   /**
-   * @param roster hash of the roster
+   * Prepares the documents.
+   * @param roster the roster's hash
    */
   Outputs(Plan plan, Members members, Deal deal, String roster) {
     this.plan = plan;
@@ -68,9 +69,8 @@ public final class Outputs {
   }
 
   /**
-   * What is signed in a round.
-   *
-   * @param first signatures of round 1, verified; empty in round 1
+   * Returns the documents of a round.
+   * @param first the verified signatures of round 1; empty in round 1
    */
   public List<Output> of(int round, List<Octets> first) {
     List<Output> outputs = new ArrayList<>();
@@ -88,11 +88,9 @@ public final class Outputs {
   }
 
   /**
-   * What came of it.
-   *
-   * @param second signatures of round 2, verified
-   * @throws io.countersign.protocol.evidence.EvidenceException if the ring's record is none: then
-   *     this program is wrong
+   * Assembles the ceremony's result.
+   * @param second the verified signatures of round 2
+   * @throws io.countersign.protocol.evidence.EvidenceException if the configuration record is invalid, which would be a bug
    */
   Outcome outcome(List<Octets> first, List<Octets> second) {
     Jws record = ringRecord(first).with(second.get(0).toByteArray());
@@ -152,11 +150,9 @@ public final class Outputs {
   }
 
   /**
-   * Who signs an output: the first t devices, and for a device's certificate the others where there
-   * are enough (M13).
-   *
-   * @param subject name of the device that it is about, if any
-   * @return their indices, ascending
+   * Chooses the signers of a document: the first t devices. A device signs its own certificate only if there are too few others.
+   * @param subject the name of the device that the document certifies, if any
+   * @return device indices, ascending
    */
   private static List<Integer> signers(Plan plan, String subject) {
     List<String> devices = plan.swa().devices();
@@ -169,7 +165,9 @@ public final class Outputs {
         .toList();
   }
 
-  /** Names of all who sign something in a round, in the order of their indices. */
+  /**
+   * Returns the names of all devices that sign in a round, in index order.
+   */
   static List<String> speakers(Plan plan, int round) {
     List<String> devices = plan.swa().devices();
     Stream<String> subjects =

@@ -14,25 +14,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a ring shall be, or which keys it shall get (M26), as people reviewed it before anything was
- * made. An instance is whole and consistent: {@link PlanCheck} says what is refused. No secrets.
- *
+ * The plan of a ceremony: a new ring, or keys to add to an existing one. People review it before any key is generated. An instance has passed {@link PlanCheck} and holds no secrets.
  * @param v version, 1
- * @param ring name of the ring
- * @param nonce 32 hexadecimal digits, drawn when the plan was made: two runs of one file are two
- *     ceremonies
- * @param issued seconds since 1970: when the ring's record says it was made, and when its
- *     certificates begin
- * @param notAfter seconds since 1970: when certificates and cards expire
- * @param lead name of the device that deals, and to whose software all are held; a key may have
- *     another that deals it
- * @param seats the parties of the ring, in the order of its record
- * @param agents people with cards
- * @param keys to be dealt; one is named {@code swa}
- * @param guard what its devices need to hear in order to go on
- * @param manufacturers whose devices and cards may take part (M20); without any it is not asked who
- *     made them, and the places of the ceremony must be physically protected (M5)
- * @param before the ring that exists and gets the keys; {@link RingBefore#NONE} for a new one
+ * @param ring the ring's name
+ * @param nonce 32 random hexadecimal digits, so that two runs of one file are different ceremonies
+ * @param issued the configuration record's issue time and the start of its certificates' validity, in seconds since 1970
+ * @param notAfter the expiry of certificates and cards, in seconds since 1970
+ * @param lead the device that deals keys by default, and whose software all parties must match
+ * @param seats the ring's parties, in the order of its configuration record
+ * @param agents the approvers
+ * @param keys the keys to deal; a new ring needs the admin key {@code swa}
+ * @param guard the heartbeat and satellite requirements of the devices
+ * @param manufacturers the approved manufacturers of devices and cards; if there are none, hardware is not attested and the ceremony's sites must be physically protected
+ * @param before the existing ring that gets the keys; {@link RingBefore#NONE} for a new ring
  */
 public record Plan(
     int v,
@@ -49,19 +43,21 @@ public record Plan(
     RingBefore before) {
   public static final int VERSION = 1;
 
-  /** The table's name in its messages; no party can have it. */
+  /**
+   * The sender name of the table, which relays and coordinates the ceremony. No party may have it.
+   */
   public static final String TABLE = "table";
 
   /**
-   * One party of the ring and its seat in the ceremony.
-   *
+   * A participant: one party of the ring.
    * @param role as in {@link Role#label()}
    * @param address as in {@link RingRecord.PartyEntry}
-   * @param door a second address: of a coordinator, where requesters call; of a device with a
-   *     guard, where it hears beats; else empty
+   * @param door a second address: a coordinator's API address or a guarded device's heartbeat address; otherwise empty
    */
   public record Seat(String name, String role, String address, String door) {
-    /** A party with one address. */
+    /**
+     * Creates a party with one address.
+     */
     public Seat(String name, String role, String address) {
       this(name, role, address, "");
     }
@@ -72,27 +68,29 @@ public record Plan(
   }
 
   /**
-   * @param device where he is registered
-   * @param node the agents' node that hosts his card
-   * @param keys names of the keys for which he may approve (M19), and of no other
+   * An approver (authorizing agent).
+   * @param device the device at which they are registered
+   * @param node the agents' node that hosts their card
+   * @param keys the names of the only keys that they may approve for
    */
   public record Agent(String name, String device, String node, List<String> keys) {
     public Agent {
       keys = List.copyOf(keys);
     }
 
-    /** The same agent with the keys that are his of a plan's. */
+    /**
+     * Returns a copy that may approve for exactly these keys.
+     */
     public Agent mayUse(Collection<PlanKey> his) {
       return new Agent(name, device, node, his.stream().map(PlanKey::name).toList());
     }
   }
 
   /**
-   * A manufacturer and what he makes.
-   *
-   * @param certificate of the key with which he certifies it, DER in hex
-   * @param devices approved models of devices, as his certificates name them
-   * @param cards approved models of cards
+   * An approved manufacturer.
+   * @param certificate the certificate of its attestation key, DER in hex
+   * @param devices approved device models, as its certificates name them
+   * @param cards approved card models
    */
   public record Manufacturer(
       String name, String certificate, List<String> devices, List<String> cards) {
@@ -103,7 +101,8 @@ public record Plan(
   }
 
   /**
-   * @throws EvidenceException check {@code ceremony:plan}, saying all that is wrong and where
+   * Validates the plan.
+   * @throws EvidenceException {@code ceremony:plan}, listing every problem
    */
   public Plan {
     seats = List.copyOf(seats);
@@ -129,7 +128,9 @@ public record Plan(
     }
   }
 
-  /** A new ring. */
+  /**
+   * Creates the plan of a new ring.
+   */
   public Plan(
       int v,
       String ring,
@@ -157,7 +158,9 @@ public record Plan(
         RingBefore.NONE);
   }
 
-  /** A new ring whose devices have no guard, and may be of any make. */
+  /**
+   * Creates the plan of a new ring without heartbeats or manufacturer attestation.
+   */
   public Plan(
       int v,
       String ring,
@@ -171,7 +174,9 @@ public record Plan(
     this(v, ring, nonce, issued, notAfter, lead, seats, agents, keys, PlanGuard.NONE, List.of());
   }
 
-  /** What would be wrong with such a plan, one sentence each; empty if nothing is. */
+  /**
+   * Returns one sentence for each problem that such a plan would have.
+   */
   public static List<String> problems(
       int v,
       String ring,
@@ -205,10 +210,8 @@ public record Plan(
   }
 
   /**
-   * Refuses a plan whose ring could never run. Reading a plan does not, so that every stored one
-   * opens.
-   *
-   * @throws EvidenceException check {@code ceremony:plan}
+   * Rejects a plan whose ring could never run. Parsing does not check this, so that every stored plan can still be read.
+   * @throws EvidenceException {@code ceremony:plan}
    */
   public void requireRunnable() {
     List<String> wrong = AddressCheck.problems(ring, seats, before);
@@ -241,11 +244,9 @@ public record Plan(
   }
 
   /**
-   * Reads a plan.
-   *
-   * @param octets as {@link #octets()} gives them; other octets for the same plan are refused, for
-   *     its id is their hash
-   * @throws EvidenceException check {@code ceremony:plan}
+   * Parses a plan.
+   * @param octets exactly the bytes of {@link #octets()}; any other formatting is rejected, because the plan's id is their hash
+   * @throws EvidenceException {@code ceremony:plan}
    */
   public static Plan read(byte[] octets) {
     Plan plan = Json.read("ceremony:plan", octets, Plan.class);
@@ -257,15 +258,13 @@ public record Plan(
   }
 
   /**
-   * The same for a ceremony with throw-away keys, which no manufacturer made.
-   *
-   * @throws EvidenceException check {@code ceremony:plan} if it is for a ring that exists: its
-   *     parties have their keys
+   * Returns a copy for a rehearsal with throwaway keys: without imported keys or manufacturers.
+   * @throws EvidenceException {@code ceremony:plan} if the plan is for an existing ring, whose parties must use their real keys
    */
   public Plan rehearsed(String otherNonce) {
     if (addsKeys()) {
       throw new EvidenceException(
-          "ceremony:plan", "further keys of a ring that exists cannot be rehearsed");
+          "ceremony:plan", "adding keys to an existing ring cannot be rehearsed");
     }
     return new Plan(
         v,
@@ -281,12 +280,16 @@ public record Plan(
         List.of());
   }
 
-  /** Whether it adds keys to a ring that exists (M26), and makes none. */
+  /**
+   * Returns true if the plan adds keys to an existing ring instead of creating one.
+   */
   public boolean addsKeys() {
     return !before.equals(RingBefore.NONE);
   }
 
-  /** The plan's one form as octets. */
+  /**
+   * Returns the plan's canonical JSON.
+   */
   public byte[] octets() {
     return Json.write(this);
   }
@@ -319,7 +322,9 @@ public record Plan(
     return keys.stream().filter(key -> leadOf(key).equals(device)).toList();
   }
 
-  /** The key of the system-wide authority. */
+  /**
+   * Returns the admin key, {@code swa} (system-wide authority).
+   */
   public PlanKey swa() {
     return key(RingRecord.SWA);
   }
@@ -335,7 +340,9 @@ public record Plan(
             () -> new IllegalArgumentException("the plan has no key " + Name.printable(name)));
   }
 
-  /** What the ring's record says of guards. */
+  /**
+   * Returns the devices' guard policies for the configuration record.
+   */
   List<GuardPolicy> guards() {
     return guard.equals(PlanGuard.NONE)
         ? List.of()
@@ -359,14 +366,15 @@ public record Plan(
     return agents.stream().filter(agent -> agent.device().equals(device)).toList();
   }
 
-  /** Those of them who may approve for a key. */
+  /**
+   * Returns the approvers registered at a device who may approve for a key.
+   */
   public List<Agent> agentsOf(String device, String key) {
     return agentsOf(device).stream().filter(agent -> agent.keys().contains(key)).toList();
   }
 
   /**
-   * The agents of a ring with one owner: each may approve for every key of which his device has a
-   * share.
+   * Grants each approver every key that their device has a share of, as suits a ring with one owner.
    */
   public static List<Agent> ofOneOwner(List<Agent> agents, List<PlanKey> keys) {
     return agents.stream()

@@ -21,8 +21,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a plan is refused for, before the first message: each problem names what is wrong, where,
- * and what would be right. All are gathered, so that people mend a plan in one go.
+ * Validates a plan before the ceremony starts. It collects all problems so that they can be fixed in one pass; each says what is wrong, where, and what is expected.
  */
 final class PlanCheck {
   private static final Pattern NONCE = Pattern.compile("[0-9a-f]{32}");
@@ -30,7 +29,9 @@ final class PlanCheck {
   /** The last second of the year 9999, where X.509 ends. */
   private static final long TIME_MAX = 253402300799L;
 
-  /** Who speaks as the table, and who is certified as the swa key. */
+  /**
+   * Names reserved for the table and for the admin key's certificate.
+   */
   private static final Set<String> RESERVED = Set.of(Plan.TABLE, RingRecord.SWA);
 
   private final List<Plan.Seat> seats;
@@ -89,7 +90,7 @@ final class PlanCheck {
           seat.name() + " has no address: say where it is reached, as host:port");
       require(
           roles.get(seat.name()) != Role.COORDINATOR || !seat.door().isBlank(),
-          seat.name() + " has no address for requesters: say where they call, as host:port");
+          seat.name() + " has no address for requesters: give its API address, as host:port");
       if (roles.get(seat.name()) == Role.MESSAGE_SERVER) {
         messageServer(seat.name());
       }
@@ -101,16 +102,16 @@ final class PlanCheck {
                 .filter(one -> one.role().equals(seat.role()) && seat.kind() == Role.DEVICE)
                 .isPresent(),
             Name.printable(seat.name())
-                + " is no device of the ring as it is now, at that address");
+                + " is not a current device of the ring at that address");
       }
     }
     require(
         roles.values().stream().filter(role -> role == Role.COORDINATOR).count() != 2,
-        "two coordinators: a majority of two is both, so neither may be lost; have one, or three");
+        "two coordinators: a majority of two is both, so neither may be lost; use one or three");
     for (Role role : List.of(Role.COORDINATOR, Role.REQUESTER)) {
       require(
           roles.containsValue(role) || !isNewRing,
-          "no " + role.label() + ": nobody could have anything signed");
+          "no " + role.label() + ": the ring needs at least one to sign anything");
     }
   }
 
@@ -131,7 +132,7 @@ final class PlanCheck {
       require(!roles.containsKey(agent.name()), "party and agent of one name, " + agent.name());
       require(
           roles.get(agent.device()) == Role.DEVICE,
-          "agent %s is registered at '%s', which is no device"
+          "agent %s is registered at '%s', which is not a device"
               .formatted(agent.name(), Name.printable(agent.device())));
       if (!isNewRing) {
         require(
@@ -140,12 +141,12 @@ final class PlanCheck {
                 .filter(one -> !one.revoked() && one.device().equals(agent.device()))
                 .filter(one -> one.node().equals(agent.node()))
                 .isPresent(),
-            Name.printable(agent.name()) + " is no such agent of the ring as it is now");
+            Name.printable(agent.name()) + " is not a current agent of the ring at that device and node");
         continue;
       }
       require(
           roles.get(agent.node()) == Role.AGENTS,
-          "agent %s has his card at '%s', which is no agents' node"
+          "agent %s has their card at '%s', which is not an agents' node"
               .formatted(agent.name(), Name.printable(agent.node())));
     }
   }
@@ -170,7 +171,9 @@ final class PlanCheck {
             + " to n, fewer bits, or fewer keys and modes");
   }
 
-  /** M19: he may use keys of which his device has a share, and each is named once. */
+  /**
+   * Requires an approver's keys to be distinct, and their device to have a share of each.
+   */
   private void rights(Plan.Agent agent, List<PlanKey> keys) {
     require(
         new HashSet<>(agent.keys()).size() == agent.keys().size(),
@@ -179,7 +182,7 @@ final class PlanCheck {
       require(
           keys.stream()
               .anyMatch(key -> key.name().equals(name) && key.devices().contains(agent.device())),
-          "agent %s may approve for '%s', of which his device %s has no share"
+          "agent %s may approve for '%s', of which their device %s has no share"
               .formatted(agent.name(), Name.printable(name), Name.printable(agent.device())));
     }
   }
@@ -210,7 +213,7 @@ final class PlanCheck {
     }
     require(
         guard.periodMillis() > 0 && 2 * guard.periodMillis() <= guard.disarmAfterMillis(),
-        "guard: two beats at least must fit before a device disarms");
+        "guard: at least two heartbeats must fit before a device disarms");
     require(
         guard.needSatellites() <= satellites.size()
             && (guard.needSatellites() > 0 || satellites.isEmpty()),
@@ -218,20 +221,19 @@ final class PlanCheck {
     for (String operator : guard.operators()) {
       require(
           agents.stream().anyMatch(agent -> agent.name().equals(operator)),
-          "guard: operator " + Name.printable(operator) + " is no agent");
+          "guard: operator " + Name.printable(operator) + " is not an agent");
     }
     for (Plan.Seat seat : seats) {
       require(
           roles.get(seat.name()) != Role.DEVICE || !seat.door().isBlank(),
-          "guard: say where " + Name.printable(seat.name()) + " hears beats, as host:port");
+          "guard: say where " + Name.printable(seat.name()) + " receives heartbeats, as host:port");
     }
   }
 
-  /** M20 */
   void manufacturers(List<Plan.Manufacturer> manufacturers, long issued) {
     require(
         isNewRing || manufacturers.isEmpty(),
-        "manufacturers certify the devices of a new ring, not its further keys");
+        "manufacturers can be listed only for a new ring, not when adding keys");
     Set<String> names = new HashSet<>();
     for (Plan.Manufacturer one : manufacturers) {
       String named = "manufacturer " + Name.printable(one.name()) + ": ";
@@ -239,12 +241,12 @@ final class PlanCheck {
       require(names.add(one.name()), named + "twice");
       require(
           !(one.devices().isEmpty() && one.cards().isEmpty()),
-          named + "no model of his is approved, neither of devices nor of cards");
+          named + "no device or card model is approved");
       try {
         Certificates.read(Octets.ofHex(one.certificate()))
             .checkValidity(Date.from(Instant.ofEpochSecond(issued)));
       } catch (CertificateException | IllegalArgumentException e) {
-        problems.add(named + "his certificate: " + Name.printable(String.valueOf(e.getMessage())));
+        problems.add(named + "its certificate: " + Name.printable(String.valueOf(e.getMessage())));
       }
     }
   }

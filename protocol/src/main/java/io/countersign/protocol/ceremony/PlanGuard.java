@@ -7,16 +7,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The guard that a {@link Plan} gives every device (M27, M28). Its sources and satellites are the
- * plan's seats of these roles; without sources there is no guard, and all of this is {@link #NONE}.
- *
- * @param need sources that must be heard
- * @param needSatellites satellites whose word is needed; 0 where there are none
- * @param operators agents who may switch devices off at satellites, each of them alone
- * @param periodMillis between two beats
- * @param disarmAfterMillis silence after which a device signs nothing
- * @param eraseAfterMillis silence while it runs after which it destroys its shares, or {@link
- *     HeartbeatPolicy#NEVER}
+ * The heartbeat and satellite requirements that a {@link Plan} gives every device. The heartbeat sources and satellites are the plan's parties with those roles. A plan without sources uses {@link #NONE}.
+ * @param need the number of heartbeat sources that a device must hear
+ * @param needSatellites the number of satellites whose permission it needs; 0 if there are none
+ * @param operators approvers who may each, alone, switch devices off at satellites
+ * @param periodMillis the time between heartbeats
+ * @param disarmAfterMillis the silence after which a device stops signing
+ * @param eraseAfterMillis the silence after which a running device erases its shares, or {@link HeartbeatPolicy#NEVER}
  */
 public record PlanGuard(
     int need,
@@ -25,7 +22,9 @@ public record PlanGuard(
     long periodMillis,
     long disarmAfterMillis,
     long eraseAfterMillis) {
-  /** So often at most a satellite is asked while its word lasts. */
+  /**
+   * The most times that a satellite is polled while one permission lasts.
+   */
   private static final int ASKED = 50;
 
   /** Devices without a guard. */
@@ -36,11 +35,9 @@ public record PlanGuard(
   }
 
   /**
-   * What the ring's record says of the guard of one device. The word of satellites lasts as long as
-   * the device does without beats.
-   *
-   * @param sources names of all heartbeat sources, not none
-   * @param satellites names of all satellites
+   * Returns one device's guard policy for the configuration record. A satellite's permission lasts as long as the device may go without heartbeats.
+   * @param sources the names of all heartbeat sources; not empty
+   * @param satellites the names of all satellites
    */
   public GuardPolicy policy(String device, List<String> sources, List<String> satellites) {
     Duration disarm = Duration.ofMillis(disarmAfterMillis);

@@ -13,21 +13,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A key to be dealt.
- *
- * @param purpose as {@link Purposes#field}; {@code admin} for the swa key
- * @param bits of N: 2048, 3072 or 4096
- * @param threshold t of the devices
- * @param algorithms mode ({@code parallel}, {@code serial}) to the labels that are allowed; a mode
- *     that is missing is not, and its family is not dealt
- * @param family of the shares for parallel signing, {@code add} or {@code poly}; empty for the one
- *     that suits threshold and devices
- * @param devices that get shares; the i-th has index i
- * @param quorums device to the number of agents needed there
+ * A key in a ceremony plan.
+ * @param purpose as {@link Purposes#field}; {@code admin} for the admin key
+ * @param bits the length of N: 2048, 3072 or 4096
+ * @param threshold the number t of devices needed to sign
+ * @param algorithms the allowed algorithm labels by mode ({@code parallel}, {@code serial}); a missing mode is forbidden and gets no shares
+ * @param family the sharing family for parallel mode, {@code add} or {@code poly}; empty for the default
+ * @param devices the devices that get shares; the i-th has index i
+ * @param quorums the number of approvers needed at each device
  * @param digestOnly as in {@link io.countersign.protocol.evidence.KeyRecord}
- * @param lead device that deals it and knows it whole for that moment, so one of its owner's (M30);
- *     empty for the plan's
- * @param existing the key that users have already and that this one shall be
+ * @param lead the device that deals the key; it briefly knows the whole key, so it should belong to the key's owner. Empty for the plan's lead device
+ * @param existing the key to import, or {@link Existing#NONE}
  */
 public record PlanKey(
     String name,
@@ -42,13 +38,14 @@ public record PlanKey(
     String lead,
     Existing existing) {
   /**
-   * Where the lead finds a key that existed before its ring, on its own machine.
-   *
-   * @param file whole path; empty for a new key
-   * @param passphrase whole path of the file whose first line opens an encrypted key, else empty
+   * The location of a key to import, on the lead device's machine.
+   * @param file the absolute path of the key file; empty for a new key
+   * @param passphrase the absolute path of a file whose first line decrypts the key; empty if the key is not encrypted
    */
   public record Existing(String file, String passphrase) {
-    /** The key is new: the lead makes it. */
+    /**
+     * No import: the lead device generates the key.
+     */
     public static final Existing NONE = new Existing("", "");
   }
 
@@ -58,7 +55,9 @@ public record PlanKey(
     quorums = sorted(quorums);
   }
 
-  /** A key of the family that suits it. */
+  /**
+   * Creates a key with the default sharing family.
+   */
   public PlanKey(
       String name,
       String purpose,
@@ -84,7 +83,9 @@ public record PlanKey(
         existing);
   }
 
-  /** A new key that the plan's lead deals. */
+  /**
+   * Creates a new key that the plan's lead device deals.
+   */
   public PlanKey(
       String name,
       String purpose,
@@ -107,7 +108,9 @@ public record PlanKey(
         Existing.NONE);
   }
 
-  /** The same, but that it is a new one: no rehearsal touches a key that exists. */
+  /**
+   * Returns a copy that generates a key instead of importing one, so that a rehearsal never touches a real key.
+   */
   PlanKey asNew() {
     return new PlanKey(
         name,
@@ -135,14 +138,15 @@ public record PlanKey(
     return new Threshold(threshold, devices.size());
   }
 
-  /** Whether the key existed whole before its ring. */
+  /**
+   * Returns true if the key is imported.
+   */
   public boolean existed() {
     return !existing.equals(Existing.NONE);
   }
 
   /**
-   * Whether it can be dealt in these families. The primes of a key that existed decide whether
-   * {@code add} is possible or only {@code plain} (CRYPTO.md A22); nobody but the lead sees them.
+   * Returns true if these are the families that the key needs. For an imported key, {@code plain} may replace {@code add}; that depends on its primes, which only the lead device sees.
    */
   boolean isDealtIn(List<String> labels) {
     List<String> plain =
@@ -155,8 +159,7 @@ public record PlanKey(
   }
 
   /**
-   * The families that its modes need, in the order of {@link Family}; of a key that existed {@code
-   * plain} may have to stand for {@code add}.
+   * Returns the families that its modes need, in the order of {@link Family}. An imported key may get {@code plain} instead of {@code add}.
    */
   public List<Family> families() {
     return Stream.of(SigningMode.values())
@@ -170,7 +173,7 @@ public record PlanKey(
     if (!family.isEmpty()) {
       return Family.fromLabel(family);
     }
-    // The primes of a key that existed need not be safe, as a polynomial wants them.
+    // A polynomial needs safe primes, which an imported key may not have.
     return existed() && devices.size() <= PerfectHashFamily.DEVICES_MAX
         ? Family.ADD
         : Family.forParallel(tOfN());

@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 final class PlanKeyCheck {
   private static final Set<Integer> BITS = Set.of(2048, 3072, 4096);
 
-  /** RS256: the algorithm of the ring's records and of certificates. */
+  /**
+   * RS256, the algorithm of configuration records and certificates.
+   */
   private static final SignatureAlgorithm RECORDS = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
   private final Map<String, Role> roles;
@@ -27,8 +29,9 @@ final class PlanKeyCheck {
   private final Consumer<String> problems;
 
   /**
-   * @param roles of the plan's parties, by name
-   * @param problems is told each that is found
+   * Prepares the check.
+   * @param roles the roles of the plan's parties, by name
+   * @param problems receives each problem found
    */
   PlanKeyCheck(Map<String, Role> roles, List<Plan.Agent> agents, Consumer<String> problems) {
     this.roles = roles;
@@ -68,7 +71,9 @@ final class PlanKeyCheck {
     key.devices().forEach(device -> quorum(named, key, device));
   }
 
-  /** Rows of shares exist for few devices only (CRYPTO.md 1.6). */
+  /**
+   * Checks the family and modes against the number of devices; families with rows support only a few.
+   */
   private void family(String named, PlanKey key) {
     boolean few = key.devices().size() <= PerfectHashFamily.DEVICES_MAX;
     String most = " works with at most " + PerfectHashFamily.DEVICES_MAX + " devices: ";
@@ -77,13 +82,15 @@ final class PlanKeyCheck {
         named + "family '" + Name.printable(key.family()) + "', want add or poly");
     require(
         few || !key.family().equals(Family.ADD.label()),
-        named + "family add" + most + "leave the family out, or have poly");
+        named + "family add" + most + "leave the family out, or use poly");
     require(
         few || !key.algorithms().containsKey(SigningMode.SERIAL.label()),
-        named + "mode serial" + most + "leave it out, or have fewer devices");
+        named + "mode serial" + most + "leave it out, or use fewer devices");
   }
 
-  /** Whoever kept a copy of the swa key would rule the ring alone. */
+  /**
+   * Checks an import. The admin key cannot be imported, since anyone with a copy would control the ring alone.
+   */
   private void existing(String named, PlanKey key) {
     require(
         !key.existed() || !key.name().equals(RingRecord.SWA),
@@ -111,11 +118,13 @@ final class PlanKeyCheck {
     }
   }
 
-  /** M24: never one person alone, and never more people than there are. */
+  /**
+   * Checks a device's quorum: never a single person, and never more than its eligible approvers.
+   */
   private void quorum(String named, PlanKey key, String device) {
     require(
         roles.get(device) == Role.DEVICE,
-        named + "'" + Name.printable(device) + "' is no device of the plan");
+        named + "'" + Name.printable(device) + "' is not a device of the plan");
     long entitled =
         agents.stream()
             .filter(agent -> agent.device().equals(device) && agent.keys().contains(key.name()))

@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A ring that exists and gets further keys by a ceremony (M26): what its record in force says of
- * those who take part. Each of them compares it with the record that it obeys itself.
- *
- * @param sequence number of that record
- * @param hash SHA-256 of its payload, hex; empty where a ceremony makes a new ring
- * @param devices those that have a seat, in the plan's order
- * @param agents those who may approve for one of the new keys, in the plan's order
- * @param keys names that are taken
+ * An excerpt of the current configuration record of a ring to which a ceremony adds keys. Each participant compares it with its own current record.
+ * @param sequence that record's sequence number
+ * @param hash SHA-256 of its payload, hex; empty for a new ring
+ * @param devices the participating devices, in the plan's order
+ * @param agents the approvers of the new keys, in the plan's order
+ * @param keys the names of the ring's existing keys
  */
 public record RingBefore(
     long sequence,
@@ -21,7 +19,9 @@ public record RingBefore(
     List<RingRecord.PartyEntry> devices,
     List<RingRecord.AgentEntry> agents,
     List<String> keys) {
-  /** There is none: the ceremony makes the ring. */
+  /**
+   * No existing ring: the ceremony creates one.
+   */
   public static final RingBefore NONE = new RingBefore(0, "", List.of(), List.of(), List.of());
 
   public RingBefore {
@@ -30,7 +30,9 @@ public record RingBefore(
     keys = List.copyOf(keys);
   }
 
-  /** Whether it is the record that a ring obeys, and says nothing of it that is not there. */
+  /**
+   * Returns true if this is an accurate excerpt of the ring's current configuration record.
+   */
   public boolean isOf(Ring ring) {
     RingRecord record = ring.record();
     return ring.hash().hex().equals(hash)

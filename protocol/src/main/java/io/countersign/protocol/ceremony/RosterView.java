@@ -4,12 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A roster as it is shown to people, who compare hash or words aloud.
- *
+ * A roster as shown to people, who compare its hash or words aloud.
  * @param hash SHA-256 of the roster's payload, hex
  * @param words the same 256 bits as 16 words ({@link HashWords})
- * @param software SHA-256 of the software that all run, hex
- * @param parties one line for each
+ * @param software SHA-256 of the software that all parties run, hex
+ * @param parties one entry for each party and approver
  */
 public record RosterView(String hash, List<String> words, String software, List<Party> parties) {
   public RosterView {
@@ -18,8 +17,9 @@ public record RosterView(String hash, List<String> words, String software, List<
   }
 
   /**
-   * @param serial of his identity key or of his card
-   * @param role as in the plan; {@code agent} for a person with a card
+   * One line of the roster.
+   * @param role as in the plan; {@code agent} for an approver
+   * @param serial the serial of the identity key or card
    */
   public record Party(String name, String role, String serial) {}
 

@@ -12,9 +12,8 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * A message as it was said: kept octet for octet.
- *
- * @param message what its payload says; a claim until {@link #requireSignedBy}
+ * A signed ceremony message, kept byte for byte.
+ * @param message the parsed payload; unverified until {@link #requireSignedBy} passes
  */
 public record Said(Jws jws, Kind kind, CeremonyMessage message) {
   private static final String ALGORITHM = "ES256";
@@ -23,8 +22,7 @@ public record Said(Jws jws, Kind kind, CeremonyMessage message) {
       Arrays.stream(Kind.values()).map(Kind::type).collect(toUnmodifiableSet());
 
   /**
-   * Reads a message and verifies nothing.
-   *
+   * Parses a message without verifying it.
    * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ceremony:message}
    */
   public static Said read(String text) {
@@ -34,7 +32,9 @@ public record Said(Jws jws, Kind kind, CeremonyMessage message) {
         jws, kind, Json.read("ceremony:message", jws.payload().toByteArray(), kind.body()));
   }
 
-  /** Says a message: the same text whenever the same key says the same. */
+  /**
+   * Signs a message. The same key and message always give the same text.
+   */
   public static Said say(CeremonyMessage message, IdentitySigner key) {
     Kind kind = Kind.of(message);
     Jws jws =
@@ -50,13 +50,16 @@ public record Said(Jws jws, Kind kind, CeremonyMessage message) {
     return message.from();
   }
 
-  /** SHA-256 of the payload, hex: what other messages call it. */
+  /**
+   * Returns the hex SHA-256 of the payload, by which other messages refer to this one.
+   */
   public String hash() {
     return jws.payloadSha256().hex();
   }
 
   /**
-   * @throws EvidenceException check {@code ceremony:signature}
+   * Verifies the signature.
+   * @throws EvidenceException {@code ceremony:signature} if it is invalid
    */
   public void requireSignedBy(IdentityPublicKey key) {
     jws.verify(

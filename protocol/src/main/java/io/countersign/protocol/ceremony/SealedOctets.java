@@ -7,20 +7,15 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
 
 /**
- * Octets for one party alone, inside a message that everybody sees (M7). The key comes from a fresh
- * key pair, closed at once, and from both parties' {@link CeremonyMessage.Hello#ceremonyKey()};
- * ceremony, roster, sender, recipient and what it is are bound to it. The message around it is
- * signed by the sender.
- *
- * @param ephemeral SubjectPublicKeyInfo of the fresh key, DER
+ * Data encrypted for one party, inside a ceremony message that all parties see. The key is derived from an ephemeral key pair, which is erased at once, and both parties' {@link CeremonyMessage.Hello#ceremonyKey()}. It is bound to the ceremony, roster, sender, recipient and kind of data. The sender signs the enclosing message.
+ * @param ephemeral SubjectPublicKeyInfo of the ephemeral key, DER
  * @param octets ciphertext and tag
  */
 public record SealedOctets(Octets ephemeral, Octets octets) {
 
   /**
-   * Whom it is from and for, and what it is.
-   *
-   * @param what such as {@code seed} or {@code share/main}
+   * The context that a ciphertext is bound to.
+   * @param what the kind of data, such as {@code seed} or {@code share/main}
    */
   public record Line(String ceremony, String roster, String from, String to, String what) {
     private byte[] octets(String use, Octets ephemeral) {
@@ -39,11 +34,10 @@ public record SealedOctets(Octets ephemeral, Octets octets) {
   }
 
   /**
-   * Seals octets, which the caller wipes.
-   *
+   * Encrypts a plaintext, which the caller wipes.
    * @param own the sender's key
-   * @param recipient his public key as SubjectPublicKeyInfo
-   * @throws IllegalArgumentException if that is no point on P-256
+   * @param recipient the recipient's public key as SubjectPublicKeyInfo
+   * @throws IllegalArgumentException if that is not a point on P-256
    */
   public static SealedOctets seal(Line line, AgreementKey own, byte[] recipient, byte[] plain) {
     try (AgreementKey fresh = AgreementKey.fresh()) {
@@ -62,11 +56,9 @@ public record SealedOctets(Octets ephemeral, Octets octets) {
   }
 
   /**
-   * What was sealed, which the caller wipes; empty if it was not sealed by that sender for this
-   * line.
-   *
+   * Returns the plaintext, which the caller wipes; empty unless this sender encrypted it for this context.
    * @param own the recipient's key
-   * @param sender his public key as SubjectPublicKeyInfo
+   * @param sender the sender's public key as SubjectPublicKeyInfo
    */
   public Optional<byte[]> open(Line line, AgreementKey own, byte[] sender) {
     try (SessionKey key =
@@ -78,7 +70,7 @@ public record SealedOctets(Octets ephemeral, Octets octets) {
             line.octets("key", ephemeral))) {
       return key.open(1, line.octets("message", ephemeral), octets.toByteArray());
     } catch (IllegalArgumentException e) {
-      return Optional.empty(); // The ephemeral key is no point on P-256.
+      return Optional.empty(); // The ephemeral key is not a point on P-256.
     }
   }
 }

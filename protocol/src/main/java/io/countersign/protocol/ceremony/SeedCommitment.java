@@ -7,11 +7,12 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 
 /**
- * A device's commitment to its seed, before it sees anybody else's (M12): nobody can choose the sum
- * after seeing the others.
+ * A hash commitment to a device's random seed. Devices commit before any seed is revealed, so none can choose its seed to bias the combined randomness.
  */
 public final class SeedCommitment {
-  /** Octets of a seed. */
+  /**
+   * Length of a seed in bytes.
+   */
   public static final int SEED_OCTETS = 32;
 
   /** Hexadecimal digits of a commitment. */
@@ -28,13 +29,13 @@ public final class SeedCommitment {
     byte[] before =
         new Enc().text("countersign/seed").text(ceremony).text(name).toOctets().toByteArray();
     try {
-      // As Enc would, but without a copy of the seed that nobody wipes.
+      // Encodes the seed as Enc would, but without leaving an unwiped copy.
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(before);
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(seed.length).array());
       return Octets.of(digest.digest(seed)).hex();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("this Java runtime lacks SHA-256", e);
     }
   }
 }

@@ -5,14 +5,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What travels with a share, sealed with it (M12): what it is, how long, who else holds one, and
- * whose approval lifts it. The device computes the same from the plan and refuses another.
- *
- * @param index of the device in this key, from 1
- * @param total how many devices hold a share
+ * The metadata that is encrypted together with a share: its key, size, other holders and approvers. The device derives the same from the plan and rejects a share whose description differs.
+ * @param index the device's index in this key, from 1
+ * @param total the number of devices that hold a share
  * @param holders their names, by index
- * @param agents of this device who may approve for the key
- * @param quorum how many of them it asks
+ * @param agents this device's approvers for the key
+ * @param quorum the number of them that must approve
  */
 public record ShareDescription(
     String key,
@@ -26,8 +24,9 @@ public record ShareDescription(
     int quorum) {
 
   /**
-   * @param rows integers of this family
-   * @param octets of each
+   * The size of the share in one family.
+   * @param rows the number of integers
+   * @param octets the length of each in bytes
    */
   public record Part(String family, String keyId, int rows, int octets) {}
 
@@ -38,8 +37,9 @@ public record ShareDescription(
   }
 
   /**
-   * @param records of the key, in the order of {@link io.countersign.protocol.thresholdrsa.Family}
-   * @param index a device of the key
+   * Derives a device's description from the plan.
+   * @param records the key's public data, in the order of {@link io.countersign.protocol.thresholdrsa.Family}
+   * @param index the device's index in the key
    */
   public static ShareDescription of(
       Plan plan, PlanKey key, Collection<PublicRecord> records, int index) {

@@ -11,15 +11,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A device's share of one key as octets, on its way to {@link SealedOctets}: length of the
- * description as 4 octets, {@link ShareDescription} as JSON, then each family's rows.
- *
- * <p>Secrets: the rows; whoever holds the octets wipes them.
+ * The plaintext format of one device's share of a key, before encryption as {@link SealedOctets}: a 4-byte length, the {@link ShareDescription} as JSON, then each family's rows.
+ * <p>Secrets: the rows. Callers wipe the packet.
  */
 public final class SharePacket {
   private SharePacket() {}
 
-  /** The octets, which the caller wipes. */
+  /**
+   * Encodes a packet, which the caller wipes.
+   */
   public static byte[] pack(ShareDescription description, List<DealtShare> shares) {
     byte[] text = Json.write(description);
     int length = description.parts().stream().mapToInt(part -> part.rows() * part.octets()).sum();
@@ -36,11 +36,9 @@ public final class SharePacket {
   }
 
   /**
-   * The shares, one for each record, still to be checked against it; the caller closes them and
-   * wipes the octets.
-   *
-   * @param wanted what the device computed itself
-   * @throws EvidenceException check {@code ceremony:share} if it is another share's packet
+   * Decodes one share per family, not yet verified against the public data. The caller closes the shares and wipes the packet.
+   * @param wanted the description that the device derived itself
+   * @throws EvidenceException {@code ceremony:share} if the packet does not match it
    */
   public static List<DealtShare> unpack(
       ShareDescription wanted, Collection<PublicRecord> records, byte[] octets) {
@@ -51,7 +49,7 @@ public final class SharePacket {
         || packet.getInt() != text.length
         || !packet.slice(Integer.BYTES, text.length).equals(ByteBuffer.wrap(text))) {
       throw new EvidenceException(
-          "ceremony:share", "the share is not described as the plan has it");
+          "ceremony:share", "the share's description does not match the plan");
     }
     packet.position(Integer.BYTES + text.length);
     List<DealtShare> shares = new ArrayList<>();

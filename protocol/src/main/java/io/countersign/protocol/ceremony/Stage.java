@@ -5,11 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One stage of a ceremony: a kind of message, and who has to say it before the next stage begins. A
- * ceremony is a list of stages that follows from the plan alone, so everybody knows at any time
- * whose turn it is.
- *
- * @param round 1, but for what is signed in round 2
+ * One stage of a ceremony: a kind of message and the parties that must send it before the next stage begins. The stages follow from the plan alone, so every party always knows whose turn it is.
+ * @param round 2 for the second signing round; otherwise 1
  */
 public record Stage(Kind kind, int round, List<String> speakers) {
   public Stage {
@@ -38,7 +35,8 @@ public record Stage(Kind kind, int round, List<String> speakers) {
     stages.add(new Stage(Kind.DEALT, 1, leads));
     stages.add(new Stage(Kind.HOLDS, 1, holders));
     stages.add(new Stage(Kind.ERASED, 1, leads));
-    // Further keys are signed by the ordinary flow, which takes people (M26).
+    // Added keys need no signing rounds: approvers authorize them afterwards with an ordinary
+    // request.
     int rounds = plan.addsKeys() ? 0 : Outputs.ROUNDS;
     for (int round = 1; round <= rounds; round++) {
       stages.add(new Stage(Kind.PARTIALS, round, Outputs.speakers(plan, round)));

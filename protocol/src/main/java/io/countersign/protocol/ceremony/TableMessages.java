@@ -4,16 +4,16 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
-/** What the table says when it is its turn: each follows from the board. */
+/**
+ * Computes the messages of the table, the ceremony's relay, from the current {@link Board}.
+ */
 public final class TableMessages {
   private TableMessages() {}
 
   /**
-   * The message of a stage in which the table speaks.
-   *
+   * Returns the table's message for one of its stages.
    * @param administrator the temporary administrator's key
-   * @throws CeremonyException if a party did wrong: {@code ceremony:software}, {@code
-   *     ceremony:key}, {@code ceremony:partial}
+   * @throws CeremonyException if a party broke the protocol: {@code ceremony:software}, {@code ceremony:key}, {@code ceremony:partial}
    */
   public static CeremonyMessage next(Board board, Stage stage, IdentitySigner administrator) {
     String id = board.plan().id();
@@ -41,7 +41,7 @@ public final class TableMessages {
               Plan.TABLE,
               roster,
               board.outcome().orElseThrow(IllegalStateException::new).pin().hex());
-      default -> throw new IllegalStateException("the table has no " + stage.kind().label());
+      default -> throw new IllegalStateException("the table does not send " + stage.kind().label());
     };
   }
 
@@ -60,6 +60,7 @@ public final class TableMessages {
   }
 
   /**
+   * Checks all hello messages.
    * @throws CeremonyException {@code ceremony:software}, {@code ceremony:key}
    */
   static Members members(Board board) {
@@ -73,6 +74,7 @@ public final class TableMessages {
   }
 
   /**
+   * Combines a round's partial signatures.
    * @throws CeremonyException {@code ceremony:partial}
    */
   static List<String> signatures(Board board, int round) {

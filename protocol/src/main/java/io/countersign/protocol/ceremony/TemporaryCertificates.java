@@ -23,25 +23,29 @@ import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.DERSequence;
 
 /**
- * What the temporary administrator certifies while there is no swa key yet: devices (M10), then
- * agents (M11). Nothing rests on these certificates once the ceremony has ended, and his key is
- * destroyed then.
+ * The certificates that the temporary administrator issues to devices and approvers before the admin key exists. Nothing relies on them after the ceremony, when the administrator's key is destroyed.
  */
 final class TemporaryCertificates {
-  /** They end so long after the plan was made. */
+  /**
+   * Their validity, counted from the plan's issue time.
+   */
   static final Duration LIFE = Duration.ofDays(1);
 
   private static final int COORDINATE_OCTETS = 32;
 
   private TemporaryCertificates() {}
 
-  /** His own certificate, self-signed. */
+  /**
+   * Returns the administrator's self-signed certificate.
+   */
   static Octets administrator(Plan plan, IdentitySigner key) {
     Certificates.Holder holder = holder(plan, key.publicKey());
     return sign(toBeSigned(plan, holder, holder), key);
   }
 
-  /** Of all devices, then of all agents, in the plan's order. */
+  /**
+   * Issues certificates to all devices, then to all approvers, in the plan's order.
+   */
   static List<Octets> issue(Plan plan, Members members, IdentitySigner key) {
     return subjects(plan, members).stream()
         .map(subject -> sign(toBeSigned(plan, holder(plan, key.publicKey()), subject), key))
@@ -49,9 +53,8 @@ final class TemporaryCertificates {
   }
 
   /**
-   * The administrator's key, out of his certificate.
-   *
-   * @throws EvidenceException check {@code ceremony:certificate}
+   * Verifies the administrator's certificate and returns its key.
+   * @throws EvidenceException {@code ceremony:certificate}
    */
   static IdentityPublicKey administratorKey(Plan plan, Octets certificate) {
     try {
@@ -69,9 +72,8 @@ final class TemporaryCertificates {
   }
 
   /**
-   * That these are the certificates that {@link #issue} gives.
-   *
-   * @throws EvidenceException check {@code ceremony:certificate}
+   * Verifies that these are the certificates that {@link #issue} produces.
+   * @throws EvidenceException {@code ceremony:certificate}
    */
   static void check(
       Plan plan, Members members, IdentityPublicKey administrator, List<Octets> certificates) {
@@ -90,7 +92,9 @@ final class TemporaryCertificates {
     }
   }
 
-  /** None where the ring exists: its record says who they are (M26). */
+  /**
+   * Lists the subjects. An existing ring has none, since its configuration record identifies its parties.
+   */
   private static List<Certificates.Holder> subjects(Plan plan, Members members) {
     List<Certificates.Holder> subjects = new ArrayList<>();
     if (plan.addsKeys()) {
@@ -120,7 +124,7 @@ final class TemporaryCertificates {
       return Certificates.signed(
           toBeSigned, Certificates.ES256, new DERSequence(r, s).getEncoded(ASN1Encoding.DER));
     } catch (IOException e) {
-      throw new UncheckedIOException("a signature has no DER", e);
+      throw new UncheckedIOException("cannot encode a signature as DER", e);
     }
   }
 
@@ -144,6 +148,6 @@ final class TemporaryCertificates {
     }
     throw new EvidenceException(
         "ceremony:certificate",
-        "the temporary certificate of " + whose + " is not the one that his hello gives");
+        "the temporary certificate of " + whose + " does not match the hello message");
   }
 }

@@ -7,30 +7,35 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The table's record of a ceremony: one line for each message, in the order in which they were
- * taken, each naming the hash of the line before. Immutable.
- *
- * @param length how many lines
- * @param head SHA-256 of the last line, hex; before the first line the ceremony's id
+ * The head of a ceremony's transcript, a hash chain that the table writes. Each accepted message is one line, which contains the hash of the previous line. Immutable.
+ * @param length the number of lines
+ * @param head SHA-256 of the last line, hex; the ceremony's id if there is none
  */
 public record Transcript(int length, String head) {
 
   /**
-   * @param n from 1
-   * @param previous {@link #head} before it
-   * @param text compact JWS
+   * The JSON form of a line.
+   * @param n the line number, from 1
+   * @param previous the {@link #head} before this line
+   * @param text the message, compact JWS
    */
   private record Line(int n, String previous, String text) {}
 
-  /** What a line is and what the transcript is with it. */
+  /**
+   * A line, the message in it, and the transcript after it.
+   */
   public record Next(String line, String text, Transcript with) {}
 
-  /** Before the first line. */
+  /**
+   * Returns the empty transcript of a ceremony.
+   */
   public static Transcript of(Plan plan) {
     return new Transcript(0, plan.id());
   }
 
-  /** The next line, without its end. */
+  /**
+   * Builds the next line, without a line ending.
+   */
   public Next line(String text) {
     byte[] octets = Json.write(new Line(length + 1, head, text));
     return new Next(
@@ -40,10 +45,8 @@ public record Transcript(int length, String head) {
   }
 
   /**
-   * Reads the next line.
-   *
-   * @throws CeremonyException check {@code ceremony:transcript} if it is not exactly the one that
-   *     can stand there
+   * Parses the next line.
+   * @throws CeremonyException {@code ceremony:transcript} if it is not in canonical form or does not continue the chain
    */
   public Next read(String line) {
     byte[] octets = line.getBytes(StandardCharsets.UTF_8);

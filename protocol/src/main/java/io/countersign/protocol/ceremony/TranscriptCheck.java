@@ -8,20 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a whole transcript offline, with nothing but the plan and its lines: every party's rules
- * are applied to it again.
+ * Verifies a ceremony's transcript offline, from the plan and the lines alone, by applying every party's checks again.
  */
 public final class TranscriptCheck {
   private TranscriptCheck() {}
 
   /**
-   * What a transcript proves.
-   *
-   * @param head SHA-256 of the last line, hex: names the transcript
-   * @param proven one sentence for each thing that was proven
-   * @param waitingFor whose turn it was at its end; empty if it ended
-   * @param outcome what it made, once that is signed
-   * @param fault why it stopped, if it did
+   * The findings of a transcript check.
+   * @param head SHA-256 of the last line, hex, which identifies the transcript
+   * @param proven one sentence for each finding
+   * @param waitingFor the messages still missing at its end; empty if the ceremony ended
+   * @param outcome the ceremony's result, once that is signed
+   * @param fault the reason why the ceremony stopped, if it did
    */
   public record Report(
       String head,
@@ -35,17 +33,17 @@ public final class TranscriptCheck {
   }
 
   /**
-   * @param lines without their ends
-   * @throws CeremonyException naming the first line that is not as it must be
+   * Verifies a transcript.
+   * @param lines without line endings
+   * @throws CeremonyException naming the first invalid line
    */
   public static Report check(Plan plan, List<String> lines) {
     return check(Board.of(plan), lines);
   }
 
   /**
-   * The same for who took part himself.
-   *
-   * @param empty the board with which he began
+   * Verifies a transcript for a participant, reusing its cached checks.
+   * @param empty the board that the participant started with
    */
   public static Report check(Board empty, List<String> lines) {
     Transcript transcript = Transcript.of(empty.plan());
@@ -80,7 +78,7 @@ public final class TranscriptCheck {
       if (after != board) {
         return after;
       }
-      throw new CeremonyException("ceremony:transcript", "", where + "it was said before");
+      throw new CeremonyException("ceremony:transcript", "", where + "it repeats an earlier message");
     } catch (EvidenceException e) {
       throw new CeremonyException("ceremony:transcript", "", where + e.getMessage());
     }
@@ -97,7 +95,9 @@ public final class TranscriptCheck {
                 : "");
   }
 
-  /** M20; where nobody says who made what, M5 wants the places protected, and this must say so. */
+  /**
+   * Reports which hardware is attested, and warns that the sites needed physical protection where it is not.
+   */
   private static List<String> makes(Plan plan, Members members) {
     List<String> sentences = new ArrayList<>();
     for (Manufacture.Kind kind : Manufacture.Kind.values()) {
@@ -110,7 +110,7 @@ public final class TranscriptCheck {
                           .filter(one -> plan.seat(one.getKey()).isPresent() == kind.isDevice())
                           .map(one -> one.getKey() + " " + one.getValue())
                           .collect(joining(", ")))
-              : "NOT proven is what the %s are, for the plan wants no manufacturers' certificates of them: the places where their keys were made had to be physically protected"
+              : "NOT proven: who made the %s. The plan requires no manufacturer's certificates for them, so the sites where their keys were generated had to be physically protected"
                   .formatted(kind.label()));
     }
     return sentences;
@@ -152,10 +152,10 @@ public final class TranscriptCheck {
     }
     if (plan.addsKeys()) {
       proven.add(
-          "these are further keys for ring %s after its record %d, %s: they count once they are in its record"
+          "these are further keys for ring %s after its record %d, %s: they take effect once its configuration record lists them"
               .formatted(plan.ring(), plan.before().sequence(), plan.before().hash()));
       if (board.isOver(Kind.FINISHED, 1)) {
-        proven.add("every device signed that its shares lie where it signs with them");
+        proven.add("every device signed that it has installed its shares");
       }
       return proven;
     }

@@ -4,8 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 
 /**
- * A node's wall clock that brings the time that nobody sets with it, so that whoever moves the one
- * moves the other: a simulator. With every other clock that time is the machine's.
+ * A wall clock with its own monotonic counter, so that a simulator can control both. Any other {@link Clock} is paired with {@link System#nanoTime()}.
  */
 public abstract class NodeClock extends Clock {
 
@@ -17,7 +16,9 @@ public abstract class NodeClock extends Clock {
     return clock instanceof NodeClock node ? node.nanoTime() : System.nanoTime();
   }
 
-  /** The same as time since some point in this life of the process. */
+  /**
+   * Returns that counter as a duration since an arbitrary point, meaningful only within this process.
+   */
   public static Duration monotonic(Clock clock) {
     return Duration.ofNanos(nanosOf(clock));
   }

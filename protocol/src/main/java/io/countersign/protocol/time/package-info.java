@@ -1,4 +1,6 @@
-/** The clocks of a node: the one that people set, and the one that nobody sets. */
+/**
+ * A node's sources of time: {@link NodeClock} pairs the wall clock with a monotonic counter.
+ */
 @NullMarked
 package io.countersign.protocol.time;
 

@@ -23,7 +23,9 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 
-/** Which devices and cards may take part is said by their manufacturers' certificates (M20). */
+/**
+ * Tests that manufacturers' certificates decide which devices and cards may take part.
+ */
 class ManufactureTest {
   private static final long ISSUED = 1_800_000_000L;
   private static final String ACME = "O=Acme";

@@ -78,7 +78,9 @@ class PlanTest {
     }
   }
 
-  /** Whoever kept a copy of it would rule the ring alone. */
+  /**
+   * Anyone with a copy of the admin key would control the ring alone.
+   */
   @Test
   void theSwaKeyIsNeverOneThatExisted() {
     Plan plan = plan(2, 3, 2048, "amber");

@@ -8,7 +8,9 @@ import io.countersign.protocol.testing.TestRing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** M26: what a plan says of the ring that gets further keys is what the devices find in theirs. */
+/**
+ * Tests that a plan's excerpt of an existing ring must match the devices' own configuration record.
+ */
 class RingBeforeTest {
   private static final Ring RING = TestRing.of(2, 3).ring();
   private static final RingRecord RECORD = RING.record();
@@ -32,7 +34,9 @@ class RingBeforeTest {
         .isFalse();
   }
 
-  /** The hash alone says nothing of the excerpt beside it. */
+  /**
+   * A correct hash does not show that the excerpt beside it is correct.
+   */
   @Test
   void aDeviceAnAgentOrAKeyThatTheRecordHasNotIsNot() {
     RingRecord.PartyEntry one = told.devices().get(0);

@@ -54,7 +54,9 @@ class SharePacketTest {
     assertThat(shares.get(0)).hasToString("DealtShare[device=2, add, redacted]");
   }
 
-  /** M12: a lead that says another quorum, or another place, is found before the share is kept. */
+  /**
+   * A share described with another quorum or index is rejected before it is stored.
+   */
   @Test
   void refusesAnotherDescriptionThanThePlans() {
     for (ShareDescription other : List.of(description(2, 3), description(3, 2))) {

@@ -20,8 +20,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A key that a {@link TestRing} gets later (M26): like {@code main}, but for parallel mode alone.
- *
+ * A key to add to a {@link TestRing}: like {@code main}, but for parallel mode only.
  * @param dealing its shares
  */
 public record FurtherKey(KeyRecord record, Dealing dealing) {
@@ -56,14 +55,17 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
     return dealing.record(Family.ADD);
   }
 
-  /** The next record with it. */
+  /**
+   * Returns the change that adds the key.
+   */
   public RingChange addedTo(
       TestRing made, Ring ring, Collection<String> entitled, IdentitySigner asking) {
     return addedTo(ring, receipts(made), entitled, asking);
   }
 
   /**
-   * @param holders what its devices are to have signed
+   * Returns the change that adds the key with these receipts.
+   * @param holders the devices' receipts
    */
   public RingChange addedTo(
       Ring ring, List<String> holders, Collection<String> entitled, IdentitySigner asking) {
@@ -71,7 +73,9 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
         .addKey(record, List.of(PublicRecordEntry.of(shared())), holders, entitled, asking);
   }
 
-  /** What its devices sign in a ceremony. */
+  /**
+   * Returns the receipts that its devices would sign in a ceremony.
+   */
   public List<String> receipts(TestRing made) {
     return record.devices().stream()
         .map(KeyRecord.Device::name)

@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * RSA-2048 keys for agents' cards, each of two primes that others have too: anybody who knows two
- * of the moduli can factor them, and a ring of a hundred people is made within a second.
+ * Fast, insecure RSA-2048 keys for approvers' cards. The keys share primes, so anyone can factor them, but a hundred take only a second to generate.
  */
 final class InsecureCards {
   private static final BigInteger E = BigInteger.valueOf(65537);

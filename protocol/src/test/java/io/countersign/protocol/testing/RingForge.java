@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Alters a {@link TestRing}'s record and signs it again with the real swa key, so that a test meets
- * the one check it is about and not the signature's.
+ * Alters a {@link TestRing}'s configuration record and signs it again with the real admin key, so that a test reaches the check under test instead of failing on the signature.
  */
 public final class RingForge {
   private final RingRecord record;
@@ -58,7 +57,9 @@ public final class RingForge {
         record.guards());
   }
 
-  /** The record in which an agent may approve for these keys and no other (M19). */
+  /**
+   * Returns a configuration record in which an approver may approve for exactly these keys.
+   */
   public RingRecord withRights(String agent, List<String> keys) {
     return withAgents(
         agents ->
@@ -86,7 +87,9 @@ public final class RingForge {
         change.apply(new ArrayList<>(record.parties())), record.agents(), record.keys(), guards);
   }
 
-  /** Alters the administrative record of one key; the swa key signs it again. */
+  /**
+   * Alters one key's metadata and signs it again with the admin key.
+   */
   public RingRecord withKey(String name, UnaryOperator<KeyRecord> change) {
     return withKeys(
         keys ->

@@ -39,8 +39,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Real evidence of a request, as the devices {@code 1..t} of a {@link TestRing} and its people make
- * it, without any node. One device may give a wrong value, and sign it.
+ * Builds real evidence for a request from the shares of devices {@code 1..t} of a {@link TestRing} and its approvers' cards, without running any node. One device may send a wrong, signed value.
  */
 public final class TestEvidence {
   private final TestRing ring;
@@ -87,16 +86,16 @@ public final class TestEvidence {
   }
 
   /**
-   * What no coordinator would give out.
-   *
-   * @param liar index of a device that gives a wrong value; where the others prove theirs, and in
-   *     serial mode, it is found out
+   * Returns evidence that no coordinator would issue.
+   * @param liar the index of a device that sends a wrong value; it is detected in serial mode, or if the others prove theirs
    */
   public static EvidenceFile withLiar(TestRing ring, SignedRequest request, Instant at, int liar) {
     return new TestEvidence(ring, request, at, 1, liar).file();
   }
 
-  /** A document as whoever checks it has it. */
+  /**
+   * Returns a document in the form that a verifier takes.
+   */
   public static Subject subject(byte[] document) {
     return new Subject(
         document.length,
@@ -118,9 +117,8 @@ public final class TestEvidence {
   }
 
   /**
-   * The coordinator's word that it logged this of a request.
-   *
-   * @param kind of the log's record
+   * Returns the coordinator's signed statement that it logged an entry for a request.
+   * @param kind the kind of the log entry
    */
   public static String logged(
       TestRing ring, Instant at, SignedRequest request, String kind, Map<String, Object> body) {
@@ -136,7 +134,9 @@ public final class TestEvidence {
     return statement(ring, TestRing.COORDINATOR, line.line());
   }
 
-  /** A party's word for any line. */
+  /**
+   * Returns a party's signed statement about an arbitrary log line.
+   */
   public static String statement(TestRing ring, String node, String line) {
     var identity = ring.identity(node);
     return LineStatement.sign(node, line, identity.publicKey().serial(), identity::sign);
@@ -188,7 +188,9 @@ public final class TestEvidence {
         signed(device, signed));
   }
 
-  /** Proofs only where somebody lies: nobody is asked for one otherwise. */
+  /**
+   * Includes a proof only if some device cheats, since proofs are not requested otherwise.
+   */
   private Hop partial(int device) {
     try (KeyShare share = share(device)) {
       PartialSigner signer = new PartialSigner(record, share, Engines.best(), random);
@@ -235,7 +237,9 @@ public final class TestEvidence {
         .toList();
   }
 
-  /** An agent's yes, valid as long as the request. */
+  /**
+   * Returns an approval that is valid as long as the request.
+   */
   public static String approval(
       TestRing ring, SignedRequest request, Ring.Agent agent, Instant at) {
     Approval approval =

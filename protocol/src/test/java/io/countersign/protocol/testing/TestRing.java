@@ -55,11 +55,7 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
- * A ring in memory: n devices named {@code device-1}.., {@code cards} agents each ({@code
- * agent-1-1} is the first of device 1, his card at node {@code agents-1}), one coordinator {@code
- * coordinator-1}, one requester {@code operator}; key sets {@code swa} (add, admin) and {@code
- * main} (add and mult, document). The moduli are the 2048-bit ones of the test vectors: insecure,
- * and quick.
+ * An in-memory ring for tests: n devices from {@code device-1}, each with its approvers ({@code agent-1-1} is the first of device 1, with a card at node {@code agents-1}); a coordinator {@code coordinator-1}; a requester {@code operator}; and the keys {@code swa} (add, admin) and {@code main} (add and mult, document). The moduli are the insecure 2048-bit ones of the test vectors.
  */
 public final class TestRing {
   public static final String MAIN = "main";
@@ -117,7 +113,8 @@ public final class TestRing {
   }
 
   /**
-   * @param allowed algorithms that the records of both keys allow, in each mode (A8)
+   * Creates a ring with restricted algorithms.
+   * @param allowed the algorithms that both keys allow in each mode
    */
   public static TestRing of(
       int t, int n, int cardsPerDevice, int quorum, List<SignatureAlgorithm> allowed) {
@@ -141,7 +138,9 @@ public final class TestRing {
     }
   }
 
-  /** A t-of-n ring whose devices each have a message server as a node of its own (M8). */
+  /**
+   * A t-of-n ring in which each device's message server is a separate node.
+   */
   public static TestRing split(int t, int n) {
     try {
       Builder builder = new Builder(t, n, 3, 2, List.of(SignatureAlgorithm.values()));
@@ -202,7 +201,9 @@ public final class TestRing {
     return ring;
   }
 
-  /** The same ring at record number 0, of its own: a test may put later records in force. */
+  /**
+   * Returns a separate instance of the ring at configuration record 0, to which a test may apply later records.
+   */
   public Ring freshRing() {
     return Ring.pinned(text, pin());
   }
@@ -213,7 +214,9 @@ public final class TestRing {
     return unsigned.with(swaSigner().sign(unsigned.octets())).text();
   }
 
-  /** Puts the change in force: what a node has that obeys the next record. */
+  /**
+   * Signs the change as the next configuration record and applies it.
+   */
   public void take(Ring inForce, RingChange change) {
     inForce.take(inForce.next(next(inForce, change)));
   }
@@ -345,7 +348,9 @@ public final class TestRing {
     return SignedRequest.sign(request, signer.publicKey().serial(), signer::sign);
   }
 
-  /** The same request for a document of so many octets, of which the digest alone is given. */
+  /**
+   * Returns the same request for a document of {@code size} bytes, with only its digest enclosed.
+   */
   public SignedRequest byDigest(SignedRequest whole, long size) {
     SigningRequest r = whole.request();
     SigningRequest request =

@@ -1,6 +1,5 @@
 /**
- * Fixtures that several modules' tests share: a whole small ring in memory, made from insecure
- * fixed primes.
+ * Test fixtures that several modules share: a small in-memory ring built from insecure fixed primes.
  */
 @NullMarked
 package io.countersign.protocol.testing;
