@@ -142,7 +142,7 @@ class ManufactureTest {
     KeyPair stranger = pair();
     String foreign = certificate(ACME, stranger, ACME, stranger, true, ISSUED + 9999);
 
-    refuses("who made a 'HSM 2'; approved are [HSM 1]", plan(acme(root, "HSM 1")), device, made);
+    refuses("but its model is 'HSM 2'; approved are [HSM 1]", plan(acme(root, "HSM 1")), device, made);
     refuses("not by acme", plan(acme(foreign, "HSM 2")), device, made);
     refuses("is of another key", plan(acme(root, "HSM 2")), stranger, made);
     refuses("shows 0 certificates", plan(acme(root, "HSM 2")), device);

@@ -81,7 +81,7 @@ class JacobiTest {
     for (int n : new int[] {-3, 0, 2, 100}) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> Jacobi.symbol(BigInteger.ONE, BigInteger.valueOf(n)))
-          .withMessageStartingWith("the lower number must be odd and positive");
+          .withMessageStartingWith("n must be odd and positive");
     }
   }
 
