@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks that a new ring's nodes can use its name and addresses, which cannot be changed later. Both become parts of URIs: {@code akka://RING@HOST:PORT} in the cluster and {@code https://HOST:PORT} for the API. UDP addresses and a message server's link are only resolved, so they are not restricted.
+ * Checks that a new ring's nodes can use its name and addresses, which cannot be changed later.
+ * Both become parts of URIs: {@code akka://RING@HOST:PORT} in the cluster and {@code
+ * https://HOST:PORT} for the API. UDP addresses and a message server's link are only resolved, so
+ * they are not restricted.
  */
 final class AddressCheck {
   private static final Set<String> CLUSTER_ROLES =
@@ -27,9 +30,7 @@ final class AddressCheck {
 
   private AddressCheck() {}
 
-  /**
-   * Returns one sentence per problem. A plan that adds keys to an existing ring is not checked.
-   */
+  /** Returns one sentence per problem. A plan that adds keys to an existing ring is not checked. */
   static List<String> problems(String ring, List<Plan.Seat> seats, RingBefore before) {
     List<String> problems = new ArrayList<>();
     if (!before.equals(RingBefore.NONE)) {

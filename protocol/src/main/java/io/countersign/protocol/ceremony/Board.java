@@ -11,24 +11,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The public state of a ceremony, like a bulletin board: every accepted message, each checked against the plan and all earlier messages. The participants, the table and the offline transcript check all use it, so they reach the same conclusions. Immutable; holds no secrets.
- * <p>A message is accepted only during its {@link Stage}. Order within a stage and duplicates do not affect the result.
+ * The public state of a ceremony, like a bulletin board: every accepted message, each checked
+ * against the plan and all earlier messages. The participants, the table and the offline transcript
+ * check all use it, so they reach the same conclusions. Immutable; holds no secrets.
+ *
+ * <p>A message is accepted only during its {@link Stage}. Order within a stage and duplicates do
+ * not affect the result.
  */
 public final class Board {
   private final Plan plan;
   private final String ceremony;
   private final List<Stage> stages;
 
-  /**
-   * Accepted messages by {@link #slot}, in order of acceptance.
-   */
+  /** Accepted messages by {@link #slot}, in order of acceptance. */
   private final Map<String, Said> said;
 
   private final Facts facts;
-  private final Conclusions conclusions;
+  private final CheckCache checkCache;
 
   /**
    * The state derived from the accepted messages.
+   *
    * @param signatures the signatures of each completed round
    */
   record Facts(
@@ -80,8 +83,8 @@ public final class Board {
       List<Stage> stages,
       Map<String, Said> said,
       Facts facts,
-      Conclusions conclusions) {
-    this.conclusions = conclusions;
+      CheckCache checkCache) {
+    this.checkCache = checkCache;
     this.plan = plan;
     this.ceremony = ceremony;
     this.stages = stages;
@@ -90,14 +93,16 @@ public final class Board {
   }
 
   /**
-   * Creates an empty board. Parties in one process can start from the same instance and then share the results of expensive checks.
+   * Creates an empty board. Parties in one process can start from the same instance and then share
+   * the results of expensive checks.
    */
   public static Board of(Plan plan) {
-    return new Board(plan, plan.id(), Stage.of(plan), Map.of(), Facts.NONE, new Conclusions());
+    return new Board(plan, plan.id(), Stage.of(plan), Map.of(), Facts.NONE, new CheckCache());
   }
 
   /**
    * Rebuilds a board from its messages, such as those of another process.
+   *
    * @throws EvidenceException as {@link #take}
    * @throws CeremonyException as {@link #take}
    */
@@ -109,17 +114,18 @@ public final class Board {
     return board;
   }
 
-  /**
-   * Returns a message's key. Each party may send one message per kind and round.
-   */
+  /** Returns a message's key. Each party may send one message per kind and round. */
   private static String slot(Kind kind, int round, String from) {
     return kind.label() + "/" + round + "/" + from;
   }
 
   /**
    * Checks a message and returns the board with it added.
+   *
    * @return this board if it already has the message
-   * @throws EvidenceException if the message is rejected without blame, such as {@code ceremony:early} if other messages must come first, or {@code ceremony:over} if the ceremony has stopped or can no longer be stopped
+   * @throws EvidenceException if the message is rejected without blame, such as {@code
+   *     ceremony:early} if other messages must come first, or {@code ceremony:over} if the ceremony
+   *     has stopped or can no longer be stopped
    * @throws CeremonyException naming a party that broke the protocol
    */
   public Board take(Said next) {
@@ -153,7 +159,7 @@ public final class Board {
     Facts learned = rules.learn(next);
     Map<String, Said> more = new LinkedHashMap<>(said);
     more.put(slot, next);
-    return new Board(plan, ceremony, stages, more, learned, conclusions);
+    return new Board(plan, ceremony, stages, more, learned, checkCache);
   }
 
   private void requireTurn(Said next) {
@@ -180,57 +186,43 @@ public final class Board {
     }
   }
 
-  /**
-   * Returns the first incomplete stage; empty once the ceremony has finished or stopped.
-   */
+  /** Returns the first incomplete stage; empty once the ceremony has finished or stopped. */
   public Optional<Stage> stage() {
     return facts.fault().isPresent()
         ? Optional.empty()
         : stages.stream().filter(stage -> !missing(stage).isEmpty()).findFirst();
   }
 
-  /**
-   * Returns true if all messages of a stage have arrived.
-   */
+  /** Returns true if all messages of a stage have arrived. */
   public boolean isOver(Kind kind, int round) {
     return stages.stream()
         .filter(stage -> stage.kind() == kind && stage.round() == round)
         .allMatch(stage -> missing(stage).isEmpty());
   }
 
-  /**
-   * Returns the parties whose message for a stage has not arrived.
-   */
+  /** Returns the parties whose message for a stage has not arrived. */
   public List<String> missing(Stage stage) {
     return stage.speakers().stream()
         .filter(name -> !said.containsKey(slot(stage.kind(), stage.round(), name)))
         .toList();
   }
 
-  /**
-   * Describes the missing messages of a stage, such as {@code hello of amber, birch}.
-   */
+  /** Describes the missing messages of a stage, such as {@code hello of amber, birch}. */
   public String describe(Stage stage) {
     return stage.kind().label() + " of " + String.join(", ", missing(stage));
   }
 
-  /**
-   * Returns all messages as compact JWS, in order of acceptance.
-   */
+  /** Returns all messages as compact JWS, in order of acceptance. */
   public List<String> texts() {
     return said.values().stream().map(Said::text).toList();
   }
 
-  /**
-   * Returns a party's message of one kind and round.
-   */
+  /** Returns a party's message of one kind and round. */
   public Optional<Said> said(Kind kind, int round, String from) {
     return Optional.ofNullable(said.get(slot(kind, round, from)));
   }
 
-  /**
-   * Returns all messages of one kind and round, by sender.
-   */
+  /** Returns all messages of one kind and round, by sender. */
   Map<String, Said> said(Kind kind, int round) {
     Map<String, Said> found = new LinkedHashMap<>();
     said.values().stream()
@@ -243,22 +235,19 @@ public final class Board {
     return plan;
   }
 
-  /**
-   * Returns the roster message, once the table has sent it.
-   */
+  /** Returns the roster message, once the table has sent it. */
   public Optional<Said> roster() {
     return said(Kind.ROSTER, 1, Plan.TABLE);
   }
 
-  /**
-   * Returns the verified participants, once there is a roster.
-   */
+  /** Returns the verified participants, once there is a roster. */
   public Optional<Members> members() {
     return facts.members();
   }
 
   /**
    * Returns the roster in the form that people compare.
+   *
    * @throws IllegalStateException if there is no roster yet
    */
   public RosterView rosterView() {
@@ -268,19 +257,18 @@ public final class Board {
         roster().orElseThrow(IllegalStateException::new));
   }
 
-  /**
-   * Returns the public data of the keys dealt so far.
-   */
+  /** Returns the public data of the keys dealt so far. */
   public Optional<Deal> deal() {
     return facts.deal();
   }
 
   /**
    * Returns the documents that the admin key signs in a round.
+   *
    * @throws IllegalStateException before the keys are dealt
    */
   public List<Outputs.Output> outputs(int round) {
-    return conclusions
+    return checkCache
         .of(
             OutputList.class,
             signedBefore(round),
@@ -292,9 +280,7 @@ public final class Board {
 
   private record OutputList(List<Outputs.Output> outputs) {}
 
-  /**
-   * Returns the messages that determine the documents of a round, for use as a cache key.
-   */
+  /** Returns the messages that determine the documents of a round, for use as a cache key. */
   List<String> signedBefore(int round) {
     List<String> texts = new ArrayList<>();
     texts.add(roster().orElseThrow(IllegalStateException::new).text());
@@ -306,8 +292,8 @@ public final class Board {
     return texts;
   }
 
-  Conclusions conclusions() {
-    return conclusions;
+  CheckCache checkCache() {
+    return checkCache;
   }
 
   Outputs outputs() {
@@ -318,16 +304,12 @@ public final class Board {
         roster().orElseThrow(IllegalStateException::new).hash());
   }
 
-  /**
-   * Returns the ceremony's result, once it is signed.
-   */
+  /** Returns the ceremony's result, once it is signed. */
   public Optional<Outcome> outcome() {
     return facts.outcome();
   }
 
-  /**
-   * Returns the fault that stopped the ceremony, if any.
-   */
+  /** Returns the fault that stopped the ceremony, if any. */
   public Optional<Fault> fault() {
     return facts.fault();
   }

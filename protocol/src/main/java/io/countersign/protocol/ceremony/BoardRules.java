@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Validates a ceremony message and derives the new state from it, with one rule for each {@link Kind}.
+ * Validates a ceremony message and derives the new state from it, with one rule for each {@link
+ * Kind}.
  */
 final class BoardRules {
   private final Plan plan;
@@ -29,7 +30,9 @@ final class BoardRules {
 
   /**
    * Verifies that a message is signed with the key that its sender first announced.
-   * @throws EvidenceException {@code ceremony:signature}, or {@code ceremony:early} if the sender has not announced a key
+   *
+   * @throws EvidenceException {@code ceremony:signature}, or {@code ceremony:early} if the sender
+   *     has not announced a key
    */
   void requireSpeaker(Said next) {
     Optional<IdentityPublicKey> key =
@@ -52,6 +55,7 @@ final class BoardRules {
 
   /**
    * Returns the state after a message of the current stage.
+   *
    * @throws EvidenceException if the message is rejected without blame
    * @throws CeremonyException if its sender or an earlier one broke the protocol
    */
@@ -71,7 +75,7 @@ final class BoardRules {
       case DEALT ->
           facts.deal(
               board
-                  .conclusions()
+                  .checkCache()
                   .of(
                       Deal.class,
                       List.of(rosterText(), facts.deal().map(Deal::hash).orElse(""), next.text()),
@@ -90,7 +94,8 @@ final class BoardRules {
   }
 
   /**
-   * Adds the objector's name to a fault, since an objection is only a claim unless its evidence proves it.
+   * Adds the objector's name to a fault, since an objection is only a claim unless its evidence
+   * proves it.
    */
   private static Fault found(Said said, Fault fault) {
     return new Fault(
@@ -115,7 +120,9 @@ final class BoardRules {
                   .said(Kind.OPENED, 1, Plan.TABLE)
                   .orElseThrow(IllegalStateException::new)
                   .message();
-      require(roster.administrator().equals(opened.administrator()), "it names a different temporary administrator");
+      require(
+          roster.administrator().equals(opened.administrator()),
+          "it names a different temporary administrator");
       List<Said> hellos = new ArrayList<>();
       for (Plan.Seat seat : plan.seats()) {
         hellos.add(board.said(Kind.HELLO, 1, seat.name()).orElseThrow(IllegalStateException::new));
@@ -126,7 +133,7 @@ final class BoardRules {
       // The roster's text is a complete cache key: it contains the hellos and the administrator.
       return facts.members(
           board
-              .conclusions()
+              .checkCache()
               .of(Members.class, List.of(next.text()), () -> members(hellos, roster)));
     } catch (EvidenceException e) {
       throw new CeremonyException(
@@ -151,7 +158,8 @@ final class BoardRules {
   }
 
   /**
-   * Requires a message to name this board's roster. This detects parties that were shown different rosters, before any secret is generated.
+   * Requires a message to name this board's roster. This detects parties that were shown different
+   * rosters, before any secret is generated.
    */
   private void requireRoster(Said next) {
     String ours = board.roster().map(Said::hash).orElse("");
@@ -173,7 +181,8 @@ final class BoardRules {
   }
 
   /**
-   * Applies a lead device's erasure statement. When keys are added to an existing ring, no signing rounds follow, so the last such statement is the point of no return.
+   * Applies a lead device's erasure statement. When keys are added to an existing ring, no signing
+   * rounds follow, so the last such statement is the point of no return.
    */
   private Facts erased(Said next, CeremonyMessage.Erased erased) {
     Facts same = sameDeal(next, erased.dealt());
@@ -192,7 +201,8 @@ final class BoardRules {
   }
 
   /**
-   * Applies an installation message. For keys added to an existing ring it must carry the device's signed receipts, which go into the configuration record.
+   * Applies an installation message. For keys added to an existing ring it must carry the device's
+   * signed receipts, which go into the configuration record.
    */
   private Facts installed(Said next, CeremonyMessage.Installed installed) {
     Facts same = sameRecord(next, installed.record());
@@ -216,13 +226,13 @@ final class BoardRules {
         : same;
   }
 
-  private boolean hasSigned(Said next, List<String> receipts, List<KeyRecord> his) {
-    boolean good = receipts.size() == his.size();
-    for (int i = 0; good && i < his.size(); i++) {
+  private boolean hasSigned(Said next, List<String> receipts, List<KeyRecord> keys) {
+    boolean good = receipts.size() == keys.size();
+    for (int i = 0; good && i < keys.size(); i++) {
       good =
           IdentityVerifier.verify(
               members().of(next.from()).identity(),
-              his.get(i).receipt(plan.ring(), next.from()).toByteArray(),
+              keys.get(i).receipt(plan.ring(), next.from()).toByteArray(),
               hex(receipts.get(i)).toByteArray());
     }
     return good;
@@ -263,6 +273,7 @@ final class BoardRules {
 
   /**
    * The verified signatures of one round.
+   *
    * @param outcome present after the last round
    */
   private record Signatures(List<Octets> octets, Optional<Outcome> outcome) {}
@@ -271,14 +282,12 @@ final class BoardRules {
     List<String> messages = new ArrayList<>(board.signedBefore(signed.round()));
     messages.add(next.text());
     Signatures found =
-        board.conclusions().of(Signatures.class, messages, () -> signatures(next, signed));
+        board.checkCache().of(Signatures.class, messages, () -> signatures(next, signed));
     Facts learned = facts.signed(found.octets());
     return found.outcome().map(learned::outcome).orElse(learned);
   }
 
-  /**
-   * Verifies the table's signatures under the admin key, so that the table need not be trusted.
-   */
+  /** Verifies the table's signatures under the admin key, so that the table need not be trusted. */
   private Signatures signatures(Said next, CeremonyMessage.Signed signed) {
     List<Outputs.Output> outputs = board.outputs(signed.round());
     RSAPublicKey swa = board.deal().orElseThrow(IllegalStateException::new).swaKey();
@@ -292,7 +301,9 @@ final class BoardRules {
     if (!good) {
       throw new CeremonyException(
           new Fault(
-              "ceremony:signed", Plan.TABLE, "it sent signatures that do not verify under the admin key (swa)"),
+              "ceremony:signed",
+              Plan.TABLE,
+              "it sent signatures that do not verify under the admin key (swa)"),
           List.of(next.text()));
     }
     return new Signatures(

@@ -3,7 +3,8 @@ package io.countersign.protocol.ceremony;
 import java.util.List;
 
 /**
- * Thrown when a ceremony check fails, naming the party at fault. The party that detects it stops the ceremony. Nothing that an unfinished ceremony has produced is valid.
+ * Thrown when a ceremony check fails, naming the party at fault. The party that detects it stops
+ * the ceremony. Nothing that an unfinished ceremony has produced is valid.
  */
 public final class CeremonyException extends RuntimeException {
   private final Fault fault;
@@ -11,6 +12,7 @@ public final class CeremonyException extends RuntimeException {
 
   /**
    * Creates an exception without evidence.
+   *
    * @param check the check code, such as {@code ceremony:seed}
    * @param who the party at fault; empty if the check blames nobody
    * @param detail the actual value, the expected value and the next step; never a secret
@@ -21,6 +23,7 @@ public final class CeremonyException extends RuntimeException {
 
   /**
    * Creates an exception with evidence.
+   *
    * @param evidence compact JWS messages, signed by the party at fault, that prove the fault
    */
   public CeremonyException(Fault fault, List<String> evidence) {
@@ -33,9 +36,7 @@ public final class CeremonyException extends RuntimeException {
     return fault;
   }
 
-  /**
-   * Returns the signed messages that prove the fault.
-   */
+  /** Returns the signed messages that prove the fault. */
   public List<String> evidence() {
     return evidence;
   }

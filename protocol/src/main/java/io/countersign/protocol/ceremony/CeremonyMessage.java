@@ -5,8 +5,13 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import java.util.List;
 
 /**
- * The messages of a ceremony. Each is the payload of a compact JWS, signed with ES256 by the sender's identity key ({@link Said}). Every party sees every message; data for a single party is encrypted as {@link SealedOctets}.
- * <p>Common fields: {@code v} is the version, 1; {@code ceremony} the {@link Plan#id()}; {@code from} the sender's name, or {@link Plan#TABLE} for the table, which relays all messages; {@code roster} the SHA-256 of the roster's payload in hex.
+ * The messages of a ceremony. Each is the payload of a compact JWS, signed with ES256 by the
+ * sender's identity key ({@link Said}). Every party sees every message; data for a single party is
+ * encrypted as {@link SealedOctets}.
+ *
+ * <p>Common fields: {@code v} is the version, 1; {@code ceremony} the {@link Plan#id()}; {@code
+ * from} the sender's name, or {@link Plan#TABLE} for the table, which relays all messages; {@code
+ * roster} the SHA-256 of the roster's payload in hex.
  */
 public sealed interface CeremonyMessage {
   int VERSION = 1;
@@ -17,23 +22,22 @@ public sealed interface CeremonyMessage {
 
   String from();
 
-  /**
-   * Returns the hash of the roster that the message refers to; empty before there is one.
-   */
+  /** Returns the hash of the roster that the message refers to; empty before there is one. */
   default String roster() {
     return "";
   }
 
-  /**
-   * Returns the signing round, or 1 for a message that is sent only once.
-   */
+  /** Returns the signing round, or 1 for a message that is sent only once. */
   default int round() {
     return 1;
   }
 
   /**
    * The table opens the ceremony.
-   * @param administrator the self-signed certificate of the temporary administrator, DER in hex. The table signs with its key. The copy in the roster is authoritative, because people compare the roster
+   *
+   * @param administrator the self-signed certificate of the temporary administrator, DER in hex.
+   *     The table signs with its key. The copy in the roster is authoritative, because people
+   *     compare the roster
    */
   record Opened(int v, String ceremony, String from, String administrator)
       implements CeremonyMessage {
@@ -43,7 +47,9 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A party joins and announces its keys. The message is signed by the identity key that it contains.
+   * A party joins and announces its keys. The message is signed by the identity key that it
+   * contains.
+   *
    * @param role as in the plan
    * @param address as in the plan
    * @param identity SubjectPublicKeyInfo of the P-256 signature key, DER in hex
@@ -51,9 +57,13 @@ public sealed interface CeremonyMessage {
    * @param tls TLS certificate, DER in hex
    * @param software SHA-256 of the software that it runs, hex
    * @param cards an agents' node's cards, in the plan's order; otherwise empty
-   * @param ceremonyKey a device's single-use agreement key, SubjectPublicKeyInfo DER in hex; otherwise empty. Shares are encrypted to it and it is destroyed once they are stored, so long-term keys cannot decrypt a transcript
-   * @param commitment a device's {@link SeedCommitment} for each lead device, concatenated hex; otherwise empty
-   * @param made a device's certificate chain from its identity key to its manufacturer, DER in hex; otherwise empty
+   * @param ceremonyKey a device's single-use agreement key, SubjectPublicKeyInfo DER in hex;
+   *     otherwise empty. Shares are encrypted to it and it is destroyed once they are stored, so
+   *     long-term keys cannot decrypt a transcript
+   * @param commitment a device's {@link SeedCommitment} for each lead device, concatenated hex;
+   *     otherwise empty
+   * @param made a device's certificate chain from its identity key to its manufacturer, DER in hex;
+   *     otherwise empty
    */
   record Hello(
       int v,
@@ -79,6 +89,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * An approver's card.
+   *
    * @param agent the approver's name
    * @param userKey SubjectPublicKeyInfo of the card's RSA user key, DER in hex
    * @param made the manufacturer's certificate chain for that key, as in {@link Hello}
@@ -91,9 +102,11 @@ public sealed interface CeremonyMessage {
 
   /**
    * The table lists all participants. People compare the SHA-256 of this payload.
+   *
    * @param administrator as in {@link Opened}
    * @param hellos each party's {@link Hello} unchanged, in the plan's order
-   * @param certificates temporary X.509 certificates of the devices, then of the approvers, in the plan's order, DER in hex
+   * @param certificates temporary X.509 certificates of the devices, then of the approvers, in the
+   *     plan's order, DER in hex
    */
   record Roster(
       int v,
@@ -110,9 +123,7 @@ public sealed interface CeremonyMessage {
     }
   }
 
-  /**
-   * A party and its operator accept exactly this roster.
-   */
+  /** A party and its operator accept exactly this roster. */
   record Agreed(int v, String ceremony, String from, String roster) implements CeremonyMessage {
     public Agreed {
       requireVersion(v);
@@ -121,7 +132,9 @@ public sealed interface CeremonyMessage {
 
   /**
    * A device reveals its seeds to the lead devices, a separate one to each.
-   * @param seeds 32 bytes each, encrypted to the lead devices other than itself, in the plan's order
+   *
+   * @param seeds 32 bytes each, encrypted to the lead devices other than itself, in the plan's
+   *     order
    */
   record Reveal(int v, String ceremony, String from, String roster, List<SealedOctets> seeds)
       implements CeremonyMessage {
@@ -133,6 +146,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * A lead device publishes the keys that it has dealt.
+   *
    * @param keys in the plan's order
    */
   record Dealt(int v, String ceremony, String from, String roster, List<DealtKey> keys)
@@ -145,8 +159,10 @@ public sealed interface CeremonyMessage {
 
   /**
    * One dealt key.
+   *
    * @param name the key's name
-   * @param families its public data, in the order of {@link io.countersign.protocol.thresholdrsa.Family}
+   * @param families its public data, in the order of {@link
+   *     io.countersign.protocol.thresholdrsa.Family}
    * @param shares an encrypted {@link SharePacket} for each of the key's devices, by index
    */
   record DealtKey(String name, List<PublicRecordEntry> families, List<SealedOctets> shares) {
@@ -158,6 +174,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * A device has verified its shares and synced them to disk.
+   *
    * @param dealt {@link Deal#hash()}
    */
   record Holds(int v, String ceremony, String from, String roster, String dealt)
@@ -168,7 +185,8 @@ public sealed interface CeremonyMessage {
   }
 
   /**
-   * A lead device declares that its dealing process has exited, so that no complete key exists and each share exists only at its device.
+   * A lead device declares that its dealing process has exited, so that no complete key exists and
+   * each share exists only at its device.
    */
   record Erased(int v, String ceremony, String from, String roster, String dealt)
       implements CeremonyMessage {
@@ -179,6 +197,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * A device's partial signatures for the documents that it signs in one round.
+   *
    * @param round 1 or 2; see {@link Outputs}
    * @param parts in the order of the outputs
    */
@@ -192,6 +211,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * One partial signature.
+   *
    * @param output the name of the signed document
    * @param y the partial signature in hex, as long as the modulus
    * @param proof its proof of correctness, hex
@@ -200,6 +220,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * The table publishes the combined signatures of one round.
+   *
    * @param signatures in the order of the outputs, in hex
    */
   record Signed(
@@ -213,8 +234,12 @@ public sealed interface CeremonyMessage {
 
   /**
    * A party has installed its files and synced them to disk.
+   *
    * @param record SHA-256 of the configuration record's payload, hex
-   * @param receipts when keys are added to an existing ring: the device's signature of {@link io.countersign.protocol.evidence.KeyRecord#receipt} for each key that it has shares of, in the plan's order, hex. They come this late because an earlier abort would destroy the shares
+   * @param receipts when keys are added to an existing ring: the device's signature of {@link
+   *     io.countersign.protocol.evidence.KeyRecord#receipt} for each key that it has shares of, in
+   *     the plan's order, hex. They come this late because an earlier abort would destroy the
+   *     shares
    */
   record Installed(
       int v, String ceremony, String from, String roster, String record, List<String> receipts)
@@ -225,9 +250,7 @@ public sealed interface CeremonyMessage {
     }
   }
 
-  /**
-   * The table has received {@link Installed} from every party.
-   */
+  /** The table has received {@link Installed} from every party. */
   record Finished(int v, String ceremony, String from, String roster, String record)
       implements CeremonyMessage {
     public Finished {
@@ -237,6 +260,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * A party reports a fault and stops, as does every party that receives the report.
+   *
    * @param roster empty before there is one
    * @param evidence compact JWS messages that prove the fault; may be empty
    */
@@ -251,6 +275,7 @@ public sealed interface CeremonyMessage {
 
   /**
    * The table aborts the ceremony at its operator's request.
+   *
    * @param roster empty before there is one
    */
   record Aborted(int v, String ceremony, String from, String roster, String reason)

@@ -38,7 +38,9 @@ import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 /**
- * Builds X.509 v3 certificates (RFC 5280) deterministically, so that each party can compute the bytes to be signed for itself. The serial number and key identifier are the {@link io.countersign.protocol.engine.IdentityPublicKey#serial() serial} of the key.
+ * Builds X.509 v3 certificates (RFC 5280) deterministically, so that each party can compute the
+ * bytes to be signed for itself. The serial number and key identifier are the {@link
+ * io.countersign.protocol.engine.IdentityPublicKey#serial() serial} of the key.
  */
 final class Certificates {
   /** RSASSA-PKCS1-v1_5 with SHA-256. */
@@ -61,6 +63,7 @@ final class Certificates {
 
   /**
    * The issuer or subject of a certificate.
+   *
    * @param unit the organizational unit, such as {@code authority}, {@code device} or {@code agent}
    * @param spki SubjectPublicKeyInfo, DER
    */
@@ -80,6 +83,7 @@ final class Certificates {
 
   /**
    * Builds the TBSCertificate. It is a CA certificate if and only if issuer and subject are equal.
+   *
    * @param notBefore seconds since 1970
    * @param notAfter seconds since 1970
    */
@@ -124,6 +128,7 @@ final class Certificates {
 
   /**
    * Assembles a certificate.
+   *
    * @param signature in X.509 form: the RSA signature, or a DER sequence of r and s
    */
   static Octets signed(Octets toBeSigned, AlgorithmIdentifier algorithm, byte[] signature) {
@@ -140,6 +145,7 @@ final class Certificates {
 
   /**
    * Parses a certificate that must be exactly one DER value.
+   *
    * @throws CertificateException if it is malformed or has extra data
    */
   static X509Certificate read(Octets der) throws CertificateException {

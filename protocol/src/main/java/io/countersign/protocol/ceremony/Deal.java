@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The public data of the dealt keys and their encrypted shares, checked against the plan. It is complete once every lead device has sent its message. Immutable.
+ * The public data of the dealt keys and their encrypted shares, checked against the plan. It is
+ * complete once every lead device has sent its message. Immutable.
  */
 public final class Deal {
   private final Plan plan;
@@ -45,6 +46,7 @@ public final class Deal {
 
   /**
    * Verifies the public data of one lead device's keys and adds them.
+   *
    * @param before the keys of other lead devices
    * @param said this lead device's message, with its signature verified
    * @throws CeremonyException {@code ceremony:dealt}, naming the lead device
@@ -64,7 +66,9 @@ public final class Deal {
 
   private void read(List<PlanKey> wanted, CeremonyMessage.Dealt dealt) {
     List<String> names = dealt.keys().stream().map(CeremonyMessage.DealtKey::name).toList();
-    require(names.equals(wanted.stream().map(PlanKey::name).toList()), "it dealt other keys than the plan lists");
+    require(
+        names.equals(wanted.stream().map(PlanKey::name).toList()),
+        "it dealt other keys than the plan lists");
     Set<BigInteger> moduli = new HashSet<>();
     records.values().forEach(known -> moduli.add(known.values().iterator().next().modulus()));
     for (int i = 0; i < names.size(); i++) {
@@ -93,7 +97,9 @@ public final class Deal {
       PublicRecord record = entry.toRecord();
       record.checkSizes();
       record.check(Engines.best().publicPower());
-      require(PublicRecordEntry.of(record).equals(entry), "a key's public data is not in canonical form");
+      require(
+          PublicRecordEntry.of(record).equals(entry),
+          "a key's public data is not in canonical form");
       require(
           record.threshold().equals(key.tOfN()) && record.modulusBits() == key.bits(),
           "key %s is %s with %d bits, the plan wants %s with %d"
@@ -108,7 +114,8 @@ public final class Deal {
   }
 
   /**
-   * Returns a hex SHA-256 hash over the payloads of all lead devices' messages, which identifies the dealt keys.
+   * Returns a hex SHA-256 hash over the payloads of all lead devices' messages, which identifies
+   * the dealt keys.
    */
   public String hash() {
     Enc all = new Enc().text("countersign/ceremony-deal");
@@ -116,9 +123,7 @@ public final class Deal {
     return all.sha256().hex();
   }
 
-  /**
-   * Returns a key's public data by family.
-   */
+  /** Returns a key's public data by family. */
   public Map<Family, PublicRecord> records(String key) {
     Map<Family, PublicRecord> found = records.get(key);
     if (found == null) {
@@ -127,9 +132,7 @@ public final class Deal {
     return found;
   }
 
-  /**
-   * Returns the public data of the admin key.
-   */
+  /** Returns the public data of the admin key. */
   public PublicRecord swa() {
     // PlanCheck allows the admin key only one mode, so it has one family.
     return records(RingRecord.SWA).values().iterator().next();
@@ -141,15 +144,14 @@ public final class Deal {
 
   /**
    * Returns a device's encrypted share packet.
+   *
    * @param index the device's index in that key, from 1
    */
   public SealedOctets share(String key, int index) {
     return given(key).shares().get(index - 1);
   }
 
-  /**
-   * Builds a key's metadata from the plan, the participants and the key's public data.
-   */
+  /** Builds a key's metadata from the plan, the participants and the key's public data. */
   KeyRecord keyRecord(PlanKey key) {
     Map<String, String> keyIds = new HashMap<>();
     records(key.name()).forEach((f, record) -> keyIds.put(f.label(), record.keyId().toString()));
@@ -178,7 +180,8 @@ public final class Deal {
   }
 
   /**
-   * Returns the metadata of the added keys that a device has shares of, in the plan's order; empty for a new ring.
+   * Returns the metadata of the added keys that a device has shares of, in the plan's order; empty
+   * for a new ring.
    */
   public List<KeyRecord> furtherOf(String device) {
     return plan.addsKeys()
@@ -198,6 +201,7 @@ public final class Deal {
 
   /**
    * Returns the result of adding keys to an existing ring.
+   *
    * @param receipts each device's receipts for the keys in {@link #furtherOf}
    */
   Outcome outcome(Function<String, List<String>> receipts) {
@@ -229,9 +233,7 @@ public final class Deal {
         .toList();
   }
 
-  /**
-   * Returns the position of a key among a device's added keys, from 0.
-   */
+  /** Returns the position of a key among a device's added keys, from 0. */
   private int place(PlanKey key, String device) {
     return furtherOf(device).stream().map(KeyRecord::name).toList().indexOf(key.name());
   }

@@ -7,12 +7,12 @@ import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import java.util.List;
 
 /**
- * Estimates the size of a lead device's message, which contains all shares. With many devices each holds hundreds of integers, so a plan whose message would be too large to read is rejected before any key is generated.
+ * Estimates the size of a lead device's message, which contains all shares. With many devices each
+ * holds hundreds of integers, so a plan whose message would be too large to read is rejected before
+ * any key is generated.
  */
 final class DealSize {
-  /**
-   * Allowance for names, punctuation and other small fields.
-   */
+  /** Allowance for names, punctuation and other small fields. */
   private static final int ROOM = 64 * 1024;
 
   private DealSize() {}

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a hash as pronounceable words for comparing aloud: proquints (Wilkerson 2009, arXiv 0901.4016), 16 bits each as consonant, vowel, consonant, vowel, consonant. They need no word list and no common language.
+ * Encodes a hash as pronounceable words for comparing aloud: proquints (Wilkerson 2009, arXiv
+ * 0901.4016), 16 bits each as consonant, vowel, consonant, vowel, consonant. They need no word list
+ * and no common language.
  */
 public final class HashWords {
   private static final String CONSONANTS = "bdfghjklmnprstvz";
@@ -15,6 +17,7 @@ public final class HashWords {
 
   /**
    * Returns one word for every two bytes.
+   *
    * @param hash an even number of bytes
    */
   public static List<String> of(Octets hash) {

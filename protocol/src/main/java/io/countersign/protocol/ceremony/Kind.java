@@ -3,9 +3,7 @@ package io.countersign.protocol.ceremony;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 
-/**
- * The kinds of ceremony message, in protocol order.
- */
+/** The kinds of ceremony message, in protocol order. */
 public enum Kind {
   OPENED("opened", CeremonyMessage.Opened.class),
   HELLO("hello", CeremonyMessage.Hello.class),
@@ -33,9 +31,7 @@ public enum Kind {
     this.body = body;
   }
 
-  /**
-   * Returns the name used in transcripts and in output.
-   */
+  /** Returns the name used in transcripts and in output. */
   public String label() {
     return label;
   }
@@ -45,9 +41,7 @@ public enum Kind {
     return PREFIX + label + SUFFIX;
   }
 
-  /**
-   * Returns true if such a message must name the roster's hash.
-   */
+  /** Returns true if such a message must name the roster's hash. */
   boolean afterRoster() {
     return switch (this) {
       case OPENED, HELLO, ROSTER, OBJECTS, ABORTED -> false;
@@ -70,6 +64,7 @@ public enum Kind {
 
   /**
    * Returns the kind with this JWS type.
+   *
    * @throws EvidenceException {@code ceremony:message} for an unknown type
    */
   static Kind ofType(String type) {

@@ -17,20 +17,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The participants of a ceremony: every party's {@link CeremonyMessage.Hello}, checked on its own and against the others. Immutable.
+ * The participants of a ceremony: every party's {@link CeremonyMessage.Hello}, checked on its own
+ * and against the others. Immutable.
  */
 public final class Members {
   private final Plan plan;
   private final Map<String, Member> members = new LinkedHashMap<>();
 
-  /**
-   * Attestations by device and approver name; empty if the plan requires none.
-   */
-  private final Map<String, Manufacture> made = new LinkedHashMap<>();
+  /** Attestations by device and approver name; empty if the plan requires none. */
+  private final Map<String, Attestation> made = new LinkedHashMap<>();
 
-  /**
-   * One party and the keys that it announced.
-   */
+  /** One party and the keys that it announced. */
   public record Member(
       Plan.Seat seat, Said said, CeremonyMessage.Hello hello, IdentityPublicKey identity) {
     public String name() {
@@ -44,7 +41,9 @@ public final class Members {
 
   /**
    * Validates one hello message on its own.
-   * @throws EvidenceException {@code ceremony:hello} or {@code ceremony:signature}; this blames nobody, since anyone could have sent the message
+   *
+   * @throws EvidenceException {@code ceremony:hello} or {@code ceremony:signature}; this blames
+   *     nobody, since anyone could have sent the message
    */
   static Member member(Plan plan, Said said) {
     CeremonyMessage.Hello hello = (CeremonyMessage.Hello) said.message();
@@ -71,9 +70,7 @@ public final class Members {
     return new Member(seat, said, hello, identity);
   }
 
-  /**
-   * Requires a device of an existing ring to announce the keys in the configuration record.
-   */
+  /** Requires a device of an existing ring to announce the keys in the configuration record. */
   private static void requireSameKeys(RingRecord.PartyEntry known, CeremonyMessage.Hello hello) {
     require(
         hello.identity().equals(known.identity())
@@ -118,7 +115,9 @@ public final class Members {
       } else {
         require(
             hello.ceremonyKey().isEmpty() && hello.commitment().isEmpty() && hello.made().isEmpty(),
-            name + " is not a device but sent a seed commitment, a key for shares or a device certificate");
+            name
+                + " is not a device but sent a seed commitment, a key for shares or a device"
+                + " certificate");
       }
     } catch (IllegalArgumentException e) {
       throw refused(name + ": " + Name.printable(String.valueOf(e.getMessage())));
@@ -133,9 +132,12 @@ public final class Members {
 
   /**
    * Checks all participants against each other.
+   *
    * @param hellos in the plan's order
-   * @throws EvidenceException {@code ceremony:roster} if a party is missing, repeated or out of order
-   * @throws CeremonyException {@code ceremony:software}, {@code ceremony:key}, {@code ceremony:certificate} or {@code ceremony:manufacturer}, naming the party
+   * @throws EvidenceException {@code ceremony:roster} if a party is missing, repeated or out of
+   *     order
+   * @throws CeremonyException {@code ceremony:software}, {@code ceremony:key}, {@code
+   *     ceremony:certificate} or {@code ceremony:manufacturer}, naming the party
    */
   static Members of(Plan plan, List<Member> hellos) {
     List<String> names = hellos.stream().map(Member::name).toList();
@@ -152,9 +154,7 @@ public final class Members {
     return members;
   }
 
-  /**
-   * Requires every party to run the same software as the lead device.
-   */
+  /** Requires every party to run the same software as the lead device. */
   private void checkSoftware() {
     Member lead = of(plan.lead());
     for (Member member : members.values()) {
@@ -170,9 +170,7 @@ public final class Members {
     }
   }
 
-  /**
-   * Requires all announced keys to be distinct, so that no party or card counts twice.
-   */
+  /** Requires all announced keys to be distinct, so that no party or card counts twice. */
   private void checkKeys() {
     Map<String, String> owners = new HashMap<>();
     for (Member member : members.values()) {
@@ -204,7 +202,7 @@ public final class Members {
     Instant from = tls.getNotBefore().toInstant();
     Instant to = tls.getNotAfter().toInstant();
     Instant issued = Instant.ofEpochSecond(plan.issued());
-    if (from.isAfter(issued) || to.isBefore(issued.plus(TemporaryCertificates.LIFE))) {
+    if (from.isAfter(issued) || to.isBefore(issued.plus(TemporaryCertificates.VALIDITY))) {
       throw accusing(
           "ceremony:certificate",
           member,
@@ -214,13 +212,13 @@ public final class Members {
     try {
       if (member.seat().kind() == Role.DEVICE) {
         Octets key = Octets.of(member.identity().spki());
-        Manufacture.check(plan, Manufacture.Kind.DEVICE, name, key, hello.made())
+        Attestation.check(plan, Attestation.Kind.DEVICE, name, key, hello.made())
             .ifPresent(one -> one.addTo(made, name));
       }
       for (CeremonyMessage.Card card : hello.cards()) {
         String agent = card.agent();
         Octets key = Octets.ofHex(card.userKey());
-        Manufacture.check(plan, Manufacture.Kind.CARD, agent, key, card.made())
+        Attestation.check(plan, Attestation.Kind.CARD, agent, key, card.made())
             .ifPresent(one -> one.addTo(made, agent));
       }
     } catch (EvidenceException e) {
@@ -233,10 +231,8 @@ public final class Members {
         new Fault(check, member.name(), detail), List.of(member.said().text()));
   }
 
-  /**
-   * Returns the attestation of each device and approver; empty if the plan requires none.
-   */
-  Map<String, Manufacture> made() {
+  /** Returns the attestation of each device and approver; empty if the plan requires none. */
+  Map<String, Attestation> made() {
     return Collections.unmodifiableMap(made);
   }
 
@@ -251,9 +247,7 @@ public final class Members {
     return member;
   }
 
-  /**
-   * Returns all participants in the plan's order.
-   */
+  /** Returns all participants in the plan's order. */
   public List<Member> all() {
     return List.copyOf(members.values());
   }
@@ -279,9 +273,7 @@ public final class Members {
     return new Certificates.Holder(plan.ring(), "agent", agent.name(), card(agent));
   }
 
-  /**
-   * Returns the parties as entries for the configuration record.
-   */
+  /** Returns the parties as entries for the configuration record. */
   List<RingRecord.PartyEntry> parties() {
     return members.values().stream()
         .map(Member::hello)
@@ -299,9 +291,7 @@ public final class Members {
         .toList();
   }
 
-  /**
-   * Returns the approvers as entries for the configuration record.
-   */
+  /** Returns the approvers as entries for the configuration record. */
   List<RingRecord.AgentEntry> agents() {
     return plan.agents().stream()
         .map(

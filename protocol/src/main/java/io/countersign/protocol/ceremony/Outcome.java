@@ -10,10 +10,15 @@ import java.util.Map;
 
 /**
  * The verified public result of a ceremony.
- * @param record configuration record 0, stored as {@code ring.jws}; empty if the ring already existed
- * @param pin SHA-256 of its payload, for {@code node.conf}; {@link Deal#hash()} if the ring already existed
- * @param certificates X.509 DER by name: the admin key's self-signed one, and those that it issued to each device and approver
- * @param further keys added to an existing ring; they take effect once its configuration record lists them
+ *
+ * @param record configuration record 0, stored as {@code ring.jws}; empty if the ring already
+ *     existed
+ * @param pin SHA-256 of its payload, for {@code node.conf}; {@link Deal#hash()} if the ring already
+ *     existed
+ * @param certificates X.509 DER by name: the admin key's self-signed one, and those that it issued
+ *     to each device and approver
+ * @param further keys added to an existing ring; they take effect once its configuration record
+ *     lists them
  */
 public record Outcome(
     String record, Octets pin, Map<String, Octets> certificates, List<FurtherKey> further) {
@@ -22,18 +27,18 @@ public record Outcome(
     further = List.copyOf(further);
   }
 
-  /**
-   * Returns true if every added key has its devices' receipts.
-   */
+  /** Returns true if every added key has its devices' receipts. */
   public boolean isHeld() {
     return further.stream().noneMatch(key -> key.holders().isEmpty());
   }
 
   /**
    * A key that was dealt for an existing ring.
+   *
    * @param record its metadata
    * @param families its public data
-   * @param holders its devices' signed receipts, as in {@link io.countersign.protocol.evidence.RingRecord.KeyEntry}; empty until all have arrived
+   * @param holders its devices' signed receipts, as in {@link
+   *     io.countersign.protocol.evidence.RingRecord.KeyEntry}; empty until all have arrived
    * @param agents the names of its approvers
    */
   public record FurtherKey(

@@ -20,20 +20,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The documents that the admin key ({@code swa}) signs during a ceremony. Every party computes their exact bytes from the plan, the roster and the dealt keys:
- * 
+ * The documents that the admin key ({@code swa}) signs during a ceremony. Every party computes
+ * their exact bytes from the plan, the roster and the dealt keys:
+ *
  * <pre>
  * round 1  the metadata of each key
  * round 2  configuration record 0, which contains those signatures, and the certificates of the
  *          admin key itself, of each device and of each approver
  * </pre>
- * 
+ *
  * <p>Only the results of round 2 confer any authority, and they arrive in a single message.
  */
 public final class Outputs {
-  /**
-   * The number of signing rounds.
-   */
+  /** The number of signing rounds. */
   public static final int ROUNDS = 2;
 
   private static final String RECORD = "ring";
@@ -49,13 +48,16 @@ public final class Outputs {
 
   /**
    * One document to be signed.
+   *
    * @param name such as {@code key/main}, {@code certificate/amber} or {@code ring}
-   * @param header the session header, which binds the ceremony, the roster, the dealt keys and the name
+   * @param header the session header, which binds the ceremony, the roster, the dealt keys and the
+   *     name
    */
   public record Output(String name, Octets toBeSigned, SessionHeader header) {}
 
   /**
    * Prepares the documents.
+   *
    * @param roster the roster's hash
    */
   Outputs(Plan plan, Members members, Deal deal, String roster) {
@@ -70,6 +72,7 @@ public final class Outputs {
 
   /**
    * Returns the documents of a round.
+   *
    * @param first the verified signatures of round 1; empty in round 1
    */
   public List<Output> of(int round, List<Octets> first) {
@@ -89,8 +92,10 @@ public final class Outputs {
 
   /**
    * Assembles the ceremony's result.
+   *
    * @param second the verified signatures of round 2
-   * @throws io.countersign.protocol.evidence.EvidenceException if the configuration record is invalid, which would be a bug
+   * @throws io.countersign.protocol.evidence.EvidenceException if the configuration record is
+   *     invalid, which would be a bug
    */
   Outcome outcome(List<Octets> first, List<Octets> second) {
     Jws record = ringRecord(first).with(second.get(0).toByteArray());
@@ -150,7 +155,9 @@ public final class Outputs {
   }
 
   /**
-   * Chooses the signers of a document: the first t devices. A device signs its own certificate only if there are too few others.
+   * Chooses the signers of a document: the first t devices. A device signs its own certificate only
+   * if there are too few others.
+   *
    * @param subject the name of the device that the document certifies, if any
    * @return device indices, ascending
    */
@@ -165,9 +172,7 @@ public final class Outputs {
         .toList();
   }
 
-  /**
-   * Returns the names of all devices that sign in a round, in index order.
-   */
+  /** Returns the names of all devices that sign in a round, in index order. */
   static List<String> speakers(Plan plan, int round) {
     List<String> devices = plan.swa().devices();
     Stream<String> subjects =

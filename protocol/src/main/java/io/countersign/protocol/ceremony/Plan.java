@@ -14,18 +14,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The plan of a ceremony: a new ring, or keys to add to an existing one. People review it before any key is generated. An instance has passed {@link PlanCheck} and holds no secrets.
+ * The plan of a ceremony: a new ring, or keys to add to an existing one. People review it before
+ * any key is generated. An instance has passed {@link PlanCheck} and holds no secrets.
+ *
  * @param v version, 1
  * @param ring the ring's name
  * @param nonce 32 random hexadecimal digits, so that two runs of one file are different ceremonies
- * @param issued the configuration record's issue time and the start of its certificates' validity, in seconds since 1970
+ * @param issued the configuration record's issue time and the start of its certificates' validity,
+ *     in seconds since 1970
  * @param notAfter the expiry of certificates and cards, in seconds since 1970
  * @param lead the device that deals keys by default, and whose software all parties must match
  * @param seats the ring's parties, in the order of its configuration record
  * @param agents the approvers
  * @param keys the keys to deal; a new ring needs the admin key {@code swa}
  * @param guard the heartbeat and satellite requirements of the devices
- * @param manufacturers the approved manufacturers of devices and cards; if there are none, hardware is not attested and the ceremony's sites must be physically protected
+ * @param manufacturers the approved manufacturers of devices and cards; if there are none, hardware
+ *     is not attested and the ceremony's sites must be physically protected
  * @param before the existing ring that gets the keys; {@link RingBefore#NONE} for a new ring
  */
 public record Plan(
@@ -50,14 +54,14 @@ public record Plan(
 
   /**
    * A participant: one party of the ring.
+   *
    * @param role as in {@link Role#label()}
    * @param address as in {@link RingRecord.PartyEntry}
-   * @param door a second address: a coordinator's API address or a guarded device's heartbeat address; otherwise empty
+   * @param door a second address: a coordinator's API address or a guarded device's heartbeat
+   *     address; otherwise empty
    */
   public record Seat(String name, String role, String address, String door) {
-    /**
-     * Creates a party with one address.
-     */
+    /** Creates a party with one address. */
     public Seat(String name, String role, String address) {
       this(name, role, address, "");
     }
@@ -69,6 +73,7 @@ public record Plan(
 
   /**
    * An approver (authorizing agent).
+   *
    * @param device the device at which they are registered
    * @param node the agents' node that hosts their card
    * @param keys the names of the only keys that they may approve for
@@ -78,16 +83,15 @@ public record Plan(
       keys = List.copyOf(keys);
     }
 
-    /**
-     * Returns a copy that may approve for exactly these keys.
-     */
-    public Agent mayUse(Collection<PlanKey> his) {
-      return new Agent(name, device, node, his.stream().map(PlanKey::name).toList());
+    /** Returns a copy that may approve for exactly these keys. */
+    public Agent mayUse(Collection<PlanKey> keys) {
+      return new Agent(name, device, node, keys.stream().map(PlanKey::name).toList());
     }
   }
 
   /**
    * An approved manufacturer.
+   *
    * @param certificate the certificate of its attestation key, DER in hex
    * @param devices approved device models, as its certificates name them
    * @param cards approved card models
@@ -102,6 +106,7 @@ public record Plan(
 
   /**
    * Validates the plan.
+   *
    * @throws EvidenceException {@code ceremony:plan}, listing every problem
    */
   public Plan {
@@ -128,9 +133,7 @@ public record Plan(
     }
   }
 
-  /**
-   * Creates the plan of a new ring.
-   */
+  /** Creates the plan of a new ring. */
   public Plan(
       int v,
       String ring,
@@ -158,9 +161,7 @@ public record Plan(
         RingBefore.NONE);
   }
 
-  /**
-   * Creates the plan of a new ring without heartbeats or manufacturer attestation.
-   */
+  /** Creates the plan of a new ring without heartbeats or manufacturer attestation. */
   public Plan(
       int v,
       String ring,
@@ -174,9 +175,7 @@ public record Plan(
     this(v, ring, nonce, issued, notAfter, lead, seats, agents, keys, PlanGuard.NONE, List.of());
   }
 
-  /**
-   * Returns one sentence for each problem that such a plan would have.
-   */
+  /** Returns one sentence for each problem that such a plan would have. */
   public static List<String> problems(
       int v,
       String ring,
@@ -210,7 +209,9 @@ public record Plan(
   }
 
   /**
-   * Rejects a plan whose ring could never run. Parsing does not check this, so that every stored plan can still be read.
+   * Rejects a plan whose ring could never run. Parsing does not check this, so that every stored
+   * plan can still be read.
+   *
    * @throws EvidenceException {@code ceremony:plan}
    */
   public void requireRunnable() {
@@ -245,7 +246,9 @@ public record Plan(
 
   /**
    * Parses a plan.
-   * @param octets exactly the bytes of {@link #octets()}; any other formatting is rejected, because the plan's id is their hash
+   *
+   * @param octets exactly the bytes of {@link #octets()}; any other formatting is rejected, because
+   *     the plan's id is their hash
    * @throws EvidenceException {@code ceremony:plan}
    */
   public static Plan read(byte[] octets) {
@@ -259,7 +262,9 @@ public record Plan(
 
   /**
    * Returns a copy for a rehearsal with throwaway keys: without imported keys or manufacturers.
-   * @throws EvidenceException {@code ceremony:plan} if the plan is for an existing ring, whose parties must use their real keys
+   *
+   * @throws EvidenceException {@code ceremony:plan} if the plan is for an existing ring, whose
+   *     parties must use their real keys
    */
   public Plan rehearsed(String otherNonce) {
     if (addsKeys()) {
@@ -280,16 +285,12 @@ public record Plan(
         List.of());
   }
 
-  /**
-   * Returns true if the plan adds keys to an existing ring instead of creating one.
-   */
+  /** Returns true if the plan adds keys to an existing ring instead of creating one. */
   public boolean addsKeys() {
     return !before.equals(RingBefore.NONE);
   }
 
-  /**
-   * Returns the plan's canonical JSON.
-   */
+  /** Returns the plan's canonical JSON. */
   public byte[] octets() {
     return Json.write(this);
   }
@@ -322,9 +323,7 @@ public record Plan(
     return keys.stream().filter(key -> leadOf(key).equals(device)).toList();
   }
 
-  /**
-   * Returns the admin key, {@code swa} (system-wide authority).
-   */
+  /** Returns the admin key, {@code swa} (system-wide authority). */
   public PlanKey swa() {
     return key(RingRecord.SWA);
   }
@@ -340,9 +339,7 @@ public record Plan(
             () -> new IllegalArgumentException("the plan has no key " + Name.printable(name)));
   }
 
-  /**
-   * Returns the devices' guard policies for the configuration record.
-   */
+  /** Returns the devices' guard policies for the configuration record. */
   List<GuardPolicy> guards() {
     return guard.equals(PlanGuard.NONE)
         ? List.of()
@@ -366,15 +363,14 @@ public record Plan(
     return agents.stream().filter(agent -> agent.device().equals(device)).toList();
   }
 
-  /**
-   * Returns the approvers registered at a device who may approve for a key.
-   */
+  /** Returns the approvers registered at a device who may approve for a key. */
   public List<Agent> agentsOf(String device, String key) {
     return agentsOf(device).stream().filter(agent -> agent.keys().contains(key)).toList();
   }
 
   /**
-   * Grants each approver every key that their device has a share of, as suits a ring with one owner.
+   * Grants each approver every key that their device has a share of, as suits a ring with one
+   * owner.
    */
   public static List<Agent> ofOneOwner(List<Agent> agents, List<PlanKey> keys) {
     return agents.stream()

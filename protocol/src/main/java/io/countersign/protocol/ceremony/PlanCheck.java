@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Validates a plan before the ceremony starts. It collects all problems so that they can be fixed in one pass; each says what is wrong, where, and what is expected.
+ * Validates a plan before the ceremony starts. It collects all problems so that they can be fixed
+ * in one pass; each says what is wrong, where, and what is expected.
  */
 final class PlanCheck {
   private static final Pattern NONCE = Pattern.compile("[0-9a-f]{32}");
@@ -29,9 +30,7 @@ final class PlanCheck {
   /** The last second of the year 9999, where X.509 ends. */
   private static final long TIME_MAX = 253402300799L;
 
-  /**
-   * Names reserved for the table and for the admin key's certificate.
-   */
+  /** Names reserved for the table and for the admin key's certificate. */
   private static final Set<String> RESERVED = Set.of(Plan.TABLE, RingRecord.SWA);
 
   private final List<Plan.Seat> seats;
@@ -101,8 +100,7 @@ final class PlanCheck {
                 .filter(one -> !one.revoked() && one.address().equals(seat.address()))
                 .filter(one -> one.role().equals(seat.role()) && seat.kind() == Role.DEVICE)
                 .isPresent(),
-            Name.printable(seat.name())
-                + " is not a current device of the ring at that address");
+            Name.printable(seat.name()) + " is not a current device of the ring at that address");
       }
     }
     require(
@@ -141,7 +139,8 @@ final class PlanCheck {
                 .filter(one -> !one.revoked() && one.device().equals(agent.device()))
                 .filter(one -> one.node().equals(agent.node()))
                 .isPresent(),
-            Name.printable(agent.name()) + " is not a current agent of the ring at that device and node");
+            Name.printable(agent.name())
+                + " is not a current agent of the ring at that device and node");
         continue;
       }
       require(
@@ -171,9 +170,7 @@ final class PlanCheck {
             + " to n, fewer bits, or fewer keys and modes");
   }
 
-  /**
-   * Requires an approver's keys to be distinct, and their device to have a share of each.
-   */
+  /** Requires an approver's keys to be distinct, and their device to have a share of each. */
   private void rights(Plan.Agent agent, List<PlanKey> keys) {
     require(
         new HashSet<>(agent.keys()).size() == agent.keys().size(),

@@ -14,15 +14,19 @@ import java.util.stream.Stream;
 
 /**
  * A key in a ceremony plan.
+ *
  * @param purpose as {@link Purposes#field}; {@code admin} for the admin key
  * @param bits the length of N: 2048, 3072 or 4096
  * @param threshold the number t of devices needed to sign
- * @param algorithms the allowed algorithm labels by mode ({@code parallel}, {@code serial}); a missing mode is forbidden and gets no shares
- * @param family the sharing family for parallel mode, {@code add} or {@code poly}; empty for the default
+ * @param algorithms the allowed algorithm labels by mode ({@code parallel}, {@code serial}); a
+ *     missing mode is forbidden and gets no shares
+ * @param family the sharing family for parallel mode, {@code add} or {@code poly}; empty for the
+ *     default
  * @param devices the devices that get shares; the i-th has index i
  * @param quorums the number of approvers needed at each device
  * @param digestOnly as in {@link io.countersign.protocol.evidence.KeyRecord}
- * @param lead the device that deals the key; it briefly knows the whole key, so it should belong to the key's owner. Empty for the plan's lead device
+ * @param lead the device that deals the key; it briefly knows the whole key, so it should belong to
+ *     the key's owner. Empty for the plan's lead device
  * @param existing the key to import, or {@link Existing#NONE}
  */
 public record PlanKey(
@@ -39,13 +43,13 @@ public record PlanKey(
     Existing existing) {
   /**
    * The location of a key to import, on the lead device's machine.
+   *
    * @param file the absolute path of the key file; empty for a new key
-   * @param passphrase the absolute path of a file whose first line decrypts the key; empty if the key is not encrypted
+   * @param passphrase the absolute path of a file whose first line decrypts the key; empty if the
+   *     key is not encrypted
    */
   public record Existing(String file, String passphrase) {
-    /**
-     * No import: the lead device generates the key.
-     */
+    /** No import: the lead device generates the key. */
     public static final Existing NONE = new Existing("", "");
   }
 
@@ -55,9 +59,7 @@ public record PlanKey(
     quorums = sorted(quorums);
   }
 
-  /**
-   * Creates a key with the default sharing family.
-   */
+  /** Creates a key with the default sharing family. */
   public PlanKey(
       String name,
       String purpose,
@@ -83,9 +85,7 @@ public record PlanKey(
         existing);
   }
 
-  /**
-   * Creates a new key that the plan's lead device deals.
-   */
+  /** Creates a new key that the plan's lead device deals. */
   public PlanKey(
       String name,
       String purpose,
@@ -109,7 +109,8 @@ public record PlanKey(
   }
 
   /**
-   * Returns a copy that generates a key instead of importing one, so that a rehearsal never touches a real key.
+   * Returns a copy that generates a key instead of importing one, so that a rehearsal never touches
+   * a real key.
    */
   PlanKey asNew() {
     return new PlanKey(
@@ -138,15 +139,14 @@ public record PlanKey(
     return new Threshold(threshold, devices.size());
   }
 
-  /**
-   * Returns true if the key is imported.
-   */
+  /** Returns true if the key is imported. */
   public boolean existed() {
     return !existing.equals(Existing.NONE);
   }
 
   /**
-   * Returns true if these are the families that the key needs. For an imported key, {@code plain} may replace {@code add}; that depends on its primes, which only the lead device sees.
+   * Returns true if these are the families that the key needs. For an imported key, {@code plain}
+   * may replace {@code add}; that depends on its primes, which only the lead device sees.
    */
   boolean isDealtIn(List<String> labels) {
     List<String> plain =
@@ -159,7 +159,8 @@ public record PlanKey(
   }
 
   /**
-   * Returns the families that its modes need, in the order of {@link Family}. An imported key may get {@code plain} instead of {@code add}.
+   * Returns the families that its modes need, in the order of {@link Family}. An imported key may
+   * get {@code plain} instead of {@code add}.
    */
   public List<Family> families() {
     return Stream.of(SigningMode.values())

@@ -19,9 +19,7 @@ import java.util.function.Consumer;
 final class PlanKeyCheck {
   private static final Set<Integer> BITS = Set.of(2048, 3072, 4096);
 
-  /**
-   * RS256, the algorithm of configuration records and certificates.
-   */
+  /** RS256, the algorithm of configuration records and certificates. */
   private static final SignatureAlgorithm RECORDS = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
   private final Map<String, Role> roles;
@@ -30,6 +28,7 @@ final class PlanKeyCheck {
 
   /**
    * Prepares the check.
+   *
    * @param roles the roles of the plan's parties, by name
    * @param problems receives each problem found
    */
@@ -72,7 +71,8 @@ final class PlanKeyCheck {
   }
 
   /**
-   * Checks the family and modes against the number of devices; families with rows support only a few.
+   * Checks the family and modes against the number of devices; families with rows support only a
+   * few.
    */
   private void family(String named, PlanKey key) {
     boolean few = key.devices().size() <= PerfectHashFamily.DEVICES_MAX;
@@ -89,7 +89,8 @@ final class PlanKeyCheck {
   }
 
   /**
-   * Checks an import. The admin key cannot be imported, since anyone with a copy would control the ring alone.
+   * Checks an import. The admin key cannot be imported, since anyone with a copy would control the
+   * ring alone.
    */
   private void existing(String named, PlanKey key) {
     require(

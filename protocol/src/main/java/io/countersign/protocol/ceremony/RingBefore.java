@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An excerpt of the current configuration record of a ring to which a ceremony adds keys. Each participant compares it with its own current record.
+ * An excerpt of the current configuration record of a ring to which a ceremony adds keys. Each
+ * participant compares it with its own current record.
+ *
  * @param sequence that record's sequence number
  * @param hash SHA-256 of its payload, hex; empty for a new ring
  * @param devices the participating devices, in the plan's order
@@ -19,9 +21,7 @@ public record RingBefore(
     List<RingRecord.PartyEntry> devices,
     List<RingRecord.AgentEntry> agents,
     List<String> keys) {
-  /**
-   * No existing ring: the ceremony creates one.
-   */
+  /** No existing ring: the ceremony creates one. */
   public static final RingBefore NONE = new RingBefore(0, "", List.of(), List.of(), List.of());
 
   public RingBefore {
@@ -30,9 +30,7 @@ public record RingBefore(
     keys = List.copyOf(keys);
   }
 
-  /**
-   * Returns true if this is an accurate excerpt of the ring's current configuration record.
-   */
+  /** Returns true if this is an accurate excerpt of the ring's current configuration record. */
   public boolean isOf(Ring ring) {
     RingRecord record = ring.record();
     return ring.hash().hex().equals(hash)

@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * A roster as shown to people, who compare its hash or words aloud.
+ *
  * @param hash SHA-256 of the roster's payload, hex
  * @param words the same 256 bits as 16 words ({@link HashWords})
  * @param software SHA-256 of the software that all parties run, hex
@@ -18,6 +19,7 @@ public record RosterView(String hash, List<String> words, String software, List<
 
   /**
    * One line of the roster.
+   *
    * @param role as in the plan; {@code agent} for an approver
    * @param serial the serial of the identity key or card
    */

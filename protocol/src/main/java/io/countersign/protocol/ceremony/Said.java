@@ -13,6 +13,7 @@ import java.util.Set;
 
 /**
  * A signed ceremony message, kept byte for byte.
+ *
  * @param message the parsed payload; unverified until {@link #requireSignedBy} passes
  */
 public record Said(Jws jws, Kind kind, CeremonyMessage message) {
@@ -23,6 +24,7 @@ public record Said(Jws jws, Kind kind, CeremonyMessage message) {
 
   /**
    * Parses a message without verifying it.
+   *
    * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ceremony:message}
    */
   public static Said read(String text) {
@@ -32,9 +34,7 @@ public record Said(Jws jws, Kind kind, CeremonyMessage message) {
         jws, kind, Json.read("ceremony:message", jws.payload().toByteArray(), kind.body()));
   }
 
-  /**
-   * Signs a message. The same key and message always give the same text.
-   */
+  /** Signs a message. The same key and message always give the same text. */
   public static Said say(CeremonyMessage message, IdentitySigner key) {
     Kind kind = Kind.of(message);
     Jws jws =
@@ -50,15 +50,14 @@ public record Said(Jws jws, Kind kind, CeremonyMessage message) {
     return message.from();
   }
 
-  /**
-   * Returns the hex SHA-256 of the payload, by which other messages refer to this one.
-   */
+  /** Returns the hex SHA-256 of the payload, by which other messages refer to this one. */
   public String hash() {
     return jws.payloadSha256().hex();
   }
 
   /**
    * Verifies the signature.
+   *
    * @throws EvidenceException {@code ceremony:signature} if it is invalid
    */
   public void requireSignedBy(IdentityPublicKey key) {

@@ -7,7 +7,11 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Optional;
 
 /**
- * Data encrypted for one party, inside a ceremony message that all parties see. The key is derived from an ephemeral key pair, which is erased at once, and both parties' {@link CeremonyMessage.Hello#ceremonyKey()}. It is bound to the ceremony, roster, sender, recipient and kind of data. The sender signs the enclosing message.
+ * Data encrypted for one party, inside a ceremony message that all parties see. The key is derived
+ * from an ephemeral key pair, which is erased at once, and both parties' {@link
+ * CeremonyMessage.Hello#ceremonyKey()}. It is bound to the ceremony, roster, sender, recipient and
+ * kind of data. The sender signs the enclosing message.
+ *
  * @param ephemeral SubjectPublicKeyInfo of the ephemeral key, DER
  * @param octets ciphertext and tag
  */
@@ -15,6 +19,7 @@ public record SealedOctets(Octets ephemeral, Octets octets) {
 
   /**
    * The context that a ciphertext is bound to.
+   *
    * @param what the kind of data, such as {@code seed} or {@code share/main}
    */
   public record Line(String ceremony, String roster, String from, String to, String what) {
@@ -35,6 +40,7 @@ public record SealedOctets(Octets ephemeral, Octets octets) {
 
   /**
    * Encrypts a plaintext, which the caller wipes.
+   *
    * @param own the sender's key
    * @param recipient the recipient's public key as SubjectPublicKeyInfo
    * @throws IllegalArgumentException if that is not a point on P-256
@@ -56,7 +62,9 @@ public record SealedOctets(Octets ephemeral, Octets octets) {
   }
 
   /**
-   * Returns the plaintext, which the caller wipes; empty unless this sender encrypted it for this context.
+   * Returns the plaintext, which the caller wipes; empty unless this sender encrypted it for this
+   * context.
+   *
    * @param own the recipient's key
    * @param sender the sender's public key as SubjectPublicKeyInfo
    */

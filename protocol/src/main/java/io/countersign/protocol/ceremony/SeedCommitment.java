@@ -7,12 +7,11 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 
 /**
- * A hash commitment to a device's random seed. Devices commit before any seed is revealed, so none can choose its seed to bias the combined randomness.
+ * A hash commitment to a device's random seed. Devices commit before any seed is revealed, so none
+ * can choose its seed to bias the combined randomness.
  */
 public final class SeedCommitment {
-  /**
-   * Length of a seed in bytes.
-   */
+  /** Length of a seed in bytes. */
   public static final int SEED_OCTETS = 32;
 
   /** Hexadecimal digits of a commitment. */

@@ -5,7 +5,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The metadata that is encrypted together with a share: its key, size, other holders and approvers. The device derives the same from the plan and rejects a share whose description differs.
+ * The metadata that is encrypted together with a share: its key, size, other holders and approvers.
+ * The device derives the same from the plan and rejects a share whose description differs.
+ *
  * @param index the device's index in this key, from 1
  * @param total the number of devices that hold a share
  * @param holders their names, by index
@@ -25,6 +27,7 @@ public record ShareDescription(
 
   /**
    * The size of the share in one family.
+   *
    * @param rows the number of integers
    * @param octets the length of each in bytes
    */
@@ -38,7 +41,9 @@ public record ShareDescription(
 
   /**
    * Derives a device's description from the plan.
-   * @param records the key's public data, in the order of {@link io.countersign.protocol.thresholdrsa.Family}
+   *
+   * @param records the key's public data, in the order of {@link
+   *     io.countersign.protocol.thresholdrsa.Family}
    * @param index the device's index in the key
    */
   public static ShareDescription of(

@@ -11,15 +11,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The plaintext format of one device's share of a key, before encryption as {@link SealedOctets}: a 4-byte length, the {@link ShareDescription} as JSON, then each family's rows.
+ * The plaintext format of one device's share of a key, before encryption as {@link SealedOctets}: a
+ * 4-byte length, the {@link ShareDescription} as JSON, then each family's rows.
+ *
  * <p>Secrets: the rows. Callers wipe the packet.
  */
 public final class SharePacket {
   private SharePacket() {}
 
-  /**
-   * Encodes a packet, which the caller wipes.
-   */
+  /** Encodes a packet, which the caller wipes. */
   public static byte[] pack(ShareDescription description, List<DealtShare> shares) {
     byte[] text = Json.write(description);
     int length = description.parts().stream().mapToInt(part -> part.rows() * part.octets()).sum();
@@ -36,7 +36,9 @@ public final class SharePacket {
   }
 
   /**
-   * Decodes one share per family, not yet verified against the public data. The caller closes the shares and wipes the packet.
+   * Decodes one share per family, not yet verified against the public data. The caller closes the
+   * shares and wipes the packet.
+   *
    * @param wanted the description that the device derived itself
    * @throws EvidenceException {@code ceremony:share} if the packet does not match it
    */

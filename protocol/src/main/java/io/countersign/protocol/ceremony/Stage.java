@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One stage of a ceremony: a kind of message and the parties that must send it before the next stage begins. The stages follow from the plan alone, so every party always knows whose turn it is.
+ * One stage of a ceremony: a kind of message and the parties that must send it before the next
+ * stage begins. The stages follow from the plan alone, so every party always knows whose turn it
+ * is.
+ *
  * @param round 2 for the second signing round; otherwise 1
  */
 public record Stage(Kind kind, int round, List<String> speakers) {

@@ -4,16 +4,16 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
-/**
- * Computes the messages of the table, the ceremony's relay, from the current {@link Board}.
- */
+/** Computes the messages of the table, the ceremony's relay, from the current {@link Board}. */
 public final class TableMessages {
   private TableMessages() {}
 
   /**
    * Returns the table's message for one of its stages.
+   *
    * @param administrator the temporary administrator's key
-   * @throws CeremonyException if a party broke the protocol: {@code ceremony:software}, {@code ceremony:key}, {@code ceremony:partial}
+   * @throws CeremonyException if a party broke the protocol: {@code ceremony:software}, {@code
+   *     ceremony:key}, {@code ceremony:partial}
    */
   public static CeremonyMessage next(Board board, Stage stage, IdentitySigner administrator) {
     String id = board.plan().id();
@@ -61,6 +61,7 @@ public final class TableMessages {
 
   /**
    * Checks all hello messages.
+   *
    * @throws CeremonyException {@code ceremony:software}, {@code ceremony:key}
    */
   static Members members(Board board) {
@@ -75,10 +76,11 @@ public final class TableMessages {
 
   /**
    * Combines a round's partial signatures.
+   *
    * @throws CeremonyException {@code ceremony:partial}
    */
   static List<String> signatures(Board board, int round) {
-    return new Combining(
+    return new RoundCombiner(
             board.plan(),
             board.deal().orElseThrow(IllegalStateException::new),
             board.said(Kind.PARTIALS, round))

@@ -23,29 +23,25 @@ import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.DERSequence;
 
 /**
- * The certificates that the temporary administrator issues to devices and approvers before the admin key exists. Nothing relies on them after the ceremony, when the administrator's key is destroyed.
+ * The certificates that the temporary administrator issues to devices and approvers before the
+ * admin key exists. Nothing relies on them after the ceremony, when the administrator's key is
+ * destroyed.
  */
 final class TemporaryCertificates {
-  /**
-   * Their validity, counted from the plan's issue time.
-   */
-  static final Duration LIFE = Duration.ofDays(1);
+  /** Their validity, counted from the plan's issue time. */
+  static final Duration VALIDITY = Duration.ofDays(1);
 
   private static final int COORDINATE_OCTETS = 32;
 
   private TemporaryCertificates() {}
 
-  /**
-   * Returns the administrator's self-signed certificate.
-   */
+  /** Returns the administrator's self-signed certificate. */
   static Octets administrator(Plan plan, IdentitySigner key) {
     Certificates.Holder holder = holder(plan, key.publicKey());
     return sign(toBeSigned(plan, holder, holder), key);
   }
 
-  /**
-   * Issues certificates to all devices, then to all approvers, in the plan's order.
-   */
+  /** Issues certificates to all devices, then to all approvers, in the plan's order. */
   static List<Octets> issue(Plan plan, Members members, IdentitySigner key) {
     return subjects(plan, members).stream()
         .map(subject -> sign(toBeSigned(plan, holder(plan, key.publicKey()), subject), key))
@@ -54,6 +50,7 @@ final class TemporaryCertificates {
 
   /**
    * Verifies the administrator's certificate and returns its key.
+   *
    * @throws EvidenceException {@code ceremony:certificate}
    */
   static IdentityPublicKey administratorKey(Plan plan, Octets certificate) {
@@ -73,6 +70,7 @@ final class TemporaryCertificates {
 
   /**
    * Verifies that these are the certificates that {@link #issue} produces.
+   *
    * @throws EvidenceException {@code ceremony:certificate}
    */
   static void check(
@@ -93,7 +91,8 @@ final class TemporaryCertificates {
   }
 
   /**
-   * Lists the subjects. An existing ring has none, since its configuration record identifies its parties.
+   * Lists the subjects. An existing ring has none, since its configuration record identifies its
+   * parties.
    */
   private static List<Certificates.Holder> subjects(Plan plan, Members members) {
     List<Certificates.Holder> subjects = new ArrayList<>();
@@ -113,7 +112,7 @@ final class TemporaryCertificates {
   private static Octets toBeSigned(
       Plan plan, Certificates.Holder issuer, Certificates.Holder subject) {
     return Certificates.toBeSigned(
-        issuer, subject, Certificates.ES256, plan.issued(), plan.issued() + LIFE.toSeconds());
+        issuer, subject, Certificates.ES256, plan.issued(), plan.issued() + VALIDITY.toSeconds());
   }
 
   private static Octets sign(Octets toBeSigned, IdentitySigner key) {

@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies a ceremony's transcript offline, from the plan and the lines alone, by applying every party's checks again.
+ * Verifies a ceremony's transcript offline, from the plan and the lines alone, by applying every
+ * party's checks again.
  */
 public final class TranscriptCheck {
   private TranscriptCheck() {}
 
   /**
    * The findings of a transcript check.
+   *
    * @param head SHA-256 of the last line, hex, which identifies the transcript
    * @param proven one sentence for each finding
    * @param waitingFor the messages still missing at its end; empty if the ceremony ended
@@ -34,6 +36,7 @@ public final class TranscriptCheck {
 
   /**
    * Verifies a transcript.
+   *
    * @param lines without line endings
    * @throws CeremonyException naming the first invalid line
    */
@@ -43,6 +46,7 @@ public final class TranscriptCheck {
 
   /**
    * Verifies a transcript for a participant, reusing its cached checks.
+   *
    * @param empty the board that the participant started with
    */
   public static Report check(Board empty, List<String> lines) {
@@ -58,7 +62,7 @@ public final class TranscriptCheck {
     for (Transcript.Next next : read) {
       Board before = board;
       board = take(before, next);
-      proof = Accusation.proof(before, Said.read(next.text()));
+      proof = ObjectionCheck.proof(before, Said.read(next.text()));
     }
     Board last = board;
     List<String> proven = proven(board);
@@ -78,7 +82,8 @@ public final class TranscriptCheck {
       if (after != board) {
         return after;
       }
-      throw new CeremonyException("ceremony:transcript", "", where + "it repeats an earlier message");
+      throw new CeremonyException(
+          "ceremony:transcript", "", where + "it repeats an earlier message");
     } catch (EvidenceException e) {
       throw new CeremonyException("ceremony:transcript", "", where + e.getMessage());
     }
@@ -96,13 +101,14 @@ public final class TranscriptCheck {
   }
 
   /**
-   * Reports which hardware is attested, and warns that the sites needed physical protection where it is not.
+   * Reports which hardware is attested, and warns that the sites needed physical protection where
+   * it is not.
    */
   private static List<String> makes(Plan plan, Members members) {
     List<String> sentences = new ArrayList<>();
-    for (Manufacture.Kind kind : Manufacture.Kind.values()) {
+    for (Attestation.Kind kind : Attestation.Kind.values()) {
       sentences.add(
-          Manufacture.isWanted(plan, kind)
+          Attestation.isWanted(plan, kind)
               ? "manufacturers certify the %s: %s"
                   .formatted(
                       kind.label(),

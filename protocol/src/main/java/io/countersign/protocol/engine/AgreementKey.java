@@ -3,8 +3,11 @@ package io.countersign.protocol.engine;
 import java.util.Arrays;
 
 /**
- * A P-256 private key for ECDH: either a party's long-term key, listed in the configuration record, or an ephemeral key for one channel. {@link SessionKey} derives channel keys from it.
- * <p>Secrets: the private scalar. With libcrypto it is off the heap; otherwise erasure is not guaranteed. Thread-safe until closed.
+ * A P-256 private key for ECDH: either a party's long-term key, listed in the configuration record,
+ * or an ephemeral key for one channel. {@link SessionKey} derives channel keys from it.
+ *
+ * <p>Secrets: the private scalar. With libcrypto it is off the heap; otherwise erasure is not
+ * guaranteed. Thread-safe until closed.
  */
 public abstract sealed class AgreementKey implements AutoCloseable
     permits OpensslAgreementKey, HeapAgreementKey {
@@ -16,6 +19,7 @@ public abstract sealed class AgreementKey implements AutoCloseable
 
   /**
    * Loads a private key into the best available implementation.
+   *
    * @param pem an unencrypted PKCS#8 {@code PRIVATE KEY} block in PEM; the caller wipes it
    * @throws IllegalArgumentException if it is not a P-256 key in that form
    */
@@ -30,22 +34,19 @@ public abstract sealed class AgreementKey implements AutoCloseable
     }
   }
 
-  /**
-   * Generates an ephemeral key from the implementation's own secure random source.
-   */
+  /** Generates an ephemeral key from the implementation's own secure random source. */
   public static AgreementKey fresh() {
     return LibcryptoAgreement.USABLE ? OpensslAgreementKey.generate() : HeapAgreementKey.generate();
   }
 
-  /**
-   * Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes.
-   */
+  /** Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes. */
   public final byte[] spki() {
     return publicKey.spki();
   }
 
   /**
    * Derives a key shared with a peer: HKDF-SHA256 of the ECDH secret.
+   *
    * @param peer the peer's public key as SubjectPublicKeyInfo
    * @param info names the purpose; it must differ between uses
    * @return the key, which the caller closes
@@ -56,9 +57,11 @@ public abstract sealed class AgreementKey implements AutoCloseable
 
   /**
    * Like {@link #secretWith(byte[], byte[], byte[])}, over the concatenation of two ECDH secrets.
+   *
    * @param also the private key of the second agreement; may be this key
    * @param alsoPeer the public key of the second agreement
-   * @throws IllegalArgumentException if a public key is not a point on P-256, or the two private keys have different implementations
+   * @throws IllegalArgumentException if a public key is not a point on P-256, or the two private
+   *     keys have different implementations
    */
   abstract DerivedKey secretWith(
       byte[] peer, AgreementKey also, byte[] alsoPeer, byte[] salt, byte[] info);
@@ -68,7 +71,9 @@ public abstract sealed class AgreementKey implements AutoCloseable
   public abstract void close();
 
   /**
-   * Validates a public key and returns its uncompressed point. P-256 has prime order, so every point on the curve other than infinity is safe to multiply.
+   * Validates a public key and returns its uncompressed point. P-256 has prime order, so every
+   * point on the curve other than infinity is safe to multiply.
+   *
    * @throws IllegalArgumentException for a point off the curve, infinity or any other encoding
    */
   static byte[] point(byte[] spki) {

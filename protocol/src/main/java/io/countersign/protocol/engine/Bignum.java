@@ -2,9 +2,7 @@ package io.countersign.protocol.engine;
 
 import java.math.BigInteger;
 
-/**
- * Wrapper for a libcrypto {@code BIGNUM}, which is cleared on close. Not thread-safe.
- */
+/** Wrapper for a libcrypto {@code BIGNUM}, which is cleared on close. Not thread-safe. */
 final class Bignum implements AutoCloseable {
   private long address;
 
@@ -12,63 +10,49 @@ final class Bignum implements AutoCloseable {
     this.address = Libcrypto.checked(address, function);
   }
 
-  /**
-   * Allocates a zero in ordinary memory, for public numbers.
-   */
+  /** Allocates a zero in ordinary memory, for public numbers. */
   static Bignum ordinary() {
     return new Bignum(LibcryptoNumbers.BN_new(), "BN_new");
   }
 
-  /**
-   * Allocates a zero in secure memory, flagged for constant-time use, for secrets.
-   */
+  /** Allocates a zero in secure memory, flagged for constant-time use, for secrets. */
   static Bignum secure() {
     Bignum number = new Bignum(LibcryptoNumbers.BN_secure_new(), "BN_secure_new");
     LibcryptoNumbers.BN_set_flags(number.address, LibcryptoNumbers.BN_FLG_CONSTTIME);
     return number;
   }
 
-  /**
-   * Copies a non-negative public number.
-   */
+  /** Copies a non-negative public number. */
   static Bignum of(BigInteger value) {
-    byte[] octets = Octets.of(value);
-    return new Bignum(LibcryptoNumbers.BN_bin2bn(octets, octets.length, 0), "BN_bin2bn");
+    byte[] bytes = UnsignedBytes.of(value);
+    return new Bignum(LibcryptoNumbers.BN_bin2bn(bytes, bytes.length, 0), "BN_bin2bn");
   }
 
-  /**
-   * Reads a big-endian secret from the buffer.
-   */
-  static Bignum of(SecureBuffer octets) {
-    return of(octets, 0, octets.length());
+  /** Reads a big-endian secret from the buffer. */
+  static Bignum of(SecureBuffer bytes) {
+    return of(bytes, 0, bytes.length());
   }
 
-  /**
-   * Reads a big-endian secret from part of the buffer.
-   */
-  static Bignum of(SecureBuffer octets, int offset, int length) {
-    octets.at(offset + length);
+  /** Reads a big-endian secret from part of the buffer. */
+  static Bignum of(SecureBuffer bytes, int offset, int length) {
+    bytes.at(offset + length);
     Bignum number = secure();
-    if (LibcryptoNumbers.BN_bin2bn(octets.at(offset), length, number.address) == 0) {
+    if (LibcryptoNumbers.BN_bin2bn(bytes.at(offset), length, number.address) == 0) {
       number.close();
       throw new IllegalStateException("secure memory is full: close secrets that are not in use");
     }
     return number;
   }
 
-  /**
-   * Sets this number to the value of another.
-   */
+  /** Sets this number to the value of another. */
   void copy(Bignum from) {
     Libcrypto.checked(LibcryptoNumbers.BN_copy(address, from.address), "BN_copy");
   }
 
-  /**
-   * Sets this number from little-endian bytes. Timing reveals only their count.
-   */
-  void setLittleEndian(SecureBuffer octets) {
+  /** Sets this number from little-endian bytes. Timing reveals only their count. */
+  void setLittleEndian(SecureBuffer bytes) {
     Libcrypto.checked(
-        LibcryptoNumbers.BN_lebin2bn(octets.address(), octets.length(), address), "BN_lebin2bn");
+        LibcryptoNumbers.BN_lebin2bn(bytes.address(), bytes.length(), address), "BN_lebin2bn");
   }
 
   long address() {
@@ -84,23 +68,21 @@ final class Bignum implements AutoCloseable {
   }
 
   /** Writes the number at the full length of the buffer. */
-  void writeTo(SecureBuffer octets) {
+  void writeTo(SecureBuffer bytes) {
     Libcrypto.check(
-        LibcryptoNumbers.BN_bn2binpad(address, octets.address(), octets.length()), "BN_bn2binpad");
+        LibcryptoNumbers.BN_bn2binpad(address, bytes.address(), bytes.length()), "BN_bn2binpad");
   }
 
-  /**
-   * Returns a public number as exactly {@code length} big-endian bytes.
-   */
-  byte[] publicOctets(int length) {
-    byte[] octets = new byte[length];
-    Libcrypto.check(LibcryptoNumbers.BN_bn2binpad(address, octets, length), "BN_bn2binpad");
-    return octets;
+  /** Returns a public number as exactly {@code length} big-endian bytes. */
+  byte[] publicBytes(int length) {
+    byte[] bytes = new byte[length];
+    Libcrypto.check(LibcryptoNumbers.BN_bn2binpad(address, bytes, length), "BN_bn2binpad");
+    return bytes;
   }
 
   /** The value of a public number. */
   BigInteger publicValue() {
-    return new BigInteger(1, publicOctets(Operands.octets(Math.max(1, bitLength()))));
+    return new BigInteger(1, publicBytes(Operands.bytes(Math.max(1, bitLength()))));
   }
 
   @Override

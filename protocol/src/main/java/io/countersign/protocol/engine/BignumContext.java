@@ -1,7 +1,8 @@
 package io.countersign.protocol.engine;
 
 /**
- * Wrapper for a libcrypto {@code BN_CTX}: the temporary numbers of one computation. Not thread-safe.
+ * Wrapper for a libcrypto {@code BN_CTX}: the temporary numbers of one computation. Not
+ * thread-safe.
  */
 final class BignumContext implements AutoCloseable {
   private final long address;
@@ -14,9 +15,7 @@ final class BignumContext implements AutoCloseable {
     return new BignumContext(LibcryptoNumbers.BN_CTX_new());
   }
 
-  /**
-   * Creates a context in secure memory, cleared on close, for secret intermediate values.
-   */
+  /** Creates a context in secure memory, cleared on close, for secret intermediate values. */
   static BignumContext secure() {
     return new BignumContext(LibcryptoNumbers.BN_CTX_secure_new());
   }

@@ -5,36 +5,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parameters of the comb method for fixed-base exponentiation (Lim and Lee, More flexible exponentiation with precomputation, Crypto '94). The exponent is cut into {@code teeth * tables} pieces of {@code step} bits. One bit from each of a table's {@code teeth} pieces selects a table entry, so a power takes {@code tables * step} multiplications and {@code step} squarings.
+ * Parameters of the comb method for fixed-base exponentiation (Lim and Lee, More flexible
+ * exponentiation with precomputation, Crypto '94). The exponent is cut into {@code teeth * tables}
+ * pieces of {@code step} bits. One bit from each of a table's {@code teeth} pieces selects a table
+ * entry, so a power takes {@code tables * step} multiplications and {@code step} squarings.
+ *
  * @param teeth index bits of a table, which has {@code 2^teeth} entries
  * @param tables the number of tables; more tables save squarings
  * @param step the length of a piece in bits
  */
 record CombShape(int teeth, int tables, int step) {
-  /**
-   * Returns the shape for exponents of up to {@code bits} bits.
-   */
+  /** Returns the shape for exponents of up to {@code bits} bits. */
   static CombShape of(int teeth, int tables, int bits) {
     int pieces = teeth * tables;
     return new CombShape(teeth, tables, (bits + pieces - 1) / pieces);
   }
 
-  /**
-   * Returns the greatest exponent length in bits.
-   */
+  /** Returns the greatest exponent length in bits. */
   int bits() {
     return teeth * tables * step;
   }
 
-  /**
-   * Returns the position of a bit in the exponent, counting from the least significant.
-   */
+  /** Returns the position of a bit in the exponent, counting from the least significant. */
   int position(int tooth, int table, int bit) {
     return (tooth * tables + table) * step + bit;
   }
 
   /**
-   * Computes all tables, concatenated and in Montgomery form; the caller closes the entries. Each entry is the product of the powers of the base that the bits of its index select.
+   * Computes all tables, concatenated and in Montgomery form; the caller closes the entries. Each
+   * entry is the product of the powers of the base that the bits of its index select.
    */
   List<Bignum> entries(Montgomery modulus, Bignum base, BignumContext context) {
     List<Bignum> pieces = pieces(modulus, base, context);

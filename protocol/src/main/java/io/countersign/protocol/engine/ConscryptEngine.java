@@ -9,9 +9,16 @@ import java.security.spec.RSAPrivateKeySpec;
 import javax.crypto.Cipher;
 
 /**
- * An engine that uses BoringSSL through Conscrypt. It exponentiates by running an unpadded RSA private-key operation with the secret as private exponent.
- * <p>An exponent a as long as the modulus or longer is split into digits: {@code a = sum a_i 2^(k i)} with {@code k = |N| - 1}, so {@code b^a = prod (b^(2^(k i)))^(a_i)}, where the bases are public.
- * <p>Timing: for one digit, independent of the secret and its length; several digits are multiplied with BigInteger. Moduli that BoringSSL rejects, such as test keys below 512 bits, fall back to BigInteger. Secrets: RSAPrivateKeySpec forces copies on the heap.
+ * An engine that uses BoringSSL through Conscrypt. It exponentiates by running an unpadded RSA
+ * private-key operation with the secret as private exponent.
+ *
+ * <p>An exponent a as long as the modulus or longer is split into digits: {@code a = sum a_i 2^(k
+ * i)} with {@code k = |N| - 1}, so {@code b^a = prod (b^(2^(k i)))^(a_i)}, where the bases are
+ * public.
+ *
+ * <p>Timing: for one digit, independent of the secret and its length; several digits are multiplied
+ * with BigInteger. Moduli that BoringSSL rejects, such as test keys below 512 bits, fall back to
+ * BigInteger. Secrets: RSAPrivateKeySpec forces copies on the heap.
  */
 final class ConscryptEngine extends HeapEngine {
   static final String NAME = "conscrypt";
@@ -81,7 +88,8 @@ final class ConscryptEngine extends HeapEngine {
           Cipher.DECRYPT_MODE,
           KeyFactory.getInstance("RSA", provider)
               .generatePrivate(new RSAPrivateKeySpec(modulus, exponent)));
-      return new BigInteger(1, cipher.doFinal(Octets.fixed(base, Octets.lengthOf(modulus))));
+      return new BigInteger(
+          1, cipher.doFinal(UnsignedBytes.fixed(base, UnsignedBytes.lengthOf(modulus))));
     } catch (GeneralSecurityException refused) {
       throw new ProviderException(
           "conscrypt refused a power modulo a number of " + modulus.bitLength() + " bits", refused);

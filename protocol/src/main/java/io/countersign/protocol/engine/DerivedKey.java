@@ -3,73 +3,69 @@ package io.countersign.protocol.engine;
 import java.util.Optional;
 
 /**
- * A 32-byte symmetric key with HKDF-SHA256, HMAC-SHA256 and AES-256-GCM, used for channels and for longer-lived shared secrets such as heartbeat keys. Keys derived from it are independent objects, each closed on its own.
- * <p>Secrets: the key. With libcrypto it stays off the heap from agreement to erasure; otherwise erasure is not guaranteed. Operations throw IllegalStateException after close, or when libcrypto's secure memory is full, and leak none of that memory. Timing: depends only on lengths, and GCM tags are compared in constant time; the caller must compare the result of {@link #hmac} in constant time. Thread-safe.
+ * A 32-byte symmetric key with HKDF-SHA256, HMAC-SHA256 and AES-256-GCM, used for channels and for
+ * longer-lived shared secrets such as heartbeat keys. Keys derived from it are independent objects,
+ * each closed on its own.
+ *
+ * <p>Secrets: the key. With libcrypto it stays off the heap from agreement to erasure; otherwise
+ * erasure is not guaranteed. Operations throw IllegalStateException after close, or when
+ * libcrypto's secure memory is full, and leak none of that memory. Timing: depends only on lengths,
+ * and GCM tags are compared in constant time; the caller must compare the result of {@link #hmac}
+ * in constant time. Thread-safe.
  */
 public abstract sealed class DerivedKey implements AutoCloseable
     permits OpensslDerivedKey, HeapDerivedKey {
-  /**
-   * Length of the key and of an HMAC, in bytes.
-   */
-  public static final int OCTETS = Hkdf.OCTETS;
+  /** Length of the key and of an HMAC, in bytes. */
+  public static final int OCTETS = Hkdf.BYTES;
 
   /**
-   * Copies a key that is already on the heap; the caller wipes the array. Agreed keys avoid the heap: see {@link AgreementKey#secretWith}.
+   * Copies a key that is already on the heap; the caller wipes the array. Agreed keys avoid the
+   * heap: see {@link AgreementKey#secretWith}.
+   *
    * @throws IllegalArgumentException if the length is not 32 bytes
    */
-  public static DerivedKey of(byte[] octets) {
-    if (octets.length != OCTETS) {
-      throw new IllegalArgumentException("a key has 32 bytes, got " + octets.length);
+  public static DerivedKey of(byte[] bytes) {
+    if (bytes.length != OCTETS) {
+      throw new IllegalArgumentException("a key has 32 bytes, got " + bytes.length);
     }
     return LibcryptoAgreement.USABLE
-        ? new OpensslDerivedKey(SecureBuffer.of(octets))
-        : new HeapDerivedKey(octets.clone());
+        ? new OpensslDerivedKey(SecureBuffer.of(bytes))
+        : new HeapDerivedKey(bytes.clone());
   }
 
-  /**
-   * Derives a key for another purpose with HKDF; the caller closes it.
-   */
+  /** Derives a key for another purpose with HKDF; the caller closes it. */
   public abstract DerivedKey derive(byte[] salt, byte[] info);
 
-  /**
-   * Returns the HMAC of a label as a new key, the next in a key chain; the caller closes it.
-   */
+  /** Returns the HMAC of a label as a new key, the next in a key chain; the caller closes it. */
   public abstract DerivedKey next(byte[] label);
 
-  /**
-   * Returns an independent copy; the caller closes it.
-   */
+  /** Returns an independent copy; the caller closes it. */
   public abstract DerivedKey copy();
 
-  /**
-   * Returns the 32-byte HMAC of a message. The result is not secret.
-   */
-  public abstract byte[] hmac(byte[] octets);
+  /** Returns the 32-byte HMAC of a message. The result is not secret. */
+  public abstract byte[] hmac(byte[] bytes);
 
   /**
    * Encrypts with AES-256-GCM and returns the ciphertext followed by the tag.
+   *
    * @param nonce 12 bytes, never used twice with this key
    */
   public abstract byte[] seal(byte[] nonce, byte[] associatedData, byte[] plain);
 
-  /**
-   * Decrypts with AES-256-GCM; returns empty if authentication fails.
-   */
+  /** Decrypts with AES-256-GCM; returns empty if authentication fails. */
   public final Optional<byte[]> open(byte[] nonce, byte[] associatedData, byte[] sealed) {
-    return sealed.length < ShareFile.TAG_OCTETS
+    return sealed.length < ShareFile.TAG_BYTES
         ? Optional.empty()
         : opened(checked(nonce), associatedData, sealed);
   }
 
   abstract Optional<byte[]> opened(byte[] nonce, byte[] associatedData, byte[] sealed);
 
-  /**
-   * Checks a nonce's length, since libcrypto would read past the end of a short one.
-   */
+  /** Checks a nonce's length, since libcrypto would read past the end of a short one. */
   static byte[] checked(byte[] nonce) {
-    if (nonce.length != ShareFile.NONCE_OCTETS) {
+    if (nonce.length != ShareFile.NONCE_BYTES) {
       throw new IllegalArgumentException(
-          "a nonce has " + ShareFile.NONCE_OCTETS + " bytes, got " + nonce.length);
+          "a nonce has " + ShareFile.NONCE_BYTES + " bytes, got " + nonce.length);
     }
     return nonce;
   }

@@ -8,7 +8,8 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * Compares an engine's results with BigInteger's before the engine is used. The test values are random and protect nothing.
+ * Compares an engine's results with BigInteger's before the engine is used. The test values are
+ * random and protect nothing.
  */
 final class EngineSelfTest {
   private static final int MODULUS_BITS = 1024;
@@ -20,9 +21,7 @@ final class EngineSelfTest {
     this.engine = engine;
   }
 
-  /**
-   * Returns the reason why the engine must not be used, or empty if it passes.
-   */
+  /** Returns the reason why the engine must not be used, or empty if it passes. */
   Optional<String> failure() {
     try {
       BigInteger modulus = new BigInteger(MODULUS_BITS, random).setBit(MODULUS_BITS - 1).setBit(0);

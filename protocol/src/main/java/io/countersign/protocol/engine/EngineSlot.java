@@ -6,13 +6,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds one engine, which is loaded and self-tested on first use and then cached.
- */
+/** Holds one engine, which is loaded and self-tested on first use and then cached. */
 final class EngineSlot {
-  /**
-   * The result of loading an engine: the engine and its description, or null and the reason.
-   */
+  /** The result of loading an engine: the engine and its description, or null and the reason. */
   record Attempt(@Nullable SecretArithmetic engine, String reason) {}
 
   private final String name;

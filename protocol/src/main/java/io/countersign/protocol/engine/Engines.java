@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selects an engine for secret arithmetic, in the order {@code openssl}, {@code conscrypt}, {@code java}. Each is self-tested on first use. One that fails is skipped, and {@link #report()} says why.
+ * Selects an engine for secret arithmetic, in the order {@code openssl}, {@code conscrypt}, {@code
+ * java}. Each is self-tested on first use. One that fails is skipped, and {@link #report()} says
+ * why.
  */
 public final class Engines {
   private static final List<EngineSlot> SLOTS =
@@ -16,9 +18,7 @@ public final class Engines {
 
   private Engines() {}
 
-  /**
-   * Returns the first usable engine, with {@code java} as the last resort.
-   */
+  /** Returns the first usable engine, with {@code java} as the last resort. */
   public static SecretArithmetic best() {
     return SLOTS.stream()
         .flatMap(slot -> slot.engine().stream())
@@ -29,6 +29,7 @@ public final class Engines {
 
   /**
    * Returns the engine with this name.
+   *
    * @throws IllegalArgumentException if there is none
    * @throws IllegalStateException with the reason, if it is not usable on this host
    */
@@ -57,16 +58,12 @@ public final class Engines {
     return SLOTS.stream().flatMap(slot -> slot.engine().stream()).toList();
   }
 
-  /**
-   * Reports on the engines that have been tried so far, best first, without loading any other.
-   */
+  /** Reports on the engines that have been tried so far, best first, without loading any other. */
   public static List<EngineReport> tried() {
     return SLOTS.stream().filter(EngineSlot::isTried).map(EngineSlot::report).toList();
   }
 
-  /**
-   * Tries all engines and reports on each, best first.
-   */
+  /** Tries all engines and reports on each, best first. */
   public static List<EngineReport> report() {
     return SLOTS.stream().map(EngineSlot::report).toList();
   }

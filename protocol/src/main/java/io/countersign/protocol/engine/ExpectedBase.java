@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Precomputation for a public base that is known before its exponent. Doing the squarings in advance cuts the exponentiation to a quarter. It holds one base for a single use. Thread-safe: the thread that takes the precomputed powers owns them.
+ * Precomputation for a public base that is known before its exponent. Doing the squarings in
+ * advance cuts the exponentiation to a quarter. It holds one base for a single use. Thread-safe:
+ * the thread that takes the precomputed powers owns them.
  */
 final class ExpectedBase {
   private final Montgomery modulus;
@@ -31,7 +33,8 @@ final class ExpectedBase {
   }
 
   /**
-   * Returns the power, or empty if this base is not prepared or the exponent is not in the range of a proof's response.
+   * Returns the power, or empty if this base is not prepared or the exponent is not in the range of
+   * a proof's response.
    */
   Optional<BigInteger> pow(BigInteger base, BigInteger exponent) {
     Powers powers = kept.get();

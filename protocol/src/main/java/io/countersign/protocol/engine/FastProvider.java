@@ -5,24 +5,21 @@ import java.util.Optional;
 import org.conscrypt.Conscrypt;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads Conscrypt as a JCA provider for explicit use. It is never registered globally.
- */
+/** Loads Conscrypt as a JCA provider for explicit use. It is never registered globally. */
 public final class FastProvider {
   private record Loaded(@Nullable Provider provider, String reason) {}
 
   private FastProvider() {}
 
   /**
-   * Returns the provider, for fast RS256 and ES256 verification; empty if Conscrypt has no native library for this host.
+   * Returns the provider, for fast RS256 and ES256 verification; empty if Conscrypt has no native
+   * library for this host.
    */
   public static Optional<Provider> forVerification() {
     return Optional.ofNullable(Holder.LOADED.provider());
   }
 
-  /**
-   * Returns the loaded version, or the reason why loading failed.
-   */
+  /** Returns the loaded version, or the reason why loading failed. */
   static String reason() {
     return Holder.LOADED.reason();
   }

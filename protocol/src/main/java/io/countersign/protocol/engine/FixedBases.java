@@ -7,19 +7,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of precomputed powers for the recurring bases of one modulus: a key's v and its verification values. A base is precomputed on its third use. Public values only. Thread-safe.
+ * A cache of precomputed powers for the recurring bases of one modulus: a key's v and its
+ * verification values. A base is precomputed on its third use. Public values only. Thread-safe.
  */
 final class FixedBases {
   private static final int USES = 3;
 
-  /**
-   * Enough for one row's verification values (0.1 MiB each) and v (1 MiB at 4096 bits).
-   */
+  /** Enough for one row's verification values (0.1 MiB each) and v (1 MiB at 4096 bits). */
   private static final int KEPT = 16;
 
-  /**
-   * Bits by which proof nonces and responses are longer than the modulus.
-   */
+  /** Bits by which proof nonces and responses are longer than the modulus. */
   private static final int SLACK_BITS = 384;
 
   private static final int CHALLENGE_BITS = 256;
@@ -27,9 +24,7 @@ final class FixedBases {
   private final Montgomery modulus;
   private final Map<Base, Entry> entries = new LinkedHashMap<>(2 * KEPT, 0.75f, true);
 
-  /**
-   * Cache key: a base, and the sign and length class of its exponents.
-   */
+  /** Cache key: a base, and the sign and length class of its exponents. */
   private record Base(BigInteger base, int sign, boolean isShort) {}
 
   private static final class Entry {
@@ -43,7 +38,8 @@ final class FixedBases {
   }
 
   /**
-   * Returns precomputed powers for a public exponent; empty if the base is rarely used, or the exponent is 0 or longer than a proof's response.
+   * Returns precomputed powers for a public exponent; empty if the base is rarely used, or the
+   * exponent is 0 or longer than a proof's response.
    */
   synchronized Optional<PublicComb> forPublic(BigInteger base, BigInteger exponent) {
     boolean isShort = exponent.bitLength() <= CHALLENGE_BITS;
@@ -61,6 +57,7 @@ final class FixedBases {
 
   /**
    * Returns precomputed powers for secret exponents, if the base is used often.
+   *
    * @param bits public bound on the secret's length
    */
   synchronized Optional<SecretComb> forSecrets(BigInteger base, int bits) {

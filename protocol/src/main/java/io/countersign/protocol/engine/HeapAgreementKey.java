@@ -16,7 +16,9 @@ import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * ECDH with the JDK's constant-time implementation, for hosts without libcrypto. Secrets: the scalar is wiped on close, but each agreement copies it into a BigInteger, so erasure is not guaranteed.
+ * ECDH with the JDK's constant-time implementation, for hosts without libcrypto. Secrets: the
+ * scalar is wiped on close, but each agreement copies it into a BigInteger, so erasure is not
+ * guaranteed.
  */
 final class HeapAgreementKey extends AgreementKey {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256r1");
@@ -26,6 +28,7 @@ final class HeapAgreementKey extends AgreementKey {
 
   /**
    * Copies a private scalar; the caller wipes the array.
+   *
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
   HeapAgreementKey(byte[] scalar) {
@@ -35,7 +38,7 @@ final class HeapAgreementKey extends AgreementKey {
 
   static HeapAgreementKey generate() {
     SecureRandom random = new SecureRandom();
-    byte[] scalar = new byte[P256.SCALAR_OCTETS];
+    byte[] scalar = new byte[P256.SCALAR_BYTES];
     try {
       do {
         random.nextBytes(scalar);
@@ -57,6 +60,7 @@ final class HeapAgreementKey extends AgreementKey {
 
   /**
    * Returns the x coordinate of {@code scalar * point} as 32 bytes, which the caller wipes.
+   *
    * @param spki the peer's public key, already validated
    */
   synchronized byte[] agree(byte[] spki) {
@@ -97,7 +101,7 @@ final class HeapAgreementKey extends AgreementKey {
     }
     point(peer);
     point(alsoPeer);
-    byte[] agreed = new byte[2 * P256.SCALAR_OCTETS];
+    byte[] agreed = new byte[2 * P256.SCALAR_BYTES];
     byte[] one = agree(peer);
     byte[] two = second.agree(alsoPeer);
     System.arraycopy(one, 0, agreed, 0, one.length);

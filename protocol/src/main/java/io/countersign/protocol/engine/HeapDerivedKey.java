@@ -18,9 +18,7 @@ final class HeapDerivedKey extends DerivedKey {
   private final byte[] key;
   private boolean closed;
 
-  /**
-   * Takes ownership of the key bytes.
-   */
+  /** Takes ownership of the key bytes. */
   HeapDerivedKey(byte[] key) {
     this.key = key;
   }
@@ -41,11 +39,11 @@ final class HeapDerivedKey extends DerivedKey {
   }
 
   @Override
-  public synchronized byte[] hmac(byte[] octets) {
+  public synchronized byte[] hmac(byte[] bytes) {
     try {
       Mac mac = Mac.getInstance(HMAC);
       mac.init(new SecretKeySpec(key(), HMAC));
-      return mac.doFinal(octets);
+      return mac.doFinal(bytes);
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException("HMAC-SHA256 is missing from this Java", missing);
     }
@@ -77,7 +75,7 @@ final class HeapDerivedKey extends DerivedKey {
     cipher.init(
         mode,
         new SecretKeySpec(key(), "AES"),
-        new GCMParameterSpec(8 * ShareFile.TAG_OCTETS, nonce));
+        new GCMParameterSpec(8 * ShareFile.TAG_BYTES, nonce));
     cipher.updateAAD(associatedData);
     return cipher;
   }

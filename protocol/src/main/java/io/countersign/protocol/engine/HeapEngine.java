@@ -5,9 +5,7 @@ import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 
-/**
- * Base class of the engines that keep their secrets in arrays on the Java heap.
- */
+/** Base class of the engines that keep their secrets in arrays on the Java heap. */
 abstract sealed class HeapEngine implements SecretArithmetic permits JavaEngine, ConscryptEngine {
   private final SecureRandom random = new SecureRandom();
 
@@ -31,7 +29,7 @@ abstract sealed class HeapEngine implements SecretArithmetic permits JavaEngine,
     if (!(share instanceof HeapSecret secret) || !secret.isOf(this)) {
       throw Operands.foreign(name());
     }
-    byte[] fresh = new byte[Nonces.FRESH_OCTETS];
+    byte[] fresh = new byte[Nonces.FRESH_BYTES];
     random.nextBytes(fresh);
     return secret.nonce(statement, fresh, bits);
   }

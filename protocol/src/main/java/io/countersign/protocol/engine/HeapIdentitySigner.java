@@ -13,7 +13,8 @@ import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * An identity signer that uses BouncyCastle, for hosts without libcrypto. Secrets: the scalar is wiped on close, but each signature copies it into a BigInteger, so erasure is not guaranteed.
+ * An identity signer that uses BouncyCastle, for hosts without libcrypto. Secrets: the scalar is
+ * wiped on close, but each signature copies it into a BigInteger, so erasure is not guaranteed.
  */
 final class HeapIdentitySigner implements IdentitySigner {
   private static final X9ECParameters CURVE = CustomNamedCurves.getByName("secp256r1");
@@ -25,6 +26,7 @@ final class HeapIdentitySigner implements IdentitySigner {
 
   /**
    * Copies a private scalar; the caller wipes the array.
+   *
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
   HeapIdentitySigner(byte[] scalar) {
@@ -51,8 +53,8 @@ final class HeapIdentitySigner implements IdentitySigner {
     ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
     signer.init(true, new ECPrivateKeyParameters(new BigInteger(1, scalar), DOMAIN));
     BigInteger[] rs = signer.generateSignature(Digests.sha256(message));
-    byte[] signature = Arrays.copyOf(Octets.fixed(rs[0], 32), P256.SIGNATURE_OCTETS);
-    System.arraycopy(Octets.fixed(rs[1], 32), 0, signature, 32, P256.SCALAR_OCTETS);
+    byte[] signature = Arrays.copyOf(UnsignedBytes.fixed(rs[0], 32), P256.SIGNATURE_BYTES);
+    System.arraycopy(UnsignedBytes.fixed(rs[1], 32), 0, signature, 32, P256.SCALAR_BYTES);
     return signature;
   }
 

@@ -7,21 +7,20 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A secret integer in an array on the Java heap. The array is wiped on close, but each operation copies it into a BigInteger, which cannot be wiped, so erasure is not guaranteed.
+ * A secret integer in an array on the Java heap. The array is wiped on close, but each operation
+ * copies it into a BigInteger, which cannot be wiped, so erasure is not guaranteed.
  */
 final class HeapSecret implements SecretInteger {
   private final HeapEngine engine;
   private final int bits;
-  private final byte[] octets;
+  private final byte[] bytes;
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean closed;
 
-  /**
-   * Takes ownership of the array.
-   */
-  HeapSecret(HeapEngine engine, byte[] octets, int bits) {
+  /** Takes ownership of the array. */
+  HeapSecret(HeapEngine engine, byte[] bytes, int bits) {
     this.engine = engine;
-    this.octets = octets;
+    this.bytes = bytes;
     this.bits = bits;
   }
 
@@ -72,7 +71,7 @@ final class HeapSecret implements SecretInteger {
     try {
       BigInteger sum = r.plus(m.times(value()));
       int blended = Operands.blendedBits(bits, m.bits, r.bits);
-      return new HeapSecret(engine, Octets.fixed(sum, Operands.octets(blended)), blended);
+      return new HeapSecret(engine, UnsignedBytes.fixed(sum, Operands.bytes(blended)), blended);
     } finally {
       use.readLock().unlock();
     }
@@ -101,7 +100,7 @@ final class HeapSecret implements SecretInteger {
     use.readLock().lock();
     try {
       value();
-      return new HeapSecret(engine, Nonces.derive(octets, statement, fresh, nonceBits), nonceBits);
+      return new HeapSecret(engine, Nonces.derive(bytes, statement, fresh, nonceBits), nonceBits);
     } finally {
       use.readLock().unlock();
     }
@@ -116,7 +115,7 @@ final class HeapSecret implements SecretInteger {
     if (closed) {
       throw Operands.closed();
     }
-    return new BigInteger(1, octets);
+    return new BigInteger(1, bytes);
   }
 
   @Override
@@ -124,7 +123,7 @@ final class HeapSecret implements SecretInteger {
     use.writeLock().lock();
     try {
       closed = true;
-      Arrays.fill(octets, (byte) 0);
+      Arrays.fill(bytes, (byte) 0);
     } finally {
       use.writeLock().unlock();
     }

@@ -11,7 +11,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
 
 /**
- * A vault key on the Java heap, for engines without native memory. Secrets: the key and shares pass through arrays that are wiped, but the cipher may keep copies until garbage collection.
+ * A vault key on the Java heap, for engines without native memory. Secrets: the key and shares pass
+ * through arrays that are wiped, but the cipher may keep copies until garbage collection.
  */
 final class HeapVaultKey implements VaultKey {
   private final SecretArithmetic engine;
@@ -46,21 +47,21 @@ final class HeapVaultKey implements VaultKey {
 
   private static byte[] derive(VaultHeader header, Passphrase passphrase) {
     ScryptCost cost = header.cost();
-    byte[] octets = passphrase.copy();
+    byte[] bytes = passphrase.copy();
     try {
       return SCrypt.generate(
-          octets, header.salt(), cost.n(), cost.r(), cost.p(), VaultHeader.DERIVED_OCTETS);
+          bytes, header.salt(), cost.n(), cost.r(), cost.p(), VaultHeader.DERIVED_BYTES);
     } finally {
-      Arrays.fill(octets, (byte) 0);
+      Arrays.fill(bytes, (byte) 0);
     }
   }
 
   private static byte[] key(byte[] derived) {
-    return Arrays.copyOf(derived, VaultHeader.KEY_OCTETS);
+    return Arrays.copyOf(derived, VaultHeader.KEY_BYTES);
   }
 
   private static byte[] check(byte[] derived) {
-    return Arrays.copyOfRange(derived, VaultHeader.KEY_OCTETS, VaultHeader.DERIVED_OCTETS);
+    return Arrays.copyOfRange(derived, VaultHeader.KEY_BYTES, VaultHeader.DERIVED_BYTES);
   }
 
   @Override
@@ -77,10 +78,10 @@ final class HeapVaultKey implements VaultKey {
   }
 
   @Override
-  public synchronized SecretInteger open(byte[] octets) {
-    ShareFile file = ShareFile.parse(octets);
+  public synchronized SecretInteger open(byte[] bytes) {
+    ShareFile file = ShareFile.parse(bytes);
     file.requireVault(header);
-    byte[] share = new byte[file.label().octets()];
+    byte[] share = new byte[file.label().bytes()];
     try {
       byte[] sealed = file.ciphertextAndTag();
       cipher(Cipher.DECRYPT_MODE, file).doFinal(sealed, 0, sealed.length, share, 0);
@@ -102,7 +103,7 @@ final class HeapVaultKey implements VaultKey {
     cipher.init(
         mode,
         new SecretKeySpec(key, "AES"),
-        new GCMParameterSpec(8 * ShareFile.TAG_OCTETS, file.nonce()));
+        new GCMParameterSpec(8 * ShareFile.TAG_BYTES, file.nonce()));
     cipher.updateAAD(file.associatedData());
     return cipher;
   }

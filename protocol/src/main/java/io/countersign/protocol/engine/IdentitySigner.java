@@ -3,7 +3,10 @@ package io.countersign.protocol.engine;
 import java.util.Arrays;
 
 /**
- * A party's private identity key, which signs votes, partial signatures, hops and other messages with ECDSA P-256 and SHA-256. Signatures are deterministic (RFC 6979): every implementation gives the same 64 bytes for the same key and message.
+ * A party's private identity key, which signs votes, partial signatures, hops and other messages
+ * with ECDSA P-256 and SHA-256. Signatures are deterministic (RFC 6979): every implementation gives
+ * the same 64 bytes for the same key and message.
+ *
  * <p>Secrets: the private scalar, which is off the heap with libcrypto. Thread-safe until closed.
  */
 public sealed interface IdentitySigner extends AutoCloseable
@@ -11,6 +14,7 @@ public sealed interface IdentitySigner extends AutoCloseable
 
   /**
    * Loads a private key into the best available implementation.
+   *
    * @param pem an unencrypted PKCS#8 {@code PRIVATE KEY} block in PEM; the caller wipes it
    * @throws IllegalArgumentException if it is not a P-256 key in that form
    */
@@ -25,13 +29,12 @@ public sealed interface IdentitySigner extends AutoCloseable
     }
   }
 
-  /**
-   * Returns the matching public key.
-   */
+  /** Returns the matching public key. */
   IdentityPublicKey publicKey();
 
   /**
    * Signs the SHA-256 hash of the message.
+   *
    * @return r and s, 32 big-endian bytes each
    * @throws IllegalStateException if this signer was closed
    */

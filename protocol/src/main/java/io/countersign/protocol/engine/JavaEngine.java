@@ -4,7 +4,10 @@ import java.math.BigInteger;
 
 /**
  * An engine that uses only BigInteger, for hosts without native code.
- * <p>Timing: depends on the secret. Callers blind the bases of partial signatures, but proofs and the share check at start-up are not blinded. Secrets: each exponentiation leaves copies on the heap until garbage collection.
+ *
+ * <p>Timing: depends on the secret. Callers blind the bases of partial signatures, but proofs and
+ * the share check at start-up are not blinded. Secrets: each exponentiation leaves copies on the
+ * heap until garbage collection.
  */
 final class JavaEngine extends HeapEngine {
   static final String NAME = "java";

@@ -36,8 +36,8 @@ final class JcaVerifyingKey implements VerifyingKey {
 
   @Override
   public boolean verify(byte[] message, byte[] signature) {
-    BigInteger r = new BigInteger(1, signature, 0, P256.SCALAR_OCTETS);
-    BigInteger s = new BigInteger(1, signature, P256.SCALAR_OCTETS, P256.SCALAR_OCTETS);
+    BigInteger r = new BigInteger(1, signature, 0, P256.SCALAR_BYTES);
+    BigInteger s = new BigInteger(1, signature, P256.SCALAR_BYTES, P256.SCALAR_BYTES);
     if (!P256.isScalar(r) || !P256.isScalar(s)) {
       return false;
     }

@@ -9,8 +9,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads and initializes OpenSSL's libcrypto, 3.0 or later, once per process. If it or JNA cannot be loaded, {@link #usable()} returns false and {@link #description()} gives the reason.
- * <p>Library names are tried in order; the system property {@code countersign.libcrypto} replaces them with one name or path. The unversioned name is omitted on macOS, where loading it aborts the process.
+ * Loads and initializes OpenSSL's libcrypto, 3.0 or later, once per process. If it or JNA cannot be
+ * loaded, {@link #usable()} returns false and {@link #description()} gives the reason.
+ *
+ * <p>Library names are tried in order; the system property {@code countersign.libcrypto} replaces
+ * them with one name or path. The unversioned name is omitted on macOS, where loading it aborts the
+ * process.
  */
 final class Libcrypto {
   private static final String PROPERTY = "countersign.libcrypto";
@@ -25,25 +29,22 @@ final class Libcrypto {
   private static final long VERSION_WANTED = 0x3000_0000L;
 
   /**
-   * Disables the exit handler, which would free memory that other threads still use when the JVM exits, and the configuration file, which could load foreign code.
+   * Disables the exit handler, which would free memory that other threads still use when the JVM
+   * exits, and the configuration file, which could load foreign code.
    */
   private static final long INIT_NO_ATEXIT_NO_CONFIG = 0x0008_0000L | 0x0000_0080L;
 
   /** Room for some 8,000 shares of 4096 bits; only pages in use are locked. */
-  private static final long SECURE_HEAP_OCTETS = 4L << 20;
+  private static final long SECURE_HEAP_BYTES = 4L << 20;
 
   private static final long SECURE_HEAP_SMALLEST = 64;
 
-  /**
-   * Results of CRYPTO_secure_malloc_init; 0 means failure.
-   */
+  /** Results of CRYPTO_secure_malloc_init; 0 means failure. */
   private static final int SECURE_AND_LOCKED = 1;
 
   private static final int SECURE_NOT_LOCKED = 2;
 
-  /**
-   * The result of loading: the library and its description, or null and the reason.
-   */
+  /** The result of loading: the library and its description, or null and the reason. */
   private record Loaded(@Nullable NativeLibrary library, String description) {}
 
   private static final Loaded LOADED = load();
@@ -59,7 +60,9 @@ final class Libcrypto {
   }
 
   /**
-   * Binds the native methods of a class. Each group of functions is bound separately, so that a libcrypto that lacks one group can still serve the others.
+   * Binds the native methods of a class. Each group of functions is bound separately, so that a
+   * libcrypto that lacks one group can still serve the others.
+   *
    * @return true if all the functions exist
    */
   static boolean bind(Class<?> natives) {
@@ -84,7 +87,8 @@ final class Libcrypto {
     } catch (LinkageError noJna) {
       return new Loaded(
           null,
-          "JNA cannot load its library, which needs a writable directory that is not mounted noexec" + " (name one with -Djna.tmpdir=DIR): "
+          "JNA cannot load its library, which needs a writable directory that is not mounted noexec"
+              + " (name one with -Djna.tmpdir=DIR): "
               + firstLine(noJna));
     }
   }
@@ -117,7 +121,8 @@ final class Libcrypto {
   }
 
   /**
-   * Sets up secure memory. Without it secrets could not be erased, so libcrypto is then not used at all.
+   * Sets up secure memory. Without it secrets could not be erased, so libcrypto is then not used at
+   * all.
    */
   private static Loaded prepared(NativeLibrary library, String version) {
     LibcryptoNumbers.OPENSSL_init_crypto(INIT_NO_ATEXIT_NO_CONFIG, 0);
@@ -126,7 +131,7 @@ final class Libcrypto {
           library, version + ", secrets in secure memory that this process had set up before");
     }
     int secured =
-        LibcryptoNumbers.CRYPTO_secure_malloc_init(SECURE_HEAP_OCTETS, SECURE_HEAP_SMALLEST);
+        LibcryptoNumbers.CRYPTO_secure_malloc_init(SECURE_HEAP_BYTES, SECURE_HEAP_SMALLEST);
     return switch (secured) {
       case SECURE_AND_LOCKED ->
           new Loaded(library, version + ", secrets locked in memory and left out of core files");
@@ -135,14 +140,14 @@ final class Libcrypto {
               library,
               version
                   + ", secrets NOT locked in memory (raise the limit of locked memory to "
-                  + (SECURE_HEAP_OCTETS >> 10)
+                  + (SECURE_HEAP_BYTES >> 10)
                   + " KiB)");
       default ->
           new Loaded(
               null,
               version
                   + " gave no secure memory of "
-                  + (SECURE_HEAP_OCTETS >> 10)
+                  + (SECURE_HEAP_BYTES >> 10)
                   + " KiB, so secrets could not be erased");
     };
   }
@@ -151,12 +156,12 @@ final class Libcrypto {
    * Returns true if the secure memory that other code in this process has set up is large enough.
    */
   private static boolean hasRoom() {
-    long room = LibcryptoNumbers.CRYPTO_secure_zalloc(SECURE_HEAP_OCTETS / 4, 0, 0);
+    long room = LibcryptoNumbers.CRYPTO_secure_zalloc(SECURE_HEAP_BYTES / 4, 0, 0);
     if (room == 0) {
       LibcryptoNumbers.ERR_clear_error();
       return false;
     }
-    LibcryptoNumbers.CRYPTO_secure_clear_free(room, SECURE_HEAP_OCTETS / 4, 0, 0);
+    LibcryptoNumbers.CRYPTO_secure_clear_free(room, SECURE_HEAP_BYTES / 4, 0, 0);
     return true;
   }
 

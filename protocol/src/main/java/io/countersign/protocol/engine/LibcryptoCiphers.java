@@ -1,16 +1,15 @@
 package io.countersign.protocol.engine;
 
 /**
- * JNA bindings for libcrypto's digests, key derivation and ciphers, under their C names; see {@link LibcryptoNumbers}.
+ * JNA bindings for libcrypto's digests, key derivation and ciphers, under their C names; see {@link
+ * LibcryptoNumbers}.
  */
 @SuppressWarnings("MemberName")
 final class LibcryptoCiphers {
   static final int EVP_CTRL_AEAD_GET_TAG = 0x10;
   static final int EVP_CTRL_AEAD_SET_TAG = 0x11;
 
-  /**
-   * True if the loaded libcrypto has all functions of this class.
-   */
+  /** True if the loaded libcrypto has all functions of this class. */
   static final boolean BOUND = Libcrypto.bind(LibcryptoCiphers.class);
 
   private LibcryptoCiphers() {}
@@ -23,9 +22,9 @@ final class LibcryptoCiphers {
 
   static native int EVP_DigestInit_ex(long context, long digest, long engine);
 
-  static native int EVP_DigestUpdate(long context, long octets, long length);
+  static native int EVP_DigestUpdate(long context, long bytes, long length);
 
-  static native int EVP_DigestUpdate(long context, byte[] octets, long length);
+  static native int EVP_DigestUpdate(long context, byte[] bytes, long length);
 
   static native int EVP_DigestFinalXOF(long context, long to, long length);
 
@@ -47,7 +46,7 @@ final class LibcryptoCiphers {
 
   static native void EVP_CIPHER_CTX_free(long context);
 
-  static native int EVP_CIPHER_CTX_ctrl(long context, int type, int length, byte[] octets);
+  static native int EVP_CIPHER_CTX_ctrl(long context, int type, int length, byte[] bytes);
 
   static native int EVP_EncryptInit_ex(
       long context, long cipher, long engine, long key, byte[] nonce);

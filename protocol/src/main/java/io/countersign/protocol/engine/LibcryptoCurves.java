@@ -1,16 +1,15 @@
 package io.countersign.protocol.engine;
 
 /**
- * JNA bindings for libcrypto's elliptic curves, ECDSA and HMAC, under their C names; see {@link LibcryptoNumbers}.
+ * JNA bindings for libcrypto's elliptic curves, ECDSA and HMAC, under their C names; see {@link
+ * LibcryptoNumbers}.
  */
 @SuppressWarnings("MemberName")
 final class LibcryptoCurves {
   static final int NID_P256 = 415;
   static final int POINT_UNCOMPRESSED = 4;
 
-  /**
-   * True if the loaded libcrypto has all functions of this class.
-   */
+  /** True if the loaded libcrypto has all functions of this class. */
   static final boolean BOUND = Libcrypto.bind(LibcryptoCurves.class);
 
   private LibcryptoCurves() {}
@@ -18,10 +17,10 @@ final class LibcryptoCurves {
   static native long EVP_sha256();
 
   static native long HMAC(
-      long digest, long key, int keyLength, long octets, long length, long to, int[] written);
+      long digest, long key, int keyLength, long bytes, long length, long to, int[] written);
 
   static native long HMAC(
-      long digest, long key, int keyLength, byte[] octets, long length, long to, int[] written);
+      long digest, long key, int keyLength, byte[] bytes, long length, long to, int[] written);
 
   static native long EVP_MD_fetch(long library, String algorithm, long properties);
 
@@ -31,7 +30,7 @@ final class LibcryptoCurves {
 
   static native int HMAC_Init_ex(long context, long key, int keyLength, long digest, long engine);
 
-  static native int HMAC_Update(long context, long octets, long length);
+  static native int HMAC_Update(long context, long bytes, long length);
 
   static native int HMAC_Final(long context, long to, long written);
 

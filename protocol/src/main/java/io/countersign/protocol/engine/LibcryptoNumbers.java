@@ -1,7 +1,10 @@
 package io.countersign.protocol.engine;
 
 /**
- * JNA bindings for libcrypto's big numbers and secure memory, under their C names. Pointers and sizes are {@code long}, because direct mapping of primitives is JNA's fastest call (0.1 us, against 0.28 us through an interface). JNA copies arrays into memory that it does not wipe, so pass only public data in them.
+ * JNA bindings for libcrypto's big numbers and secure memory, under their C names. Pointers and
+ * sizes are {@code long}, because direct mapping of primitives is JNA's fastest call (0.1 us,
+ * against 0.28 us through an interface). JNA copies arrays into memory that it does not wipe, so
+ * pass only public data in them.
  */
 @SuppressWarnings("MemberName")
 final class LibcryptoNumbers {
@@ -23,11 +26,11 @@ final class LibcryptoNumbers {
 
   static native int CRYPTO_secure_malloc_init(long size, long smallest);
 
-  static native long CRYPTO_secure_zalloc(long octets, long file, int line);
+  static native long CRYPTO_secure_zalloc(long bytes, long file, int line);
 
-  static native void CRYPTO_secure_clear_free(long address, long octets, long file, int line);
+  static native void CRYPTO_secure_clear_free(long address, long bytes, long file, int line);
 
-  static native int RAND_priv_bytes(long to, int octets);
+  static native int RAND_priv_bytes(long to, int bytes);
 
   static native long BN_new();
 
@@ -41,11 +44,11 @@ final class LibcryptoNumbers {
 
   static native int BN_is_zero(long number);
 
-  static native long BN_bin2bn(byte[] octets, int length, long number);
+  static native long BN_bin2bn(byte[] bytes, int length, long number);
 
-  static native long BN_bin2bn(long octets, int length, long number);
+  static native long BN_bin2bn(long bytes, int length, long number);
 
-  static native long BN_lebin2bn(long octets, int length, long number);
+  static native long BN_lebin2bn(long bytes, int length, long number);
 
   static native int BN_bn2binpad(long number, byte[] to, int length);
 

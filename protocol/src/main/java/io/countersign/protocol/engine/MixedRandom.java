@@ -6,7 +6,10 @@ import java.util.List;
 import org.bouncycastle.crypto.digests.SHAKEDigest;
 
 /**
- * A random generator to which several parties contribute: the output of a local generator XOR SHAKE256 of all their seeds. It is unpredictable if the local generator is, or if any one seed is secret.
+ * A random generator to which several parties contribute: the output of a local generator XOR
+ * SHAKE256 of all their seeds. It is unpredictable if the local generator is, or if any one seed is
+ * secret.
+ *
  * <p>Secrets: the state, on the heap; the dealing process must exit afterwards. Thread-safe.
  */
 public final class MixedRandom extends SecureRandom {
@@ -14,6 +17,7 @@ public final class MixedRandom extends SecureRandom {
 
   /**
    * Creates the generator.
+   *
    * @param own the local generator
    * @param seeds all of equal length; the caller wipes them
    */
@@ -48,8 +52,8 @@ public final class MixedRandom extends SecureRandom {
     }
 
     @Override
-    protected byte[] engineGenerateSeed(int octets) {
-      byte[] seed = new byte[octets];
+    protected byte[] engineGenerateSeed(int bytes) {
+      byte[] seed = new byte[bytes];
       engineNextBytes(seed);
       return seed;
     }

@@ -6,13 +6,15 @@ import java.lang.ref.Reference;
 import java.math.BigInteger;
 
 /**
- * A public modulus with libcrypto's Montgomery context, and exponentiation modulo it. The native memory is freed when this object becomes unreachable, so a cache may evict it while another thread is still using it. Immutable.
+ * A public modulus with libcrypto's Montgomery context, and exponentiation modulo it. The native
+ * memory is freed when this object becomes unreachable, so a cache may evict it while another
+ * thread is still using it. Immutable.
  */
 final class Montgomery {
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final BigInteger n;
-  private final int octets;
+  private final int bytes;
   private final long modulus;
   private final long prepared;
   private final FixedBases fixedBases = new FixedBases(this);
@@ -20,7 +22,7 @@ final class Montgomery {
 
   Montgomery(BigInteger n) {
     this.n = n;
-    octets = Octets.lengthOf(n);
+    bytes = UnsignedBytes.lengthOf(n);
     Bignum number = Bignum.of(n);
     modulus = number.address();
     prepared = Libcrypto.checked(LibcryptoNumbers.BN_MONT_CTX_new(), "BN_MONT_CTX_new");
@@ -33,7 +35,8 @@ final class Montgomery {
   }
 
   /**
-   * Returns {@code base^exponent mod n} for a secret exponent. Timing reveals only the exponent's length in 64-bit words.
+   * Returns {@code base^exponent mod n} for a secret exponent. Timing reveals only the exponent's
+   * length in 64-bit words.
    */
   BigInteger secretPower(BigInteger base, Bignum exponent) {
     try (Bignum x = Bignum.of(base);
@@ -43,7 +46,7 @@ final class Montgomery {
           LibcryptoNumbers.BN_mod_exp_mont_consttime(
               y.address(), x.address(), exponent.address(), modulus, context.address(), prepared),
           "BN_mod_exp_mont_consttime");
-      return new BigInteger(1, y.publicOctets(octets));
+      return new BigInteger(1, y.publicBytes(bytes));
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -51,6 +54,7 @@ final class Montgomery {
 
   /**
    * Returns {@code base^exponent mod n} for public operands; not constant-time.
+   *
    * @throws IllegalArgumentException if the exponent is negative and the base has no inverse
    */
   BigInteger publicPower(BigInteger base, BigInteger exponent) {
@@ -68,7 +72,7 @@ final class Montgomery {
               : LibcryptoNumbers.BN_mod_exp_mont(
                   y.address(), x.address(), a.address(), modulus, context.address(), prepared),
           "BN_mod_exp_mont");
-      return new BigInteger(1, y.publicOctets(octets));
+      return new BigInteger(1, y.publicBytes(bytes));
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -76,6 +80,7 @@ final class Montgomery {
 
   /**
    * Returns the base, or its inverse if the exponent is negative.
+   *
    * @throws IllegalArgumentException if that inverse does not exist
    */
   Bignum signed(BigInteger base, BigInteger exponent) {
@@ -91,7 +96,7 @@ final class Montgomery {
       enter(product, product, context);
       // With only one factor in Montgomery form, the product is in normal form.
       multiply(product, product, factor, context);
-      return new BigInteger(1, product.publicOctets(octets));
+      return new BigInteger(1, product.publicBytes(bytes));
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -121,22 +126,18 @@ final class Montgomery {
               context.address(),
               prepared),
           "BN_mod_exp2_mont");
-      return new BigInteger(1, product.publicOctets(octets));
+      return new BigInteger(1, product.publicBytes(bytes));
     } finally {
       Reference.reachabilityFence(this);
     }
   }
 
-  /**
-   * Returns the cache of precomputed powers for recurring bases.
-   */
+  /** Returns the cache of precomputed powers for recurring bases. */
   FixedBases fixedBases() {
     return fixedBases;
   }
 
-  /**
-   * Returns the precomputation for a base that will soon be used once.
-   */
+  /** Returns the precomputation for a base that will soon be used once. */
   ExpectedBase expectedBase() {
     return expectedBase;
   }
@@ -146,9 +147,7 @@ final class Montgomery {
     return n;
   }
 
-  /**
-   * Converts a number to Montgomery form, as {@link #multiply} needs.
-   */
+  /** Converts a number to Montgomery form, as {@link #multiply} needs. */
   void enter(Bignum result, Bignum value, BignumContext context) {
     Libcrypto.check(
         LibcryptoNumbers.BN_to_montgomery(
@@ -156,19 +155,18 @@ final class Montgomery {
         "BN_to_montgomery");
   }
 
-  /**
-   * Converts a public number from Montgomery form, in place, and returns it.
-   */
+  /** Converts a public number from Montgomery form, in place, and returns it. */
   BigInteger leave(Bignum value, BignumContext context) {
     Libcrypto.check(
         LibcryptoNumbers.BN_from_montgomery(
             value.address(), value.address(), prepared, context.address()),
         "BN_from_montgomery");
-    return new BigInteger(1, value.publicOctets(octets));
+    return new BigInteger(1, value.publicBytes(bytes));
   }
 
   /**
-   * Multiplies two numbers in Montgomery form. Constant-time if both have as many words as the modulus.
+   * Multiplies two numbers in Montgomery form. Constant-time if both have as many words as the
+   * modulus.
    */
   void multiply(Bignum result, Bignum a, Bignum b, BignumContext context) {
     Libcrypto.check(

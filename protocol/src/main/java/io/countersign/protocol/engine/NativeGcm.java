@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * One AES-256-GCM operation whose key stays in native memory. A share's plaintext stays there too; the methods that take or return plaintext arrays are for messages. Cleared on close. Not thread-safe.
+ * One AES-256-GCM operation whose key stays in native memory. A share's plaintext stays there too;
+ * the methods that take or return plaintext arrays are for messages. Cleared on close. Not
+ * thread-safe.
  */
 final class NativeGcm implements AutoCloseable {
-  /**
-   * Fetched once, because the lookup takes longer than encrypting a message.
-   */
+  /** Fetched once, because the lookup takes longer than encrypting a message. */
   private static final long AES_256_GCM =
       Libcrypto.checked(LibcryptoCiphers.EVP_CIPHER_fetch(0, "AES-256-GCM", 0), "EVP_CIPHER_fetch");
 
@@ -20,6 +20,7 @@ final class NativeGcm implements AutoCloseable {
 
   /**
    * Prepares the operation.
+   *
    * @param key the address of 32 bytes
    * @param nonce 12 bytes, never used twice with this key
    */
@@ -29,11 +30,9 @@ final class NativeGcm implements AutoCloseable {
     this.nonce = nonce;
   }
 
-  /**
-   * Encrypts from secure memory and returns the ciphertext followed by the tag.
-   */
+  /** Encrypts from secure memory and returns the ciphertext followed by the tag. */
   byte[] seal(byte[] associatedData, SecureBuffer plain) {
-    byte[] both = new byte[plain.length() + ShareFile.TAG_OCTETS];
+    byte[] both = new byte[plain.length() + ShareFile.TAG_BYTES];
     beginSealing(associatedData);
     Libcrypto.check(
         LibcryptoCiphers.EVP_EncryptUpdate(context, both, written, plain.address(), plain.length()),
@@ -41,11 +40,9 @@ final class NativeGcm implements AutoCloseable {
     return withTag(both);
   }
 
-  /**
-   * Encrypts from the heap and returns the ciphertext followed by the tag.
-   */
-  byte[] sealOctets(byte[] associatedData, byte[] plain) {
-    byte[] both = new byte[plain.length + ShareFile.TAG_OCTETS];
+  /** Encrypts from the heap and returns the ciphertext followed by the tag. */
+  byte[] sealBytes(byte[] associatedData, byte[] plain) {
+    byte[] both = new byte[plain.length + ShareFile.TAG_BYTES];
     beginSealing(associatedData);
     Libcrypto.check(
         LibcryptoCiphers.EVP_EncryptUpdate(context, both, written, plain, plain.length),
@@ -66,7 +63,7 @@ final class NativeGcm implements AutoCloseable {
   private byte[] withTag(byte[] both) {
     Libcrypto.check(
         LibcryptoCiphers.EVP_EncryptFinal_ex(context, new byte[1], written), "EVP_EncryptFinal_ex");
-    byte[] tag = new byte[ShareFile.TAG_OCTETS];
+    byte[] tag = new byte[ShareFile.TAG_BYTES];
     Libcrypto.check(
         LibcryptoCiphers.EVP_CIPHER_CTX_ctrl(
             context, LibcryptoCiphers.EVP_CTRL_AEAD_GET_TAG, tag.length, tag),
@@ -76,7 +73,8 @@ final class NativeGcm implements AutoCloseable {
   }
 
   /**
-   * Decrypts into secure memory and returns true if the tag is valid. Otherwise the plaintext must not be used.
+   * Decrypts into secure memory and returns true if the tag is valid. Otherwise the plaintext must
+   * not be used.
    */
   boolean open(byte[] associatedData, byte[] ciphertext, byte[] tag, SecureBuffer plain) {
     beginOpening(associatedData, tag);
@@ -87,11 +85,9 @@ final class NativeGcm implements AutoCloseable {
     return isTagRight();
   }
 
-  /**
-   * Decrypts to the heap; returns empty if the tag is invalid.
-   */
-  Optional<byte[]> openOctets(byte[] associatedData, byte[] sealed) {
-    int length = sealed.length - ShareFile.TAG_OCTETS;
+  /** Decrypts to the heap; returns empty if the tag is invalid. */
+  Optional<byte[]> openBytes(byte[] associatedData, byte[] sealed) {
+    int length = sealed.length - ShareFile.TAG_BYTES;
     byte[] plain = new byte[length];
     beginOpening(associatedData, Arrays.copyOfRange(sealed, length, sealed.length));
     Libcrypto.check(

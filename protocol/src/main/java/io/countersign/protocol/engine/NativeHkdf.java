@@ -8,6 +8,7 @@ final class NativeHkdf {
 
   /**
    * Derives a key.
+   *
    * @param to a buffer of 32 bytes
    */
   static void derive(SecureBuffer secret, byte[] salt, byte[] info, SecureBuffer to) {
@@ -15,15 +16,13 @@ final class NativeHkdf {
     byte[] first = Arrays.copyOf(info, info.length + 1);
     first[info.length] = 1;
     try (SecureBuffer extractor = SecureBuffer.of(salt);
-        SecureBuffer extracted = new SecureBuffer(Hkdf.OCTETS)) {
+        SecureBuffer extracted = new SecureBuffer(Hkdf.BYTES)) {
       hmac(extractor, secret, extracted);
       hmac(extracted, first, to);
     }
   }
 
-  /**
-   * Writes the 32-byte HMAC-SHA256 of public data to a secure buffer.
-   */
+  /** Writes the 32-byte HMAC-SHA256 of public data to a secure buffer. */
   static void hmac(SecureBuffer with, byte[] of, SecureBuffer to) {
     Libcrypto.checked(
         LibcryptoCurves.HMAC(

@@ -3,7 +3,8 @@ package io.countersign.protocol.engine;
 import java.math.BigInteger;
 
 /**
- * P-256 operations in libcrypto. The singleton holds the group, its order q and a Montgomery context for q, and is never freed.
+ * P-256 operations in libcrypto. The singleton holds the group, its order q and a Montgomery
+ * context for q, and is never freed.
  */
 final class NativeP256 {
   static final NativeP256 INSTANCE = new NativeP256();
@@ -28,9 +29,7 @@ final class NativeP256 {
     }
   }
 
-  /**
-   * Returns true if the number is in 1..q-1.
-   */
+  /** Returns true if the number is in 1..q-1. */
   boolean isScalar(Bignum number) {
     return !number.isZero() && LibcryptoCurves.BN_cmp(number.address(), order.address()) < 0;
   }
@@ -39,20 +38,18 @@ final class NativeP256 {
   byte[] publicPoint(Bignum scalar) {
     long point = multiple(scalar, 0);
     try {
-      byte[] octets = new byte[P256.POINT_OCTETS];
+      byte[] bytes = new byte[P256.POINT_BYTES];
       Libcrypto.checked(
           LibcryptoCurves.EC_POINT_point2oct(
-              group, point, LibcryptoCurves.POINT_UNCOMPRESSED, octets, octets.length, 0),
+              group, point, LibcryptoCurves.POINT_UNCOMPRESSED, bytes, bytes.length, 0),
           "EC_POINT_point2oct");
-      return octets;
+      return bytes;
     } finally {
       LibcryptoCurves.EC_POINT_clear_free(point);
     }
   }
 
-  /**
-   * Computes a signature's r: the x coordinate of {@code nonce * G}, modulo q. Constant-time.
-   */
+  /** Computes a signature's r: the x coordinate of {@code nonce * G}, modulo q. Constant-time. */
   void firstCoordinate(Bignum nonce, Bignum r, BignumContext context) {
     long point = multiple(nonce, context.address());
     try {
@@ -83,6 +80,7 @@ final class NativeP256 {
 
   /**
    * Computes the ECDH secret: the x coordinate of a private key times a point. Constant-time.
+   *
    * @param point uncompressed
    * @param to the address of 32 bytes of secure memory
    * @throws IllegalStateException if the point is not on the curve
@@ -93,8 +91,8 @@ final class NativeP256 {
       Libcrypto.check(
           LibcryptoAgreement.EC_POINT_oct2point(group, peer, point, point.length, 0),
           "EC_POINT_oct2point");
-      int octets = LibcryptoAgreement.ECDH_compute_key(to, P256.SCALAR_OCTETS, peer, key, 0);
-      Libcrypto.check(octets, "ECDH_compute_key");
+      int bytes = LibcryptoAgreement.ECDH_compute_key(to, P256.SCALAR_BYTES, peer, key, 0);
+      Libcrypto.check(bytes, "ECDH_compute_key");
     } finally {
       LibcryptoCurves.EC_POINT_clear_free(peer);
     }

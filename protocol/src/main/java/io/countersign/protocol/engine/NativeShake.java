@@ -1,7 +1,8 @@
 package io.countersign.protocol.engine;
 
 /**
- * SHAKE256 in libcrypto, over data on or off the heap. Its state is cleared on close. Not thread-safe.
+ * SHAKE256 in libcrypto, over data on or off the heap. Its state is cleared on close. Not
+ * thread-safe.
  */
 final class NativeShake implements AutoCloseable {
   private final long context;
@@ -13,16 +14,16 @@ final class NativeShake implements AutoCloseable {
         "EVP_DigestInit_ex");
   }
 
-  void update(SecureBuffer octets) {
+  void update(SecureBuffer bytes) {
     Libcrypto.check(
-        LibcryptoCiphers.EVP_DigestUpdate(context, octets.address(), octets.length()),
+        LibcryptoCiphers.EVP_DigestUpdate(context, bytes.address(), bytes.length()),
         "EVP_DigestUpdate");
     VectorRegisters.overwrite();
   }
 
-  void update(byte[] octets) {
+  void update(byte[] bytes) {
     Libcrypto.check(
-        LibcryptoCiphers.EVP_DigestUpdate(context, octets, octets.length), "EVP_DigestUpdate");
+        LibcryptoCiphers.EVP_DigestUpdate(context, bytes, bytes.length), "EVP_DigestUpdate");
   }
 
   void squeeze(SecureBuffer to) {

@@ -1,7 +1,9 @@
 package io.countersign.protocol.engine;
 
 /**
- * Generates the nonce of a deterministic ECDSA signature (RFC 6979, 3.2, with HMAC-SHA256). K and V are in secure memory and the HMAC state in libcrypto's ordinary memory. Close it exactly once to clear both. Not thread-safe.
+ * Generates the nonce of a deterministic ECDSA signature (RFC 6979, 3.2, with HMAC-SHA256). K and V
+ * are in secure memory and the HMAC state in libcrypto's ordinary memory. Close it exactly once to
+ * clear both. Not thread-safe.
  */
 final class NonceGenerator6979 implements AutoCloseable {
   private static final int HASH = 32;
@@ -13,12 +15,10 @@ final class NonceGenerator6979 implements AutoCloseable {
 
   private static final int SEPARATOR = HASH;
   private static final int SCALAR = HASH + 1;
-  private static final int DIGEST = SCALAR + P256.SCALAR_OCTETS;
+  private static final int DIGEST = SCALAR + P256.SCALAR_BYTES;
   private static final int ALL = DIGEST + HASH;
 
-  /**
-   * Fetched once, because the lookup takes longer than computing a MAC.
-   */
+  /** Fetched once, because the lookup takes longer than computing a MAC. */
   private static final long SHA_256 =
       Libcrypto.checked(LibcryptoCurves.EVP_MD_fetch(0, "SHA256", 0), "EVP_MD_fetch");
 
@@ -28,6 +28,7 @@ final class NonceGenerator6979 implements AutoCloseable {
 
   /**
    * Runs steps b to g.
+   *
    * @param scalar the private scalar, 32 bytes
    * @param hash SHA-256 of the message
    */
@@ -51,22 +52,18 @@ final class NonceGenerator6979 implements AutoCloseable {
     return Bignum.of(state, V, HASH);
   }
 
-  /**
-   * Updates the state after a rejected candidate.
-   */
+  /** Updates the state after a rejected candidate. */
   void reject() {
     state.fill(SEPARATOR, 1, (byte) 0x00);
     mac(SEPARATOR + 1, key);
     mac(HASH, state);
   }
 
-  /**
-   * Writes the HMAC under K of a prefix of the state to K or to V.
-   */
-  private void mac(int octets, SecureBuffer to) {
+  /** Writes the HMAC under K of a prefix of the state to K or to V. */
+  private void mac(int bytes, SecureBuffer to) {
     Libcrypto.check(
         LibcryptoCurves.HMAC_Init_ex(hmac, key.address(), HASH, SHA_256, 0), "HMAC_Init_ex");
-    Libcrypto.check(LibcryptoCurves.HMAC_Update(hmac, state.address(), octets), "HMAC_Update");
+    Libcrypto.check(LibcryptoCurves.HMAC_Update(hmac, state.address(), bytes), "HMAC_Update");
     Libcrypto.check(LibcryptoCurves.HMAC_Final(hmac, to.address(), 0), "HMAC_Final");
   }
 

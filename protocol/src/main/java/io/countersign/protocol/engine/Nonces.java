@@ -6,13 +6,15 @@ import org.bouncycastle.crypto.digests.SHAKEDigest;
 
 /**
  * Derives proof nonces as a prefix of SHAKE256 over
- * 
+ *
  * <pre>  I2OSP(|share|, 4) || share || I2OSP(|statement|, 4) || statement || 64 random bytes</pre>
- * 
- * where the share is padded to its full length, and surplus top bits are cleared. Either the share or the random bytes suffice to make it unpredictable. The openssl engine computes the same natively.
+ *
+ * where the share is padded to its full length, and surplus top bits are cleared. Either the share
+ * or the random bytes suffice to make it unpredictable. The openssl engine computes the same
+ * natively.
  */
 final class Nonces {
-  static final int FRESH_OCTETS = 64;
+  static final int FRESH_BYTES = 64;
 
   private Nonces() {}
 
@@ -22,7 +24,7 @@ final class Nonces {
     shake.update(share, 0, share.length);
     byte[] rest = statementAndFresh(statement, fresh);
     shake.update(rest, 0, rest.length);
-    byte[] nonce = new byte[Operands.octets(bits)];
+    byte[] nonce = new byte[Operands.bytes(bits)];
     shake.doFinal(nonce, 0, nonce.length);
     nonce[0] &= (byte) Operands.topMask(bits);
     Arrays.fill(rest, (byte) 0);
@@ -30,8 +32,8 @@ final class Nonces {
     return nonce;
   }
 
-  static byte[] length(int octets) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(octets).array();
+  static byte[] length(int bytes) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array();
   }
 
   private static byte[] statementAndFresh(byte[] statement, byte[] fresh) {

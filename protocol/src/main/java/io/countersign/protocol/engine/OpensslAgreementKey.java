@@ -3,9 +3,7 @@ package io.countersign.protocol.engine;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/**
- * ECDH with libcrypto's constant-time implementation. The private scalar is in secure memory.
- */
+/** ECDH with libcrypto's constant-time implementation. The private scalar is in secure memory. */
 final class OpensslAgreementKey extends AgreementKey {
   private final long key;
   private final ReadWriteLock use = new ReentrantReadWriteLock();
@@ -28,10 +26,11 @@ final class OpensslAgreementKey extends AgreementKey {
 
   /**
    * Copies a private scalar; the caller wipes the array.
+   *
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
-  static OpensslAgreementKey of(byte[] octets) {
-    try (SecureBuffer scalar = SecureBuffer.of(octets);
+  static OpensslAgreementKey of(byte[] bytes) {
+    try (SecureBuffer scalar = SecureBuffer.of(bytes);
         Bignum number = Bignum.of(scalar)) {
       if (!NativeP256.INSTANCE.isScalar(number)) {
         throw new IllegalArgumentException("private scalar must be in 1..q-1");
@@ -40,11 +39,9 @@ final class OpensslAgreementKey extends AgreementKey {
     }
   }
 
-  /**
-   * Generates a uniform scalar by rejection sampling; one candidate in 2^32 is rejected.
-   */
+  /** Generates a uniform scalar by rejection sampling; one candidate in 2^32 is rejected. */
   static OpensslAgreementKey generate() {
-    try (SecureBuffer scalar = new SecureBuffer(P256.SCALAR_OCTETS)) {
+    try (SecureBuffer scalar = new SecureBuffer(P256.SCALAR_BYTES)) {
       while (true) {
         Libcrypto.check(
             LibcryptoNumbers.RAND_priv_bytes(scalar.address(), scalar.length()), "RAND_priv_bytes");
@@ -59,10 +56,11 @@ final class OpensslAgreementKey extends AgreementKey {
 
   /**
    * Writes the x coordinate of {@code scalar * point}, 32 bytes.
+   *
    * @param point uncompressed, on the curve
    */
   void agree(byte[] point, SecureBuffer to, int offset) {
-    to.at(offset + P256.SCALAR_OCTETS);
+    to.at(offset + P256.SCALAR_BYTES);
     use.readLock().lock();
     try {
       if (closed) {
@@ -77,7 +75,7 @@ final class OpensslAgreementKey extends AgreementKey {
   @Override
   public DerivedKey secretWith(byte[] peer, byte[] salt, byte[] info) {
     byte[] point = point(peer);
-    try (SecureBuffer agreed = new SecureBuffer(P256.SCALAR_OCTETS)) {
+    try (SecureBuffer agreed = new SecureBuffer(P256.SCALAR_BYTES)) {
       agree(point, agreed, 0);
       return OpensslDerivedKey.filled(derived -> NativeHkdf.derive(agreed, salt, info, derived));
     }
@@ -90,9 +88,9 @@ final class OpensslAgreementKey extends AgreementKey {
     }
     byte[] point = point(peer);
     byte[] alsoPoint = point(alsoPeer);
-    try (SecureBuffer agreed = new SecureBuffer(2 * P256.SCALAR_OCTETS)) {
+    try (SecureBuffer agreed = new SecureBuffer(2 * P256.SCALAR_BYTES)) {
       agree(point, agreed, 0);
-      second.agree(alsoPoint, agreed, P256.SCALAR_OCTETS);
+      second.agree(alsoPoint, agreed, P256.SCALAR_BYTES);
       return OpensslDerivedKey.filled(derived -> NativeHkdf.derive(agreed, salt, info, derived));
     }
   }

@@ -3,15 +3,11 @@ package io.countersign.protocol.engine;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * A derived key in libcrypto's secure memory.
- */
+/** A derived key in libcrypto's secure memory. */
 final class OpensslDerivedKey extends DerivedKey {
   private final SecureBuffer key;
 
-  /**
-   * Takes ownership of the key bytes.
-   */
+  /** Takes ownership of the key bytes. */
   OpensslDerivedKey(SecureBuffer key) {
     this.key = key;
   }
@@ -31,9 +27,7 @@ final class OpensslDerivedKey extends DerivedKey {
     return filled(same -> same.copy(key, 0));
   }
 
-  /**
-   * Computes a key into a new secure buffer, which is freed if the computation fails.
-   */
+  /** Computes a key into a new secure buffer, which is freed if the computation fails. */
   static OpensslDerivedKey filled(Consumer<SecureBuffer> computation) {
     SecureBuffer made = new SecureBuffer(OCTETS);
     try {
@@ -46,24 +40,24 @@ final class OpensslDerivedKey extends DerivedKey {
   }
 
   @Override
-  public synchronized byte[] hmac(byte[] octets) {
+  public synchronized byte[] hmac(byte[] bytes) {
     try (SecureBuffer mac = new SecureBuffer(OCTETS)) {
-      NativeHkdf.hmac(key, octets, mac);
-      return mac.publicOctets(0, OCTETS);
+      NativeHkdf.hmac(key, bytes, mac);
+      return mac.publicBytes(0, OCTETS);
     }
   }
 
   @Override
   public synchronized byte[] seal(byte[] nonce, byte[] associatedData, byte[] plain) {
     try (NativeGcm gcm = new NativeGcm(key.address(), checked(nonce))) {
-      return gcm.sealOctets(associatedData, plain);
+      return gcm.sealBytes(associatedData, plain);
     }
   }
 
   @Override
   synchronized Optional<byte[]> opened(byte[] nonce, byte[] associatedData, byte[] sealed) {
     try (NativeGcm gcm = new NativeGcm(key.address(), nonce)) {
-      return gcm.openOctets(associatedData, sealed);
+      return gcm.openBytes(associatedData, sealed);
     }
   }
 

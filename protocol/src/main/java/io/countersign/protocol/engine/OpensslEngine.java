@@ -9,14 +9,15 @@ import java.util.Map;
 
 /**
  * The preferred engine: libcrypto through JNA, with secrets in its secure memory (I1).
- * <p>Timing: {@code BN_mod_exp_mont_consttime}, which may reveal the exponent's length in 64-bit words. Secrets: never on the Java heap, except the array passed to {@link #load}, which the caller wipes. {@link ShareSealing} decrypts shares without such an array.
+ *
+ * <p>Timing: {@code BN_mod_exp_mont_consttime}, which may reveal the exponent's length in 64-bit
+ * words. Secrets: never on the Java heap, except the array passed to {@link #load}, which the
+ * caller wipes. {@link ShareSealing} decrypts shares without such an array.
  */
 final class OpensslEngine implements SecretArithmetic {
   static final String NAME = "openssl";
 
-  /**
-   * Size of the modulus cache: about as many keys as a device uses at a time.
-   */
+  /** Size of the modulus cache: about as many keys as a device uses at a time. */
   private static final int MODULI_KEPT = 8;
 
   private final ModularPower power = new NativePower();
@@ -41,16 +42,14 @@ final class OpensslEngine implements SecretArithmetic {
   @Override
   public SecretInteger load(byte[] magnitude, int bits) {
     Operands.checkBits(bits);
-    try (SecureBuffer octets = SecureBuffer.of(magnitude)) {
-      return take(octets, bits);
+    try (SecureBuffer bytes = SecureBuffer.of(magnitude)) {
+      return take(bytes, bits);
     }
   }
 
-  /**
-   * Creates a secret from a secure buffer, which the caller closes.
-   */
-  OpensslSecret take(SecureBuffer octets, int bits) {
-    Bignum number = Bignum.of(octets);
+  /** Creates a secret from a secure buffer, which the caller closes. */
+  OpensslSecret take(SecureBuffer bytes, int bits) {
+    Bignum number = Bignum.of(bytes);
     if (number.bitLength() > bits) {
       number.close();
       throw Operands.tooLong(bits);
@@ -60,26 +59,24 @@ final class OpensslEngine implements SecretArithmetic {
 
   @Override
   public SecretInteger nonce(SecretInteger share, byte[] statement, int bits) {
-    try (SecureBuffer fresh = new SecureBuffer(Nonces.FRESH_OCTETS)) {
+    try (SecureBuffer fresh = new SecureBuffer(Nonces.FRESH_BYTES)) {
       Libcrypto.check(
           LibcryptoNumbers.RAND_priv_bytes(fresh.address(), fresh.length()), "RAND_priv_bytes");
       return nonce(share, statement, fresh, bits);
     }
   }
 
-  /**
-   * Computes {@link Nonces#derive} without using the heap.
-   */
+  /** Computes {@link Nonces#derive} without using the heap. */
   OpensslSecret nonce(SecretInteger share, byte[] statement, SecureBuffer fresh, int bits) {
     Operands.checkBits(bits);
     if (!(share instanceof OpensslSecret secret)) {
       throw Operands.foreign(NAME);
     }
-    try (SecureBuffer octets = secret.octets();
-        SecureBuffer nonce = new SecureBuffer(Operands.octets(bits));
+    try (SecureBuffer bytes = secret.bytes();
+        SecureBuffer nonce = new SecureBuffer(Operands.bytes(bits));
         NativeShake shake = new NativeShake()) {
-      shake.update(Nonces.length(octets.length()));
-      shake.update(octets);
+      shake.update(Nonces.length(bytes.length()));
+      shake.update(bytes);
       shake.update(Nonces.length(statement.length));
       shake.update(statement);
       shake.update(fresh);
@@ -96,7 +93,8 @@ final class OpensslEngine implements SecretArithmetic {
   }
 
   /**
-   * Returns the context of a modulus without adding it to the cache, since it may be a secret prime that a dealer is testing.
+   * Returns the context of a modulus without adding it to the cache, since it may be a secret prime
+   * that a dealer is testing.
    */
   private Montgomery keptOrNew(BigInteger modulus) {
     Montgomery kept;
@@ -111,9 +109,7 @@ final class OpensslEngine implements SecretArithmetic {
     return power;
   }
 
-  /**
-   * Public exponentiation with libcrypto's optimizations for products and recurring bases.
-   */
+  /** Public exponentiation with libcrypto's optimizations for products and recurring bases. */
   private final class NativePower implements ModularPower {
     @Override
     public BigInteger pow(BigInteger base, BigInteger exponent, BigInteger modulus) {
@@ -156,9 +152,7 @@ final class OpensslEngine implements SecretArithmetic {
     }
   }
 
-  /**
-   * Returns the Montgomery context of a modulus from a least-recently-used cache.
-   */
+  /** Returns the Montgomery context of a modulus from a least-recently-used cache. */
   Montgomery prepared(BigInteger modulus) {
     synchronized (moduli) {
       Montgomery prepared = moduli.get(modulus);

@@ -19,10 +19,11 @@ final class OpensslIdentitySigner implements IdentitySigner {
 
   /**
    * Copies a private scalar; the caller wipes the array.
+   *
    * @throws IllegalArgumentException if it is not in 1..q-1
    */
-  OpensslIdentitySigner(byte[] octets) {
-    scalar = SecureBuffer.of(octets);
+  OpensslIdentitySigner(byte[] bytes) {
+    scalar = SecureBuffer.of(bytes);
     try (Bignum d = Bignum.of(scalar)) {
       if (!NativeP256.INSTANCE.isScalar(d)) {
         scalar.close();
@@ -81,24 +82,24 @@ final class OpensslIdentitySigner implements IdentitySigner {
                   hash, hash.length, inverse.address(), r.address(), key),
               "ECDSA_do_sign_ex");
       try {
-        return octets(signed);
+        return bytes(signed);
       } finally {
         LibcryptoCurves.ECDSA_SIG_free(signed);
       }
     }
   }
 
-  private static byte[] octets(long signed) {
-    byte[] signature = half(LibcryptoCurves.ECDSA_SIG_get0_r(signed), P256.SIGNATURE_OCTETS);
-    byte[] s = half(LibcryptoCurves.ECDSA_SIG_get0_s(signed), P256.SCALAR_OCTETS);
-    System.arraycopy(s, 0, signature, P256.SCALAR_OCTETS, P256.SCALAR_OCTETS);
+  private static byte[] bytes(long signed) {
+    byte[] signature = half(LibcryptoCurves.ECDSA_SIG_get0_r(signed), P256.SIGNATURE_BYTES);
+    byte[] s = half(LibcryptoCurves.ECDSA_SIG_get0_s(signed), P256.SCALAR_BYTES);
+    System.arraycopy(s, 0, signature, P256.SCALAR_BYTES, P256.SCALAR_BYTES);
     return signature;
   }
 
   private static byte[] half(long number, int arrayLength) {
-    byte[] octets = new byte[P256.SCALAR_OCTETS];
-    Libcrypto.check(LibcryptoNumbers.BN_bn2binpad(number, octets, octets.length), "BN_bn2binpad");
-    return Arrays.copyOf(octets, arrayLength);
+    byte[] bytes = new byte[P256.SCALAR_BYTES];
+    Libcrypto.check(LibcryptoNumbers.BN_bn2binpad(number, bytes, bytes.length), "BN_bn2binpad");
+    return Arrays.copyOf(bytes, arrayLength);
   }
 
   @Override

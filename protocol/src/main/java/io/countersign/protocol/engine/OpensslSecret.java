@@ -8,7 +8,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A secret integer in libcrypto's secure memory (I1). Only powers and proof responses leave it. Closing waits for running computations. A secret that is never closed is erased on garbage collection.
+ * A secret integer in libcrypto's secure memory (I1). Only powers and proof responses leave it.
+ * Closing waits for running computations. A secret that is never closed is erased on garbage
+ * collection.
  */
 final class OpensslSecret implements SecretInteger {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -20,9 +22,7 @@ final class OpensslSecret implements SecretInteger {
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean closed;
 
-  /**
-   * Takes ownership of the number.
-   */
+  /** Takes ownership of the number. */
   OpensslSecret(OpensslEngine engine, Bignum number, int bits) {
     this.engine = engine;
     this.number = number;
@@ -59,7 +59,7 @@ final class OpensslSecret implements SecretInteger {
       return pow(base, modulus);
     }
     use.readLock().lock();
-    try (SecureBuffer exponent = octets()) {
+    try (SecureBuffer exponent = bytes()) {
       if (number.isZero()) {
         throw Operands.zeroExponent();
       }
@@ -130,9 +130,7 @@ final class OpensslSecret implements SecretInteger {
     }
   }
 
-  /**
-   * Returns the proof response {@code z = r + c a}, which is public.
-   */
+  /** Returns the proof response {@code z = r + c a}, which is public. */
   private BigInteger plus(Bignum product) {
     use.readLock().lock();
     try (Bignum z = Bignum.secure()) {
@@ -144,15 +142,13 @@ final class OpensslSecret implements SecretInteger {
     }
   }
 
-  /**
-   * Copies the secret at its full length into a secure buffer, which the caller closes.
-   */
-  SecureBuffer octets() {
+  /** Copies the secret at its full length into a secure buffer, which the caller closes. */
+  SecureBuffer bytes() {
     use.readLock().lock();
     try {
-      SecureBuffer octets = new SecureBuffer(Operands.octets(bits));
-      open().writeTo(octets);
-      return octets;
+      SecureBuffer bytes = new SecureBuffer(Operands.bytes(bits));
+      open().writeTo(bytes);
+      return bytes;
     } finally {
       use.readLock().unlock();
     }

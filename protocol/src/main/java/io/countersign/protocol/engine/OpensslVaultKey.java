@@ -6,9 +6,7 @@ import io.countersign.protocol.thresholdrsa.SecretInteger;
  * A vault key in libcrypto's secure memory. Shares are decrypted straight into that memory (I1).
  */
 final class OpensslVaultKey implements VaultKey {
-  /**
-   * Memory limit for scrypt, above anything that {@link ScryptCost} allows.
-   */
+  /** Memory limit for scrypt, above anything that {@link ScryptCost} allows. */
   private static final long SCRYPT_MEMORY_MAX = 512L << 20;
 
   private final OpensslEngine engine;
@@ -16,9 +14,7 @@ final class OpensslVaultKey implements VaultKey {
   private final SecureBuffer derived;
   private boolean closed;
 
-  /**
-   * Takes ownership of the derived bytes.
-   */
+  /** Takes ownership of the derived bytes. */
   private OpensslVaultKey(OpensslEngine engine, VaultHeader header, SecureBuffer derived) {
     this.engine = engine;
     this.header = header;
@@ -44,7 +40,7 @@ final class OpensslVaultKey implements VaultKey {
   private static SecureBuffer derive(VaultHeader header, Passphrase passphrase) {
     ScryptCost cost = header.cost();
     byte[] salt = header.salt();
-    SecureBuffer derived = new SecureBuffer(VaultHeader.DERIVED_OCTETS);
+    SecureBuffer derived = new SecureBuffer(VaultHeader.DERIVED_BYTES);
     try {
       Libcrypto.check(
           LibcryptoCiphers.EVP_PBE_scrypt(
@@ -67,7 +63,7 @@ final class OpensslVaultKey implements VaultKey {
   }
 
   private static byte[] check(SecureBuffer derived) {
-    return derived.publicOctets(VaultHeader.KEY_OCTETS, VaultHeader.CHECK_OCTETS);
+    return derived.publicBytes(VaultHeader.KEY_BYTES, VaultHeader.CHECK_BYTES);
   }
 
   @Override
@@ -81,10 +77,10 @@ final class OpensslVaultKey implements VaultKey {
   }
 
   @Override
-  public synchronized SecretInteger open(byte[] octets) {
-    ShareFile file = ShareFile.parse(octets);
+  public synchronized SecretInteger open(byte[] bytes) {
+    ShareFile file = ShareFile.parse(bytes);
     file.requireVault(header);
-    try (SecureBuffer share = new SecureBuffer(file.label().octets());
+    try (SecureBuffer share = new SecureBuffer(file.label().bytes());
         NativeGcm gcm = new NativeGcm(key(), file.nonce())) {
       if (!gcm.open(file.associatedData(), file.ciphertext(), file.tag(), share)) {
         throw file.damaged("its authentication tag does not match");

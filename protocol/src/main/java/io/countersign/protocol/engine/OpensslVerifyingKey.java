@@ -6,7 +6,8 @@ import java.lang.ref.Reference;
 import java.util.Arrays;
 
 /**
- * Verifies ECDSA signatures with libcrypto. The native key is freed when this object is garbage-collected.
+ * Verifies ECDSA signatures with libcrypto. The native key is freed when this object is
+ * garbage-collected.
  */
 final class OpensslVerifyingKey implements VerifyingKey {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -26,7 +27,7 @@ final class OpensslVerifyingKey implements VerifyingKey {
   @Override
   public boolean verify(byte[] message, byte[] signature) {
     byte[] digest = Digests.sha256(message);
-    byte[] second = Arrays.copyOfRange(signature, P256.SCALAR_OCTETS, P256.SIGNATURE_OCTETS);
+    byte[] second = Arrays.copyOfRange(signature, P256.SCALAR_BYTES, P256.SIGNATURE_BYTES);
     long parsed = Libcrypto.checked(LibcryptoCurves.ECDSA_SIG_new(), "ECDSA_SIG_new");
     try {
       // The signature object now owns both numbers. ECDSA_do_verify checks that they are in 1..q-1,
@@ -34,8 +35,8 @@ final class OpensslVerifyingKey implements VerifyingKey {
       Libcrypto.check(
           LibcryptoCurves.ECDSA_SIG_set0(
               parsed,
-              LibcryptoNumbers.BN_bin2bn(signature, P256.SCALAR_OCTETS, 0),
-              LibcryptoNumbers.BN_bin2bn(second, P256.SCALAR_OCTETS, 0)),
+              LibcryptoNumbers.BN_bin2bn(signature, P256.SCALAR_BYTES, 0),
+              LibcryptoNumbers.BN_bin2bn(second, P256.SCALAR_BYTES, 0)),
           "ECDSA_SIG_set0");
       boolean right = LibcryptoCurves.ECDSA_do_verify(digest, digest.length, parsed, key) == 1;
       if (!right) {

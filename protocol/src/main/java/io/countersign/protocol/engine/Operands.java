@@ -5,17 +5,14 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Argument checks that every engine makes before it uses a secret, so that all engines reject the same input with the same message. Messages give an operand's size but not its digits.
+ * Argument checks that every engine makes before it uses a secret, so that all engines reject the
+ * same input with the same message. Messages give an operand's size but not its digits.
  */
 final class Operands {
-  /**
-   * Proof challenges are SHA-256 values.
-   */
+  /** Proof challenges are SHA-256 values. */
   private static final int CHALLENGE_BITS = 256;
 
-  /**
-   * A generous upper bound: a proof nonce for a 4096-bit key has 4096 + 384 bits.
-   */
+  /** A generous upper bound: a proof nonce for a 4096-bit key has 4096 + 384 bits. */
   private static final int SECRET_BITS_MAX = 1 << 16;
 
   private static final BigInteger SMALLEST_MODULUS = BigInteger.valueOf(5);
@@ -34,9 +31,7 @@ final class Operands {
     }
   }
 
-  /**
-   * Requires the base of a secret exponentiation to be in 2..N-2 and coprime to N.
-   */
+  /** Requires the base of a secret exponentiation to be in 2..N-2 and coprime to N. */
   static void checkBase(BigInteger base, BigInteger modulus) {
     if (base.compareTo(BigInteger.TWO) < 0
         || base.compareTo(modulus.subtract(BigInteger.TWO)) > 0) {
@@ -74,39 +69,39 @@ final class Operands {
     return Math.max(a + m, r) + 1;
   }
 
-  static int octets(int bits) {
+  static int bytes(int bits) {
     return (bits + 7) / 8;
   }
 
-  /**
-   * Returns a mask for the bits in use in the most significant byte.
-   */
+  /** Returns a mask for the bits in use in the most significant byte. */
   static int topMask(int bits) {
-    return 0xff >>> (8 * octets(bits) - bits);
+    return 0xff >>> (8 * bytes(bits) - bits);
   }
 
   /**
    * Returns a copy of a secret, padded to the full length of its bound. The caller wipes it.
+   *
    * @throws IllegalArgumentException if it does not fit
    */
   static byte[] fixedLength(byte[] magnitude, int bits) {
-    byte[] octets = new byte[octets(bits)];
-    int kept = Math.min(magnitude.length, octets.length);
+    byte[] bytes = new byte[bytes(bits)];
+    int kept = Math.min(magnitude.length, bytes.length);
     int overflow = 0;
     for (int i = 0; i < magnitude.length - kept; i++) {
       overflow |= magnitude[i];
     }
-    System.arraycopy(magnitude, magnitude.length - kept, octets, octets.length - kept, kept);
-    overflow |= octets[0] & 0xff & ~topMask(bits);
+    System.arraycopy(magnitude, magnitude.length - kept, bytes, bytes.length - kept, kept);
+    overflow |= bytes[0] & 0xff & ~topMask(bits);
     if (overflow != 0) {
-      Arrays.fill(octets, (byte) 0);
+      Arrays.fill(bytes, (byte) 0);
       throw new IllegalArgumentException("secret does not fit in " + bits + " bits");
     }
-    return octets;
+    return bytes;
   }
 
   /**
    * Returns the base, or its inverse if the exponent is negative.
+   *
    * @throws IllegalArgumentException if that inverse does not exist
    */
   static BigInteger invertIfNegative(BigInteger base, BigInteger exponent, BigInteger modulus) {

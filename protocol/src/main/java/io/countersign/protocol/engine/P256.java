@@ -4,9 +4,9 @@ import java.math.BigInteger;
 
 /** The domain parameters of NIST P-256 (FIPS 186-4, D.1.2.3) and its encodings. */
 final class P256 {
-  static final int SCALAR_OCTETS = 32;
-  static final int SIGNATURE_OCTETS = 2 * SCALAR_OCTETS;
-  static final int POINT_OCTETS = 1 + 2 * SCALAR_OCTETS;
+  static final int SCALAR_BYTES = 32;
+  static final int SIGNATURE_BYTES = 2 * SCALAR_BYTES;
+  static final int POINT_BYTES = 1 + 2 * SCALAR_BYTES;
 
   static final BigInteger P =
       new BigInteger("ffffffff00000001000000000000000000000000ffffffffffffffffffffffff", 16);
@@ -39,6 +39,6 @@ final class P256 {
 
   /** bits2octets of RFC 6979, 2.3.4, for a hash of 256 bits. */
   static byte[] bits2octets(byte[] hash) {
-    return Octets.fixed(new BigInteger(1, hash).mod(Q), SCALAR_OCTETS);
+    return UnsignedBytes.fixed(new BigInteger(1, hash).mod(Q), SCALAR_BYTES);
   }
 }

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * A newly generated P-256 key pair, encoded for a key file. Secrets: the private key, on the heap until {@link #close()} wipes it.
+ * A newly generated P-256 key pair, encoded for a key file. Secrets: the private key, on the heap
+ * until {@link #close()} wipes it.
  */
 public final class P256KeyPair implements AutoCloseable {
   private static final byte[] BEGIN =
@@ -37,9 +38,7 @@ public final class P256KeyPair implements AutoCloseable {
     return pem;
   }
 
-  /**
-   * Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes.
-   */
+  /** Returns a copy of the public key as SubjectPublicKeyInfo DER, 91 bytes. */
   public byte[] spki() {
     return spki.clone();
   }

@@ -5,14 +5,13 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 
-/**
- * Generates P-256 key pairs for the parties of a ring.
- */
+/** Generates P-256 key pairs for the parties of a ring. */
 public final class P256Keys {
   private P256Keys() {}
 
   /**
-   * Generates a key pair with the JDK, which leaves a copy of the private key on the heap until garbage collection. Call it during setup, not in a running device.
+   * Generates a key pair with the JDK, which leaves a copy of the private key on the heap until
+   * garbage collection. Call it during setup, not in a running device.
    */
   public static P256KeyPair generate() {
     try {

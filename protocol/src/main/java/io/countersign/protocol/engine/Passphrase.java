@@ -6,29 +6,33 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The passphrase of a share vault, held only while the vault key is derived. It is read from its file straight into off-heap memory, secure memory if libcrypto is available, because the garbage collector may copy a heap array before it is wiped (I1).
+ * The passphrase of a share vault, held only while the vault key is derived. It is read from its
+ * file straight into off-heap memory, secure memory if libcrypto is available, because the garbage
+ * collector may copy a heap array before it is wiped (I1).
+ *
  * <p>Erased on close. Not thread-safe.
  */
 public final class Passphrase implements AutoCloseable {
   private final @Nullable SecureBuffer secure;
-  private final ByteBuffer octets;
+  private final ByteBuffer bytes;
   private int length;
 
   private Passphrase(int capacity) {
     secure = Libcrypto.usable() ? new SecureBuffer(Math.max(1, capacity)) : null;
-    octets = secure == null ? ByteBuffer.allocateDirect(capacity) : secure.view();
+    bytes = secure == null ? ByteBuffer.allocateDirect(capacity) : secure.view();
     length = capacity;
   }
 
   /**
    * Reads the first line of a file, without its line ending.
+   *
    * @throws IOException if the file cannot be read, is empty or is longer than 4096 bytes
    */
   public static Passphrase read(Path file) throws IOException {
     Passphrase passphrase = new Passphrase(SecretFile.workspace(SecretFile.MAX_LINE_BYTES));
     boolean read = false;
     try {
-      passphrase.length = SecretFile.firstLine(file, passphrase.octets);
+      passphrase.length = SecretFile.firstLine(file, passphrase.bytes);
       if (passphrase.length == 0) {
         throw new IOException("it is empty: write the passphrase as its first line");
       }
@@ -41,12 +45,10 @@ public final class Passphrase implements AutoCloseable {
     }
   }
 
-  /**
-   * Copies a passphrase that is already on the heap; the caller wipes the array.
-   */
+  /** Copies a passphrase that is already on the heap; the caller wipes the array. */
   public static Passphrase of(byte[] passphrase) {
     Passphrase copy = new Passphrase(passphrase.length);
-    copy.octets.put(0, passphrase);
+    copy.bytes.put(0, passphrase);
     return copy;
   }
 
@@ -54,9 +56,7 @@ public final class Passphrase implements AutoCloseable {
     return length;
   }
 
-  /**
-   * Returns the passphrase's address in secure memory. Requires libcrypto.
-   */
+  /** Returns the passphrase's address in secure memory. Requires libcrypto. */
   long address() {
     if (secure == null) {
       throw new IllegalStateException("without libcrypto a passphrase is not in its memory");
@@ -64,12 +64,10 @@ public final class Passphrase implements AutoCloseable {
     return secure.address();
   }
 
-  /**
-   * Returns a copy on the heap, for engines without native memory; the caller wipes it.
-   */
+  /** Returns a copy on the heap, for engines without native memory; the caller wipes it. */
   byte[] copy() {
     byte[] copy = new byte[length];
-    octets.get(0, copy);
+    bytes.get(0, copy);
     return copy;
   }
 
@@ -78,8 +76,8 @@ public final class Passphrase implements AutoCloseable {
     if (secure != null) {
       secure.close();
     } else {
-      for (int i = 0; i < octets.capacity(); i++) {
-        octets.put(i, (byte) 0);
+      for (int i = 0; i < bytes.capacity(); i++) {
+        bytes.put(i, (byte) 0);
       }
     }
     length = 0;

@@ -26,6 +26,7 @@ final class PrivateKeyFile {
 
   /**
    * Returns the private scalar as 32 bytes, which the caller wipes.
+   *
    * @throws IllegalArgumentException if the file is not a P-256 key in that form
    */
   static byte[] p256Scalar(byte[] pem) {
@@ -64,12 +65,12 @@ final class PrivateKeyFile {
     ByteBuffer ecPrivateKey = contents(contents(info, OCTET_STRING), SEQUENCE);
     contents(ecPrivateKey, INTEGER);
     ByteBuffer scalar = contents(ecPrivateKey, OCTET_STRING);
-    if (scalar.remaining() != P256.SCALAR_OCTETS) {
+    if (scalar.remaining() != P256.SCALAR_BYTES) {
       throw malformed("its scalar has " + scalar.remaining() + " bytes, wanted 32");
     }
-    byte[] octets = new byte[P256.SCALAR_OCTETS];
-    scalar.get(octets);
-    return octets;
+    byte[] bytes = new byte[P256.SCALAR_BYTES];
+    scalar.get(bytes);
+    return bytes;
   }
 
   /** The contents of the next element, which must have this tag; a view, not a copy. */

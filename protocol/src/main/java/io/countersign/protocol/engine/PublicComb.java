@@ -6,7 +6,9 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * Precomputed powers of one base for public exponents, which cut an exponentiation to a fifth (see {@link CombShape}). The native memory is freed on close or garbage collection. Not constant-time. Thread-safe until closed.
+ * Precomputed powers of one base for public exponents, which cut an exponentiation to a fifth (see
+ * {@link CombShape}). The native memory is freed on close or garbage collection. Not constant-time.
+ * Thread-safe until closed.
  */
 final class PublicComb implements AutoCloseable {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -18,6 +20,7 @@ final class PublicComb implements AutoCloseable {
 
   /**
    * Precomputes the tables.
+   *
    * @param sign has the sign of all future exponents
    * @throws IllegalArgumentException if the sign is negative and the base has no inverse
    */
@@ -33,9 +36,7 @@ final class PublicComb implements AutoCloseable {
     this.freeing = CLEANER.register(this, () -> owned.forEach(Bignum::close));
   }
 
-  /**
-   * Returns the power for an exponent's absolute value, which must fit the shape.
-   */
+  /** Returns the power for an exponent's absolute value, which must fit the shape. */
   BigInteger pow(BigInteger exponent) {
     try (Bignum power = Bignum.ordinary();
         BignumContext context = BignumContext.ordinary()) {

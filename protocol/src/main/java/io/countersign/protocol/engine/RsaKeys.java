@@ -11,14 +11,14 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * Generates the RSA keys of approvers' cards.
- */
+/** Generates the RSA keys of approvers' cards. */
 public final class RsaKeys {
   private RsaKeys() {}
 
   /**
-   * Generates an RSA key pair with e = 65537. It uses Conscrypt if available, which is several times faster, but always returns keys of the JDK's provider.
+   * Generates an RSA key pair with e = 65537. It uses Conscrypt if available, which is several
+   * times faster, but always returns keys of the JDK's provider.
+   *
    * @param bits 2048, 3072 or 4096
    * @throws IllegalArgumentException for another size
    */

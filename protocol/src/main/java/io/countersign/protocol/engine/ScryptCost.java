@@ -1,7 +1,10 @@
 package io.countersign.protocol.engine;
 
 /**
- * The scrypt parameters (RFC 7914) that derive a vault key from a passphrase. They are stored in each share file's header. The bounds stop a hostile header from using more than 256 MiB or making guessing cheap.
+ * The scrypt parameters (RFC 7914) that derive a vault key from a passphrase. They are stored in
+ * each share file's header. The bounds stop a hostile header from using more than 256 MiB or making
+ * guessing cheap.
+ *
  * @param logN base-2 logarithm of N, 14..18
  * @param r block size, 8..16
  * @param p parallelization, 1..4

@@ -8,7 +8,11 @@ import java.util.List;
 
 /**
  * Precomputed powers of one public base for secret exponents (see {@link CombShape}).
- * <p>Timing: every lookup reads the whole table and selects an entry by masking, and every exponentiation does the same multiplications, so neither time nor memory access depends on the exponent. Secrets: the exponent, the selected entries and the products are in secure memory, and values derived from them only in local variables. The tables are public. Thread-safe.
+ *
+ * <p>Timing: every lookup reads the whole table and selects an entry by masking, and every
+ * exponentiation does the same multiplications, so neither time nor memory access depends on the
+ * exponent. Secrets: the exponent, the selected entries and the products are in secure memory, and
+ * values derived from them only in local variables. The tables are public. Thread-safe.
  */
 final class SecretComb {
   private static final int TEETH = 5;
@@ -19,13 +23,12 @@ final class SecretComb {
   private final CombShape shape;
   private final int words;
 
-  /**
-   * Indexed by table, then word, then entry, so that a lookup reads sequentially.
-   */
+  /** Indexed by table, then word, then entry, so that a lookup reads sequentially. */
   private final long[] tables;
 
   /**
    * Precomputes the tables.
+   *
    * @param bits the greatest length of a secret
    */
   SecretComb(Montgomery modulus, BigInteger base, int bits) {
@@ -44,17 +47,18 @@ final class SecretComb {
   }
 
   /**
-   * Stores a table entry. libcrypto skips leading zero bytes, which would affect timing, so the modulus is added to such an entry if the sum fits.
+   * Stores a table entry. libcrypto skips leading zero bytes, which would affect timing, so the
+   * modulus is added to such an entry if the sum fits.
    */
   private void keep(Bignum value, int table, int entry) {
-    byte[] octets = value.publicOctets(words * Long.BYTES);
-    if (octets[0] == 0) {
-      BigInteger same = new BigInteger(1, octets).add(modulus.modulus());
+    byte[] bytes = value.publicBytes(words * Long.BYTES);
+    if (bytes[0] == 0) {
+      BigInteger same = new BigInteger(1, bytes).add(modulus.modulus());
       if (same.bitLength() <= words * Long.SIZE) {
-        octets = Operands.fixedLength(same.toByteArray(), words * Long.SIZE);
+        bytes = Operands.fixedLength(same.toByteArray(), words * Long.SIZE);
       }
     }
-    LongBuffer bigEndian = ByteBuffer.wrap(octets).asLongBuffer();
+    LongBuffer bigEndian = ByteBuffer.wrap(bytes).asLongBuffer();
     for (int word = 0; word < words; word++) {
       tables[(table * words + word) * ENTRIES + entry] = bigEndian.get(words - 1 - word);
     }
@@ -62,6 +66,7 @@ final class SecretComb {
 
   /**
    * Raises the base to a secret.
+   *
    * @param exponent big-endian, padded to the full length of its bound
    */
   BigInteger pow(SecureBuffer exponent) {
@@ -85,9 +90,7 @@ final class SecretComb {
     }
   }
 
-  /**
-   * Selects one entry in constant time by reading them all.
-   */
+  /** Selects one entry in constant time by reading them all. */
   private void choose(int table, int place, LongBuffer entry) {
     for (int word = 0; word < words; word++) {
       int from = (table * words + word) * ENTRIES;

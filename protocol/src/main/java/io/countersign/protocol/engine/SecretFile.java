@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Reads files that hold a secret: keys, passphrases, PINs and passwords. A file may be a pipe. The returned array is the only copy in this process, whereas the JDK's readers leave one in a cached buffer outside the heap (I1).
+ * Reads files that hold a secret: keys, passphrases, PINs and passwords. A file may be a pipe. The
+ * returned array is the only copy in this process, whereas the JDK's readers leave one in a cached
+ * buffer outside the heap (I1).
  */
 public final class SecretFile {
   /** Longest file of a passphrase, PIN or password, in bytes. */
@@ -50,7 +52,8 @@ public final class SecretFile {
   }
 
   /**
-   * Reads the first line into the start of a direct buffer of {@link #workspace} bytes and returns its length.
+   * Reads the first line into the start of a direct buffer of {@link #workspace} bytes and returns
+   * its length.
    */
   static int firstLine(Path file, ByteBuffer work) throws IOException {
     int size = toUtf8(file, work, fill(file, work, MAX_LINE_BYTES));

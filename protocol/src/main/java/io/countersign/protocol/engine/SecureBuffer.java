@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A buffer in libcrypto's secure memory, which lies between guard pages, is locked if the host allows it, and is excluded from core dumps. It is zeroed on close (I1). Not thread-safe.
+ * A buffer in libcrypto's secure memory, which lies between guard pages, is locked if the host
+ * allows it, and is excluded from core dumps. It is zeroed on close (I1). Not thread-safe.
  */
 final class SecureBuffer implements AutoCloseable {
   private final int length;
@@ -13,6 +14,7 @@ final class SecureBuffer implements AutoCloseable {
 
   /**
    * Allocates a zeroed buffer.
+   *
    * @throws IllegalStateException if secure memory is full
    */
   SecureBuffer(int length) {
@@ -22,21 +24,19 @@ final class SecureBuffer implements AutoCloseable {
             LibcryptoNumbers.CRYPTO_secure_zalloc(length, 0, 0), "CRYPTO_secure_zalloc");
   }
 
-  /**
-   * Copies an array into a new buffer; the caller wipes the array.
-   */
-  static SecureBuffer of(byte[] octets) {
-    SecureBuffer buffer = new SecureBuffer(Math.max(1, octets.length));
-    buffer.copy(ByteBuffer.wrap(octets), 0);
+  /** Copies an array into a new buffer; the caller wipes the array. */
+  static SecureBuffer of(byte[] bytes) {
+    SecureBuffer buffer = new SecureBuffer(Math.max(1, bytes.length));
+    buffer.copy(ByteBuffer.wrap(bytes), 0);
     return buffer;
   }
 
   /** As {@link #of}, and wipes the array. */
-  static SecureBuffer wiping(byte[] octets) {
+  static SecureBuffer wiping(byte[] bytes) {
     try {
-      return of(octets);
+      return of(bytes);
     } finally {
-      Arrays.fill(octets, (byte) 0);
+      Arrays.fill(bytes, (byte) 0);
     }
   }
 
@@ -58,39 +58,32 @@ final class SecureBuffer implements AutoCloseable {
     return address + offset;
   }
 
-  /**
-   * Copies a part that is not secret, such as a check value or a MAC, to the heap.
-   */
-  byte[] publicOctets(int offset, int count) {
+  /** Copies a part that is not secret, such as a check value or a MAC, to the heap. */
+  byte[] publicBytes(int offset, int count) {
     at(offset + count);
     return new Pointer(address()).getByteArray(offset, count);
   }
 
-  /**
-   * Fills a range with a public value.
-   */
+  /** Fills a range with a public value. */
   void fill(int offset, int count, byte value) {
     at(offset + count);
     new Pointer(at(offset)).setMemory(0, count, value);
   }
 
-  /**
-   * Writes public bytes.
-   */
-  void write(byte[] octets, int offset) {
-    at(offset + octets.length);
-    new Pointer(at(offset)).write(0, octets, 0, octets.length);
+  /** Writes public bytes. */
+  void write(byte[] bytes, int offset) {
+    at(offset + bytes.length);
+    new Pointer(at(offset)).write(0, bytes, 0, bytes.length);
   }
 
-  /**
-   * Copies all of another buffer into this one without using the heap.
-   */
+  /** Copies all of another buffer into this one without using the heap. */
   void copy(SecureBuffer from, int offset) {
     copy(from.view(), offset);
   }
 
   /**
-   * Copies byte by byte, because a bulk copy would leave data in the {@link VectorRegisters}. Best effort: the JIT compiler may vectorize the loop.
+   * Copies byte by byte, because a bulk copy would leave data in the {@link VectorRegisters}. Best
+   * effort: the JIT compiler may vectorize the loop.
    */
   private void copy(ByteBuffer from, int offset) {
     ByteBuffer to = view().slice(offset, from.capacity());
@@ -99,16 +92,12 @@ final class SecureBuffer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns a direct view of the whole buffer, which must not be used after close.
-   */
+  /** Returns a direct view of the whole buffer, which must not be used after close. */
   ByteBuffer view() {
     return new Pointer(address()).getByteBuffer(0, length);
   }
 
-  /**
-   * Applies a bit mask to the first byte.
-   */
+  /** Applies a bit mask to the first byte. */
   void maskFirst(int mask) {
     Pointer first = new Pointer(at(0));
     first.setByte(0, (byte) (first.getByte(0) & mask));

@@ -5,23 +5,24 @@ import java.util.Optional;
 
 /**
  * The AES-256-GCM key of a one-way channel between two parties.
- * 
+ *
  * <pre>
  *   key   = HKDF-SHA256(salt, ikm = ECDH(E, R) || ECDH(S, R), info), 32 bytes   (RFC 5869)
  *   nonce = 4 zero bytes || the message number as 8 bytes, big-endian
  * </pre>
- * 
- * E is the sender's ephemeral key for this channel, S the sender's agreement key and R the recipient's. Message numbers must strictly increase, so no nonce is ever reused.
- * 
- * <p>Secrets: the key, a {@link DerivedKey}; plaintexts are on the heap. libcrypto is also preferred for speed, because nodes run with the C1 compiler, which has no intrinsics for Java's AES-GCM. Thread-safe.
+ *
+ * E is the sender's ephemeral key for this channel, S the sender's agreement key and R the
+ * recipient's. Message numbers must strictly increase, so no nonce is ever reused.
+ *
+ * <p>Secrets: the key, a {@link DerivedKey}; plaintexts are on the heap. libcrypto is also
+ * preferred for speed, because nodes run with the C1 compiler, which has no intrinsics for Java's
+ * AES-GCM. Thread-safe.
  */
 public final class SessionKey implements AutoCloseable {
-  /**
-   * Bytes that encryption adds to a message.
-   */
-  public static final int TAG_OCTETS = ShareFile.TAG_OCTETS;
+  /** Bytes that encryption adds to a message. */
+  public static final int TAG_OCTETS = ShareFile.TAG_BYTES;
 
-  private static final int NONCE_OCTETS = 12;
+  private static final int NONCE_BYTES = 12;
 
   private final DerivedKey key;
   private long greatest;
@@ -32,7 +33,9 @@ public final class SessionKey implements AutoCloseable {
 
   /**
    * Derives a channel's key on the sender's side.
-   * @param ephemeral E; the caller closes it at once, so that the sender's keys cannot reveal the channel key later
+   *
+   * @param ephemeral E; the caller closes it at once, so that the sender's keys cannot reveal the
+   *     channel key later
    * @param own S
    * @param recipient R as SubjectPublicKeyInfo
    * @throws IllegalArgumentException if R is not a point on P-256
@@ -44,6 +47,7 @@ public final class SessionKey implements AutoCloseable {
 
   /**
    * Derives a channel's key on the recipient's side.
+   *
    * @param own R
    * @param ephemeral E as SubjectPublicKeyInfo
    * @param sender S as SubjectPublicKeyInfo
@@ -56,6 +60,7 @@ public final class SessionKey implements AutoCloseable {
 
   /**
    * Encrypts a message and returns the ciphertext followed by the tag.
+   *
    * @param number at least 1, and greater than every earlier number
    * @throws IllegalStateException if it is not, or the key was closed
    */
@@ -70,6 +75,7 @@ public final class SessionKey implements AutoCloseable {
 
   /**
    * Decrypts a message; returns empty if authentication fails.
+   *
    * @throws IllegalStateException if the key was closed
    */
   public Optional<byte[]> open(long number, byte[] associatedData, byte[] sealed) {
@@ -77,7 +83,7 @@ public final class SessionKey implements AutoCloseable {
   }
 
   private static byte[] nonce(long number) {
-    return ByteBuffer.allocate(NONCE_OCTETS).putInt(0).putLong(number).array();
+    return ByteBuffer.allocate(NONCE_BYTES).putInt(0).putLong(number).array();
   }
 
   /** Erases the key as well as the implementation can. Idempotent. */

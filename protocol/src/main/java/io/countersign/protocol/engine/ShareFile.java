@@ -10,31 +10,29 @@ import java.util.HexFormat;
 
 /**
  * The binary format of a share file, {@code CSSH} version 1. Numbers are big-endian:
- * 
+ *
  * <pre>
  *   magic "CSSH" | version 1 | kdf 1 | log2(N) | r | p | salt (16) | check value (16) | nonce (12)
  *   | key id (32) | device serial (16) | row (2) | bits (4) | length of family (1) | family
  *   | first 8 bytes of SHA-256 of all the above   (distinguishes damage from a wrong passphrase)
  *   | AES-256-GCM ciphertext (ceil(bits/8)) | tag (16)
  * </pre>
- * 
+ *
  * Everything before the ciphertext is the associated data. Immutable; holds no secret.
  */
 final class ShareFile {
-  static final int NONCE_OCTETS = 12;
-  static final int TAG_OCTETS = 16;
+  static final int NONCE_BYTES = 12;
+  static final int TAG_BYTES = 16;
 
   private static final byte[] MAGIC = "CSSH".getBytes(StandardCharsets.US_ASCII);
   private static final byte VERSION = 1;
-  private static final int DIGEST_OCTETS = 8;
-  private static final int KEY_ID_OCTETS = 32;
-  private static final int SERIAL_OCTETS = 16;
+  private static final int DIGEST_BYTES = 8;
+  private static final int KEY_ID_BYTES = 32;
+  private static final int SERIAL_BYTES = 16;
 
-  /**
-   * Length of the header without the family name and the digest.
-   */
-  private static final int FIXED_OCTETS =
-      4 + 1 + VaultHeader.OCTETS + NONCE_OCTETS + KEY_ID_OCTETS + SERIAL_OCTETS + 2 + 4 + 1;
+  /** Length of the header without the family name and the digest. */
+  private static final int FIXED_BYTES =
+      4 + 1 + VaultHeader.BYTES + NONCE_BYTES + KEY_ID_BYTES + SERIAL_BYTES + 2 + 4 + 1;
 
   private final VaultHeader vault;
   private final ShareLabel label;
@@ -51,14 +49,12 @@ final class ShareFile {
     this.sealed = sealed;
   }
 
-  /**
-   * Creates a header with a random nonce and no ciphertext yet.
-   */
+  /** Creates a header with a random nonce and no ciphertext yet. */
   static ShareFile fresh(VaultHeader vault, ShareLabel label) {
-    byte[] nonce = new byte[NONCE_OCTETS];
+    byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     byte[] family = label.family().getBytes(StandardCharsets.US_ASCII);
-    ByteBuffer header = ByteBuffer.allocate(FIXED_OCTETS + family.length + DIGEST_OCTETS);
+    ByteBuffer header = ByteBuffer.allocate(FIXED_BYTES + family.length + DIGEST_BYTES);
     header.put(MAGIC).put(VERSION);
     vault.write(header);
     header.put(nonce);
@@ -70,9 +66,7 @@ final class ShareFile {
     return new ShareFile(vault, label, nonce, header.array(), new byte[0]);
   }
 
-  /**
-   * Returns the whole file: this header followed by ciphertext and tag.
-   */
+  /** Returns the whole file: this header followed by ciphertext and tag. */
   byte[] with(byte[] ciphertextAndTag) {
     return ByteBuffer.allocate(header.length + ciphertextAndTag.length)
         .put(header)
@@ -82,6 +76,7 @@ final class ShareFile {
 
   /**
    * Parses a file without authenticating it.
+   *
    * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
    * @throws ShareFileException.Damaged if the header or the length is corrupt
    */
@@ -94,60 +89,59 @@ final class ShareFile {
       throw new ShareFileException.NotReadable(
           "share file has version " + file[MAGIC.length] + ", known is 1: update this node");
     }
-    int headerOctets = headerOctets(file);
-    int digestAt = headerOctets - DIGEST_OCTETS;
+    int headerBytes = headerBytes(file);
+    int digestAt = headerBytes - DIGEST_BYTES;
     if (!MessageDigest.isEqual(
-        digest(file, digestAt), Arrays.copyOfRange(file, digestAt, headerOctets))) {
+        digest(file, digestAt), Arrays.copyOfRange(file, digestAt, headerBytes))) {
       throw new ShareFileException.Damaged("share file", "its header does not match its digest");
     }
-    return parsed(file, headerOctets);
+    return parsed(file, headerBytes);
   }
 
-  private static int headerOctets(byte[] file) {
-    int octets =
-        file.length < FIXED_OCTETS ? FIXED_OCTETS : FIXED_OCTETS + (file[FIXED_OCTETS - 1] & 0xff);
-    octets += DIGEST_OCTETS;
-    if (file.length < octets + TAG_OCTETS) {
+  private static int headerBytes(byte[] file) {
+    int bytes =
+        file.length < FIXED_BYTES ? FIXED_BYTES : FIXED_BYTES + (file[FIXED_BYTES - 1] & 0xff);
+    bytes += DIGEST_BYTES;
+    if (file.length < bytes + TAG_BYTES) {
       throw new ShareFileException.Damaged(
-          "share file",
-          "it has " + file.length + " bytes, wanted at least " + (octets + TAG_OCTETS));
+          "share file", "it has " + file.length + " bytes, wanted at least " + (bytes + TAG_BYTES));
     }
-    return octets;
+    return bytes;
   }
 
-  private static ShareFile parsed(byte[] file, int headerOctets) {
+  private static ShareFile parsed(byte[] file, int headerBytes) {
     ByteBuffer from = ByteBuffer.wrap(file).position(MAGIC.length + 1);
     VaultHeader vault = VaultHeader.read(from);
-    byte[] nonce = octets(from, NONCE_OCTETS);
-    String keyId = HexFormat.of().formatHex(octets(from, KEY_ID_OCTETS));
-    String serial = HexFormat.of().formatHex(octets(from, SERIAL_OCTETS));
+    byte[] nonce = bytes(from, NONCE_BYTES);
+    String keyId = HexFormat.of().formatHex(bytes(from, KEY_ID_BYTES));
+    String serial = HexFormat.of().formatHex(bytes(from, SERIAL_BYTES));
     int row = from.getShort() & 0xffff;
     int bits = from.getInt();
-    String family = new String(octets(from, from.get() & 0xff), StandardCharsets.US_ASCII);
+    String family = new String(bytes(from, from.get() & 0xff), StandardCharsets.US_ASCII);
     ShareLabel label;
     try {
       label = new ShareLabel(keyId, serial, family, row, bits);
     } catch (IllegalArgumentException malformed) {
       throw new ShareFileException.NotReadable("share file: " + malformed.getMessage());
     }
-    byte[] header = Arrays.copyOf(file, headerOctets);
-    byte[] sealed = Arrays.copyOfRange(file, headerOctets, file.length);
+    byte[] header = Arrays.copyOf(file, headerBytes);
+    byte[] sealed = Arrays.copyOfRange(file, headerBytes, file.length);
     ShareFile parsed = new ShareFile(vault, label, nonce, header, sealed);
-    int wanted = label.octets() + TAG_OCTETS;
+    int wanted = label.bytes() + TAG_BYTES;
     if (sealed.length != wanted) {
       throw parsed.damaged("it has " + sealed.length + " encrypted bytes, wanted " + wanted);
     }
     return parsed;
   }
 
-  private static byte[] octets(ByteBuffer from, int count) {
-    byte[] octets = new byte[count];
-    from.get(octets);
-    return octets;
+  private static byte[] bytes(ByteBuffer from, int count) {
+    byte[] bytes = new byte[count];
+    from.get(bytes);
+    return bytes;
   }
 
-  private static byte[] digest(byte[] octets, int length) {
-    return Arrays.copyOf(Digests.sha256(Arrays.copyOf(octets, length)), DIGEST_OCTETS);
+  private static byte[] digest(byte[] bytes, int length) {
+    return Arrays.copyOf(Digests.sha256(Arrays.copyOf(bytes, length)), DIGEST_BYTES);
   }
 
   ShareFileException.Damaged damaged(String how) {
@@ -181,19 +175,17 @@ final class ShareFile {
     return nonce.clone();
   }
 
-  /**
-   * Returns the header, which is everything before the ciphertext.
-   */
+  /** Returns the header, which is everything before the ciphertext. */
   byte[] associatedData() {
     return header.clone();
   }
 
   byte[] ciphertext() {
-    return Arrays.copyOf(sealed, sealed.length - TAG_OCTETS);
+    return Arrays.copyOf(sealed, sealed.length - TAG_BYTES);
   }
 
   byte[] tag() {
-    return Arrays.copyOfRange(sealed, sealed.length - TAG_OCTETS, sealed.length);
+    return Arrays.copyOfRange(sealed, sealed.length - TAG_BYTES, sealed.length);
   }
 
   byte[] ciphertextAndTag() {

@@ -1,7 +1,8 @@
 package io.countersign.protocol.engine;
 
 /**
- * Thrown when a share file cannot be opened. Each subclass calls for a different action by the operator. Messages never contain a secret.
+ * Thrown when a share file cannot be opened. Each subclass calls for a different action by the
+ * operator. Messages never contain a secret.
  */
 public abstract sealed class ShareFileException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -10,9 +11,7 @@ public abstract sealed class ShareFileException extends RuntimeException {
     super(message);
   }
 
-  /**
-   * The passphrase does not match the vault. Supply the correct passphrase file.
-   */
+  /** The passphrase does not match the vault. Supply the correct passphrase file. */
   public static final class WrongPassphrase extends ShareFileException {
     private static final long serialVersionUID = 1L;
 
@@ -23,9 +22,7 @@ public abstract sealed class ShareFileException extends RuntimeException {
     }
   }
 
-  /**
-   * The file is corrupt or was altered. Restore it from a backup.
-   */
+  /** The file is corrupt or was altered. Restore it from a backup. */
   public static final class Damaged extends ShareFileException {
     private static final long serialVersionUID = 1L;
 

@@ -4,6 +4,7 @@ import java.util.regex.Pattern;
 
 /**
  * The metadata of a share file, stored in the clear and authenticated with the ciphertext.
+ *
  * @param keyId the id of the key's public data, 64 lower-case hex digits
  * @param deviceSerial the serial of the device's identity key, 32 lower-case hex digits
  * @param family {@code add}, {@code mult}, {@code poly} or {@code plain}
@@ -30,10 +31,11 @@ public record ShareLabel(String keyId, String deviceSerial, String family, int r
   }
 
   /**
-   * Returns the stored length in bytes. It depends only on {@code bits}, so it reveals nothing about the share.
+   * Returns the stored length in bytes. It depends only on {@code bits}, so it reveals nothing
+   * about the share.
    */
-  int octets() {
-    return Operands.octets(bits);
+  int bytes() {
+    return Operands.bytes(bits);
   }
 
   /**

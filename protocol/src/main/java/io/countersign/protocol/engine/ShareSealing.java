@@ -4,13 +4,16 @@ import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 
 /**
- * Encryption of key shares at rest (I1). scrypt derives a vault key from a passphrase, and AES-256-GCM encrypts each share under it with the file's header as associated data. A vault is the set of share files under one key.
+ * Encryption of key shares at rest (I1). scrypt derives a vault key from a passphrase, and
+ * AES-256-GCM encrypts each share under it with the file's header as associated data. A vault is
+ * the set of share files under one key.
  */
 public final class ShareSealing {
   private ShareSealing() {}
 
   /**
    * Derives the key of a new vault with a random salt. Runs scrypt once.
+   *
    * @param passphrase not empty; the caller closes it
    */
   public static VaultKey newVault(Passphrase passphrase, ScryptCost cost, SecretArithmetic engine) {
@@ -22,7 +25,9 @@ public final class ShareSealing {
   }
 
   /**
-   * Derives the key of the vault that a share file belongs to. Runs scrypt once; {@link VaultKey#open} then decrypts any file of that vault.
+   * Derives the key of the vault that a share file belongs to. Runs scrypt once; {@link
+   * VaultKey#open} then decrypts any file of that vault.
+   *
    * @throws ShareFileException.WrongPassphrase if the passphrase does not match
    * @throws ShareFileException.Damaged if the file's header is corrupt
    * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
@@ -52,6 +57,7 @@ public final class ShareSealing {
 
   /**
    * Reads a share file's metadata without authenticating it.
+   *
    * @throws ShareFileException.Damaged if the file's header is corrupt
    * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
    */

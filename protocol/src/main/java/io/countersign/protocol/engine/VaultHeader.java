@@ -5,20 +5,20 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 
 /**
- * The header fields that all share files of one vault have in common: scrypt cost, salt and a check value. scrypt yields 48 bytes, 32 for the key and 16 for the check value. The check value reveals nothing about the key and distinguishes a wrong passphrase from a damaged share. Immutable.
+ * The header fields that all share files of one vault have in common: scrypt cost, salt and a check
+ * value. scrypt yields 48 bytes, 32 for the key and 16 for the check value. The check value reveals
+ * nothing about the key and distinguishes a wrong passphrase from a damaged share. Immutable.
  */
 final class VaultHeader {
-  static final int KEY_OCTETS = 32;
-  static final int CHECK_OCTETS = 16;
-  static final int DERIVED_OCTETS = KEY_OCTETS + CHECK_OCTETS;
-  static final int SALT_OCTETS = 16;
+  static final int KEY_BYTES = 32;
+  static final int CHECK_BYTES = 16;
+  static final int DERIVED_BYTES = KEY_BYTES + CHECK_BYTES;
+  static final int SALT_BYTES = 16;
 
   private static final byte KDF_SCRYPT = 1;
 
-  /**
-   * Encoded length: kdf, logN, r, p, salt and check value.
-   */
-  static final int OCTETS = 4 + SALT_OCTETS + CHECK_OCTETS;
+  /** Encoded length: kdf, logN, r, p, salt and check value. */
+  static final int BYTES = 4 + SALT_BYTES + CHECK_BYTES;
 
   private final ScryptCost cost;
   private final byte[] salt;
@@ -30,13 +30,11 @@ final class VaultHeader {
     this.check = check;
   }
 
-  /**
-   * Creates the header of a new vault; {@link #withCheck} adds the check value.
-   */
+  /** Creates the header of a new vault; {@link #withCheck} adds the check value. */
   static VaultHeader fresh(ScryptCost cost) {
-    byte[] salt = new byte[SALT_OCTETS];
+    byte[] salt = new byte[SALT_BYTES];
     new SecureRandom().nextBytes(salt);
-    return new VaultHeader(cost, salt, new byte[CHECK_OCTETS]);
+    return new VaultHeader(cost, salt, new byte[CHECK_BYTES]);
   }
 
   VaultHeader withCheck(byte[] derivedCheck) {
@@ -61,8 +59,8 @@ final class VaultHeader {
     int logN = from.get();
     int r = from.get();
     int p = from.get();
-    byte[] salt = new byte[SALT_OCTETS];
-    byte[] check = new byte[CHECK_OCTETS];
+    byte[] salt = new byte[SALT_BYTES];
+    byte[] check = new byte[CHECK_BYTES];
     from.get(salt).get(check);
     try {
       return new VaultHeader(new ScryptCost(logN, r, p), salt, check);
@@ -84,9 +82,7 @@ final class VaultHeader {
     return salt.clone();
   }
 
-  /**
-   * Returns true if both headers belong to the same vault.
-   */
+  /** Returns true if both headers belong to the same vault. */
   boolean same(VaultHeader other) {
     return cost.equals(other.cost)
         && MessageDigest.isEqual(salt, other.salt)

@@ -3,13 +3,18 @@ package io.countersign.protocol.engine;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 
 /**
- * The key that encrypts a device's share files (I1). It is derived once from the passphrase, so that scrypt runs only once for all shares.
- * <p>Secrets: the key, and each share while it is encrypted or decrypted. With the openssl engine both stay in native memory; with the others they pass through arrays that are wiped. Thread-safe until closed.
+ * The key that encrypts a device's share files (I1). It is derived once from the passphrase, so
+ * that scrypt runs only once for all shares.
+ *
+ * <p>Secrets: the key, and each share while it is encrypted or decrypted. With the openssl engine
+ * both stay in native memory; with the others they pass through arrays that are wiped. Thread-safe
+ * until closed.
  */
 public sealed interface VaultKey extends AutoCloseable permits OpensslVaultKey, HeapVaultKey {
 
   /**
    * Encrypts a share into a file that can be opened with the passphrase alone.
+   *
    * @param label the share's metadata, authenticated with the ciphertext
    * @param share big-endian, unsigned, below {@code 2^label.bits()}; the caller wipes it
    * @return the file's contents, format {@code CSSH} version 1
@@ -20,14 +25,18 @@ public sealed interface VaultKey extends AutoCloseable permits OpensslVaultKey, 
 
   /**
    * Decrypts a share file straight into the engine.
+   *
    * @throws ShareFileException.Damaged naming key and row, if the file is corrupt or was altered
-   * @throws ShareFileException.NotReadable if it is not a share file, has an unknown version or belongs to another vault
+   * @throws ShareFileException.NotReadable if it is not a share file, has an unknown version or
+   *     belongs to another vault
    * @throws IllegalStateException if this key was closed
    */
   SecretInteger open(byte[] file);
 
   /**
-   * Like {@link #open(byte[])}, but requires the expected label, because files of one vault could be swapped without invalidating their tags.
+   * Like {@link #open(byte[])}, but requires the expected label, because files of one vault could
+   * be swapped without invalidating their tags.
+   *
    * @throws ShareFileException.Damaged also if the file holds another share
    */
   default SecretInteger open(byte[] file, ShareLabel expected) {

@@ -1,11 +1,10 @@
 package io.countersign.protocol.engine;
 
-/**
- * A public P-256 key, prepared for one ECDSA implementation. Immutable.
- */
+/** A public P-256 key, prepared for one ECDSA implementation. Immutable. */
 sealed interface VerifyingKey permits OpensslVerifyingKey, JcaVerifyingKey {
   /**
-   * Prepares a key for the fastest available implementation: libcrypto, then Conscrypt, then the JDK.
+   * Prepares a key for the fastest available implementation: libcrypto, then Conscrypt, then the
+   * JDK.
    */
   static VerifyingKey of(byte[] spki, byte[] point) {
     return LibcryptoCurves.BOUND
@@ -15,6 +14,7 @@ sealed interface VerifyingKey permits OpensslVerifyingKey, JcaVerifyingKey {
 
   /**
    * Returns true if the signature is valid.
+   *
    * @param signature r and s, 32 bytes each
    */
   boolean verify(byte[] message, byte[] signature);

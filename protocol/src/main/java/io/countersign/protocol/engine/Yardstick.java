@@ -5,7 +5,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A benchmark baseline: one constant-time exponentiation in libcrypto with all operands already in native memory. No use of a share can cost less. The operands are random and protect nothing. Not thread-safe.
+ * A benchmark baseline: one constant-time exponentiation in libcrypto with all operands already in
+ * native memory. No use of a share can cost less. The operands are random and protect nothing. Not
+ * thread-safe.
  */
 public final class Yardstick implements AutoCloseable {
   private final Bignum base;
@@ -24,16 +26,12 @@ public final class Yardstick implements AutoCloseable {
         "BN_MONT_CTX_set");
   }
 
-  /**
-   * Creates a baseline with an exponent as long as the odd modulus; empty without libcrypto.
-   */
+  /** Creates a baseline with an exponent as long as the odd modulus; empty without libcrypto. */
   public static Optional<Yardstick> of(BigInteger modulus, Random random) {
     return Libcrypto.usable() ? Optional.of(new Yardstick(modulus, random)) : Optional.empty();
   }
 
-  /**
-   * Runs the exponentiation once.
-   */
+  /** Runs the exponentiation once. */
   public void run() {
     Libcrypto.check(
         LibcryptoNumbers.BN_mod_exp_mont_consttime(

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * colours 0..t-1, and every set of t devices gets t different colours in some row. That row is said
  * to separate them. An instance has been verified over all C(n,t) sets. Public data.
  */
-public sealed class PerfectHashFamily permits OwnColours {
+public sealed class PerfectHashFamily permits TrivialHashFamily {
   /**
    * The most devices that a family with rows supports. Verification treats sets of devices as bits
    * of an int.
@@ -49,7 +49,7 @@ public sealed class PerfectHashFamily permits OwnColours {
    * @throws CheckFailed {@code phf} if none is built in for so many devices
    */
   public static PerfectHashFamily of(Family family, Threshold threshold) {
-    return family == Family.POLY ? new OwnColours(threshold) : of(threshold);
+    return family == Family.POLY ? new TrivialHashFamily(threshold) : of(threshold);
   }
 
   /**
@@ -65,7 +65,7 @@ public sealed class PerfectHashFamily permits OwnColours {
     if (!rows.isEmpty()) {
       throw new CheckFailed("phf", "a polynomial has no rows, got " + rows.size());
     }
-    return new OwnColours(threshold);
+    return new TrivialHashFamily(threshold);
   }
 
   /**

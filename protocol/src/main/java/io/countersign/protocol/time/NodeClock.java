@@ -4,7 +4,8 @@ import java.time.Clock;
 import java.time.Duration;
 
 /**
- * A wall clock with its own monotonic counter, so that a simulator can control both. Any other {@link Clock} is paired with {@link System#nanoTime()}.
+ * A wall clock with its own monotonic counter, so that a simulator can control both. Any other
+ * {@link Clock} is paired with {@link System#nanoTime()}.
  */
 public abstract class NodeClock extends Clock {
 
@@ -17,7 +18,8 @@ public abstract class NodeClock extends Clock {
   }
 
   /**
-   * Returns that counter as a duration since an arbitrary point, meaningful only within this process.
+   * Returns that counter as a duration since an arbitrary point, meaningful only within this
+   * process.
    */
   public static Duration monotonic(Clock clock) {
     return Duration.ofNanos(nanosOf(clock));

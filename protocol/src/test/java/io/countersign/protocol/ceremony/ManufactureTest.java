@@ -23,9 +23,7 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that manufacturers' certificates decide which devices and cards may take part.
- */
+/** Tests that manufacturers' certificates decide which devices and cards may take part. */
 class ManufactureTest {
   private static final long ISSUED = 1_800_000_000L;
   private static final String ACME = "O=Acme";
@@ -105,9 +103,9 @@ class ManufactureTest {
     return new Plan.Manufacturer("acme", certificate, List.of(models), List.of());
   }
 
-  private Optional<Manufacture> check(Plan plan, KeyPair key, String... chain) {
+  private Optional<Attestation> check(Plan plan, KeyPair key, String... chain) {
     Octets spki = Octets.of(key.getPublic().getEncoded());
-    return Manufacture.check(plan, Manufacture.Kind.DEVICE, "amber", spki, List.of(chain));
+    return Attestation.check(plan, Attestation.Kind.DEVICE, "amber", spki, List.of(chain));
   }
 
   private void refuses(String why, Plan plan, KeyPair key, String... chain) {
@@ -142,7 +140,8 @@ class ManufactureTest {
     KeyPair stranger = pair();
     String foreign = certificate(ACME, stranger, ACME, stranger, true, ISSUED + 9999);
 
-    refuses("but its model is 'HSM 2'; approved are [HSM 1]", plan(acme(root, "HSM 1")), device, made);
+    refuses(
+        "but its model is 'HSM 2'; approved are [HSM 1]", plan(acme(root, "HSM 1")), device, made);
     refuses("not by acme", plan(acme(foreign, "HSM 2")), device, made);
     refuses("is of another key", plan(acme(root, "HSM 2")), stranger, made);
     refuses("shows 0 certificates", plan(acme(root, "HSM 2")), device);
@@ -155,7 +154,7 @@ class ManufactureTest {
     String thing = certificate(HSM, device, ACME, acme, true, ISSUED + 9999);
     String key = certificate("CN=slot 9a", later, HSM, device, false, ISSUED + 9999);
     Plan plan = plan(acme(root, "HSM 2"));
-    Map<String, Manufacture> made = new HashMap<>();
+    Map<String, Attestation> made = new HashMap<>();
     check(plan, device, thing).orElseThrow().addTo(made, "ada");
 
     assertThatThrownBy(() -> check(plan, later, key, thing).orElseThrow().addTo(made, "alan"))

@@ -78,9 +78,7 @@ class PlanTest {
     }
   }
 
-  /**
-   * Anyone with a copy of the admin key would control the ring alone.
-   */
+  /** Anyone with a copy of the admin key would control the ring alone. */
   @Test
   void theSwaKeyIsNeverOneThatExisted() {
     Plan plan = plan(2, 3, 2048, "amber");

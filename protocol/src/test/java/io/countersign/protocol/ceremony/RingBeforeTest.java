@@ -34,9 +34,7 @@ class RingBeforeTest {
         .isFalse();
   }
 
-  /**
-   * A correct hash does not show that the excerpt beside it is correct.
-   */
+  /** A correct hash does not show that the excerpt beside it is correct. */
   @Test
   void aDeviceAnAgentOrAKeyThatTheRecordHasNotIsNot() {
     RingRecord.PartyEntry one = told.devices().get(0);

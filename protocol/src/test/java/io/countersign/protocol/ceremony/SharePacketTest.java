@@ -54,9 +54,7 @@ class SharePacketTest {
     assertThat(shares.get(0)).hasToString("DealtShare[device=2, add, redacted]");
   }
 
-  /**
-   * A share described with another quorum or index is rejected before it is stored.
-   */
+  /** A share described with another quorum or index is rejected before it is stored. */
   @Test
   void refusesAnotherDescriptionThanThePlans() {
     for (ShareDescription other : List.of(description(2, 3), description(3, 2))) {

@@ -15,7 +15,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests secrets that are shared by threads, closed while in use, or used with more moduli than the cache holds.
+ * Tests secrets that are shared by threads, closed while in use, or used with more moduli than the
+ * cache holds.
  */
 class ConcurrentUseTest {
   private static final int THREADS = 4;

@@ -12,9 +12,9 @@ class DerivedKeyTest {
   private final Random random = new Random(5);
 
   /** With libcrypto and without; both must compute the same. */
-  private static <T> void both(byte[] octets, BiFunction<DerivedKey, String, T> use) {
-    try (DerivedKey heap = new HeapDerivedKey(octets.clone());
-        DerivedKey best = DerivedKey.of(octets)) {
+  private static <T> void both(byte[] bytes, BiFunction<DerivedKey, String, T> use) {
+    try (DerivedKey heap = new HeapDerivedKey(bytes.clone());
+        DerivedKey best = DerivedKey.of(bytes)) {
       assertThat(use.apply(best, "best")).isEqualTo(use.apply(heap, "heap"));
     }
   }
@@ -23,10 +23,10 @@ class DerivedKeyTest {
   void derivesTheSameWithAndWithoutLibcrypto() {
     Ci.require(LibcryptoAgreement.USABLE, "libcrypto");
     for (int i = 0; i < 200; i++) {
-      byte[] salt = octets(i % 40);
-      byte[] info = octets(i);
+      byte[] salt = bytes(i % 40);
+      byte[] info = bytes(i);
       both(
-          octets(32),
+          bytes(32),
           (key, which) -> {
             try (DerivedKey derived = key.derive(salt, info);
                 DerivedKey next = derived.next(info);
@@ -39,24 +39,24 @@ class DerivedKeyTest {
 
   @Test
   void derivesAsHkdfDoes() {
-    byte[] octets = octets(32);
-    byte[] salt = octets(16);
-    byte[] info = octets(50);
-    try (DerivedKey key = DerivedKey.of(octets);
+    byte[] bytes = bytes(32);
+    byte[] salt = bytes(16);
+    byte[] info = bytes(50);
+    try (DerivedKey key = DerivedKey.of(bytes);
         DerivedKey derived = key.derive(salt, info);
-        DerivedKey wanted = new HeapDerivedKey(Hkdf.derive(octets, salt, info))) {
+        DerivedKey wanted = new HeapDerivedKey(Hkdf.derive(bytes, salt, info))) {
       assertThat(derived.hmac(salt)).isEqualTo(wanted.hmac(salt));
     }
   }
 
   @Test
   void opensWhatItSealedAndNothingElse() {
-    byte[] nonce = octets(12);
-    byte[] header = octets(42);
-    byte[] plain = octets(112);
-    byte[] octets = octets(32);
+    byte[] nonce = bytes(12);
+    byte[] header = bytes(42);
+    byte[] plain = bytes(112);
+    byte[] bytes = bytes(32);
     both(
-        octets,
+        bytes,
         (key, which) -> {
           byte[] sealed = key.seal(nonce, header, plain);
           assertThat(key.open(nonce, header, sealed)).as(which).hasValue(plain);
@@ -71,7 +71,7 @@ class DerivedKeyTest {
   @Test
   void whatFollowsFromAKeyOutlivesIt() {
     for (DerivedKey key :
-        new DerivedKey[] {DerivedKey.of(octets(32)), new HeapDerivedKey(octets(32))}) {
+        new DerivedKey[] {DerivedKey.of(bytes(32)), new HeapDerivedKey(bytes(32))}) {
       byte[] shown = key.hmac(new byte[1]);
       try (DerivedKey same = key.copy();
           DerivedKey next = key.next(new byte[1])) {
@@ -84,12 +84,10 @@ class DerivedKeyTest {
 
   @Test
   void refusesANonceOfAnotherLength() {
-    try (DerivedKey key = DerivedKey.of(octets(32))) {
-      for (byte[] nonce : new byte[][] {octets(11), octets(13)}) {
-        assertThatIllegalArgumentException()
-            .isThrownBy(() -> key.seal(nonce, octets(1), octets(1)));
-        assertThatIllegalArgumentException()
-            .isThrownBy(() -> key.open(nonce, octets(1), octets(17)));
+    try (DerivedKey key = DerivedKey.of(bytes(32))) {
+      for (byte[] nonce : new byte[][] {bytes(11), bytes(13)}) {
+        assertThatIllegalArgumentException().isThrownBy(() -> key.seal(nonce, bytes(1), bytes(1)));
+        assertThatIllegalArgumentException().isThrownBy(() -> key.open(nonce, bytes(1), bytes(17)));
       }
     }
   }
@@ -97,24 +95,24 @@ class DerivedKeyTest {
   @Test
   void isUselessWhenClosed() {
     for (DerivedKey key :
-        new DerivedKey[] {DerivedKey.of(octets(32)), new HeapDerivedKey(octets(32))}) {
+        new DerivedKey[] {DerivedKey.of(bytes(32)), new HeapDerivedKey(bytes(32))}) {
       key.close();
       key.close();
-      byte[] any = octets(12);
+      byte[] any = bytes(12);
       assertThatIllegalStateException().isThrownBy(() -> key.hmac(any));
       assertThatIllegalStateException().isThrownBy(() -> key.next(any));
       assertThatIllegalStateException().isThrownBy(() -> key.derive(any, any));
       assertThatIllegalStateException().isThrownBy(key::copy);
       assertThatIllegalStateException().isThrownBy(() -> key.seal(any, any, any));
-      assertThatIllegalStateException().isThrownBy(() -> key.open(any, any, octets(16)));
+      assertThatIllegalStateException().isThrownBy(() -> key.open(any, any, bytes(16)));
       assertThat(key).hasToString("DerivedKey[redacted]");
     }
     assertThatIllegalArgumentException().isThrownBy(() -> DerivedKey.of(new byte[31]));
   }
 
-  private byte[] octets(int count) {
-    byte[] octets = new byte[count];
-    random.nextBytes(octets);
-    return octets;
+  private byte[] bytes(int count) {
+    byte[] bytes = new byte[count];
+    random.nextBytes(bytes);
+    return bytes;
   }
 }

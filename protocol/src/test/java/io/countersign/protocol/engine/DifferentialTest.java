@@ -12,7 +12,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * Differential tests: for any input, all engines return BigInteger's result or throw the same error.
+ * Differential tests: for any input, all engines return BigInteger's result or throw the same
+ * error.
  */
 class DifferentialTest {
   private static final long SEED = 0x5eed_2026_11L;
@@ -245,7 +246,7 @@ class DifferentialTest {
     for (byte[] magnitude : magnitudes) {
       for (int bits : new int[] {-1, 0, 1, 7, 8, 9, 16, 23, 24, 25, 65536, 65537}) {
         assertSame(
-            "octets " + magnitude.length + ", bits " + bits,
+            "bytes " + magnitude.length + ", bits " + bits,
             engine -> {
               try (SecretInteger secret = engine.load(magnitude, bits)) {
                 return secret.bits()
@@ -260,9 +261,9 @@ class DifferentialTest {
   @Test
   void loadingLeavesTheCallersArrayAlone() {
     for (SecretArithmetic engine : engines) {
-      byte[] octets = {1, 2, 3};
-      engine.load(octets, 24).close();
-      assertThat(octets).containsExactly(1, 2, 3);
+      byte[] bytes = {1, 2, 3};
+      engine.load(bytes, 24).close();
+      assertThat(bytes).containsExactly(1, 2, 3);
     }
   }
 

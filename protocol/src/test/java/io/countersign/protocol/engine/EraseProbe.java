@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A child process whose memory {@link EraseTest} scans. It uses a share, an identity key and an agreement key as a device does; the two keys have the same scalar, so one scan finds either. It prints {@code idle} while it holds them and {@code closed} afterwards, and continues when it reads a line.
+ * A child process whose memory {@link EraseTest} scans. It uses a share, an identity key and an
+ * agreement key as a device does; the two keys have the same scalar, so one scan finds either. It
+ * prints {@code idle} while it holds them and {@code closed} afterwards, and continues when it
+ * reads a line.
  */
 final class EraseProbe {
   private EraseProbe() {}

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scans a child process to check that the openssl engine keeps a share out of heap dumps and core dumps, and leaves no copy after close (I1).
+ * Scans a child process to check that the openssl engine keeps a share out of heap dumps and core
+ * dumps, and leaves no copy after close (I1).
  */
 class EraseTest {
   private static final int SHARE_BITS = 2048;

@@ -20,9 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Compares the provider with the JDK's own on the operations that TLS uses.
- */
+/** Compares the provider with the JDK's own on the operations that TLS uses. */
 class FastPrimitivesTest {
   private static final int TAG = 16;
   private static final int LARGEST_RECORD = 16 * 1024 + 256;
@@ -41,10 +39,10 @@ class FastPrimitivesTest {
     Cipher quick = Cipher.getInstance("AES/GCM/NoPadding", fast.orElseThrow());
     for (int length : new int[] {0, 1, 15, 16, 17, 1000, 16 * 1024, LARGEST_RECORD}) {
       for (int keyOctets : new int[] {16, 32}) {
-        byte[] key = octets(keyOctets);
-        byte[] nonce = octets(12);
-        byte[] header = octets(5);
-        byte[] plain = octets(length);
+        byte[] key = bytes(keyOctets);
+        byte[] nonce = bytes(12);
+        byte[] header = bytes(5);
+        byte[] plain = bytes(length);
         byte[] sealed = done(java, Cipher.ENCRYPT_MODE, key, nonce, header, plain);
 
         assertThat(done(quick, Cipher.ENCRYPT_MODE, key, nonce, header, plain)).isEqualTo(sealed);
@@ -60,10 +58,10 @@ class FastPrimitivesTest {
   @Test
   void anAlteredRecordIsRefusedAndTheNextIsOpened() throws Exception {
     Cipher quick = Cipher.getInstance("AES/GCM/NoPadding", fast.orElseThrow());
-    byte[] key = octets(32);
-    byte[] nonce = octets(12);
-    byte[] header = octets(5);
-    byte[] plain = octets(100);
+    byte[] key = bytes(32);
+    byte[] nonce = bytes(12);
+    byte[] header = bytes(5);
+    byte[] plain = bytes(100);
     byte[] sealed = done(quick, Cipher.ENCRYPT_MODE, key, nonce, header, plain);
     for (int place : new int[] {0, plain.length, plain.length + TAG - 1}) {
       byte[] altered = sealed.clone();
@@ -77,7 +75,7 @@ class FastPrimitivesTest {
   @Test
   void hashesAreThoseOfJavaAlsoAfterACopy() throws Exception {
     for (int length : new int[] {0, 55, 56, 64, 5000}) {
-      byte[] text = octets(length);
+      byte[] text = bytes(length);
       MessageDigest quick = MessageDigest.getInstance("SHA-256", fast.orElseThrow());
       quick.update(text);
       MessageDigest copy = (MessageDigest) quick.clone();
@@ -96,7 +94,7 @@ class FastPrimitivesTest {
         List.of(
             Signature.getInstance("SHA256withECDSA", "SunEC"),
             Signature.getInstance("SHA256withECDSA", fast.orElseThrow()));
-    byte[] text = octets(100);
+    byte[] text = bytes(100);
     for (Signature signer : both) {
       signer.initSign(pair.getPrivate());
       signer.update(text);
@@ -105,13 +103,13 @@ class FastPrimitivesTest {
         verifier.initVerify(pair.getPublic());
         verifier.update(text);
         assertThat(verifier.verify(made)).isTrue();
-        verifier.update(octets(100));
+        verifier.update(bytes(100));
         assertThat(verifier.verify(made)).isFalse();
       }
     }
   }
 
-  private byte[] octets(int length) {
+  private byte[] bytes(int length) {
     byte[] made = new byte[length];
     random.nextBytes(made);
     return made;

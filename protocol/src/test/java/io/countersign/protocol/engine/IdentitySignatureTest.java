@@ -169,8 +169,8 @@ class IdentitySignatureTest {
     return signers;
   }
 
-  private static byte[] flipped(byte[] octets, int bit) {
-    byte[] flipped = octets.clone();
+  private static byte[] flipped(byte[] bytes, int bit) {
+    byte[] flipped = bytes.clone();
     flipped[bit / 8] ^= (byte) (1 << (bit % 8));
     return flipped;
   }

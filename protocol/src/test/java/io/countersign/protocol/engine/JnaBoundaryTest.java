@@ -8,9 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that only one package calls native code.
- */
+/** Checks that only one package calls native code. */
 class JnaBoundaryTest {
   private final JavaClasses countersign =
       new ClassFileImporter()

@@ -10,9 +10,7 @@ class MixedRandomTest {
   private static final byte[] ONE = {1};
   private static final byte[] TWO = {2};
 
-  /**
-   * A generator that yields no randomness.
-   */
+  /** A generator that yields no randomness. */
   private static final class Broken extends SecureRandom {
     private static final long serialVersionUID = 1;
 

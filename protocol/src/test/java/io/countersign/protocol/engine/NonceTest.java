@@ -10,9 +10,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the derivation of proof nonces.
- */
+/** Tests the derivation of proof nonces. */
 class NonceTest {
   private static final long SEED = 42;
 
@@ -23,10 +21,10 @@ class NonceTest {
     Ci.require(Engines.report().get(0).usable(), "libcrypto");
     OpensslEngine engine = (OpensslEngine) Engines.named("openssl");
     for (int bits : new int[] {1, 7, 8, 9, 2048, 2431, 3072}) {
-      byte[] share = octets(Operands.octets(bits));
+      byte[] share = bytes(Operands.bytes(bits));
       share[0] &= (byte) Operands.topMask(bits);
-      byte[] statement = octets(random.nextInt(2000));
-      byte[] fresh = octets(Nonces.FRESH_OCTETS);
+      byte[] statement = bytes(random.nextInt(2000));
+      byte[] fresh = bytes(Nonces.FRESH_BYTES);
 
       try (SecretInteger secret = engine.load(share, bits);
           SecureBuffer native64 = SecureBuffer.of(fresh);
@@ -62,15 +60,15 @@ class NonceTest {
 
   @Test
   void shareStatementAndFreshOctetsEachChangeIt() {
-    byte[] share = octets(32);
-    byte[] statement = octets(32);
-    byte[] fresh = octets(64);
+    byte[] share = bytes(32);
+    byte[] statement = bytes(32);
+    byte[] fresh = bytes(64);
     byte[] nonce = Nonces.derive(share, statement, fresh.clone(), 640);
 
     assertThat(Nonces.derive(share, statement, fresh.clone(), 640)).isEqualTo(nonce);
-    assertThat(Nonces.derive(octets(32), statement, fresh.clone(), 640)).isNotEqualTo(nonce);
-    assertThat(Nonces.derive(share, octets(32), fresh.clone(), 640)).isNotEqualTo(nonce);
-    assertThat(Nonces.derive(share, statement, octets(64), 640)).isNotEqualTo(nonce);
+    assertThat(Nonces.derive(bytes(32), statement, fresh.clone(), 640)).isNotEqualTo(nonce);
+    assertThat(Nonces.derive(share, bytes(32), fresh.clone(), 640)).isNotEqualTo(nonce);
+    assertThat(Nonces.derive(share, statement, bytes(64), 640)).isNotEqualTo(nonce);
   }
 
   @Test
@@ -88,9 +86,9 @@ class NonceTest {
     return share.multiplyAdd(BigInteger.ZERO, nonce);
   }
 
-  private byte[] octets(int count) {
-    byte[] octets = new byte[count];
-    random.nextBytes(octets);
-    return octets;
+  private byte[] bytes(int count) {
+    byte[] bytes = new byte[count];
+    random.nextBytes(bytes);
+    return bytes;
   }
 }

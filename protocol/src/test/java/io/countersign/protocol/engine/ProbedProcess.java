@@ -66,7 +66,8 @@ final class ProbedProcess implements AutoCloseable {
   }
 
   /**
-   * Finds the secret in the memory that a core dump would contain and, with {@code locked}, also in the rest.
+   * Finds the secret in the memory that a core dump would contain and, with {@code locked}, also in
+   * the rest.
    */
   Set<String> inMemory(SecretScanner scanner, boolean locked) throws IOException {
     Set<String> found = new TreeSet<>();
@@ -84,15 +85,15 @@ final class ProbedProcess implements AutoCloseable {
 
   private record Region(long from, long to, String name, boolean leftOutOfCores) {
     InputStream read(RandomAccessFile memory) {
-      byte[] octets = new byte[Math.toIntExact(to - from)];
+      byte[] bytes = new byte[Math.toIntExact(to - from)];
       try {
         memory.seek(from);
-        memory.readFully(octets);
+        memory.readFully(bytes);
       } catch (IOException unmapped) {
         // Guard pages and regions that went away meanwhile hold nothing.
         return InputStream.nullInputStream();
       }
-      return new ByteArrayInputStream(octets);
+      return new ByteArrayInputStream(bytes);
     }
   }
 

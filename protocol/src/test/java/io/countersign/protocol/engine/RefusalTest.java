@@ -12,9 +12,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests the inputs that every engine rejects, and the messages. The modulus is 1009 * 1013.
- */
+/** Tests the inputs that every engine rejects, and the messages. The modulus is 1009 * 1013. */
 class RefusalTest {
   private static final BigInteger P = BigInteger.valueOf(1009);
   private static final BigInteger N = P.multiply(BigInteger.valueOf(1013));

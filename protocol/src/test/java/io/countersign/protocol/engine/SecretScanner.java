@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Searches memory for any aligned 8-byte piece of a secret, in the forms in which programs keep numbers: big-endian, little-endian, BigInteger's words, hexadecimal in both cases, base64 at each alignment, and decimal.
+ * Searches memory for any aligned 8-byte piece of a secret, in the forms in which programs keep
+ * numbers: big-endian, little-endian, BigInteger's words, hexadecimal in both cases, base64 at each
+ * alignment, and decimal.
  */
 final class SecretScanner {
   private static final int WINDOW = 8;
@@ -56,9 +58,7 @@ final class SecretScanner {
     }
   }
 
-  /**
-   * Returns up to ten matches, each as {@code offset: form at piece}.
-   */
+  /** Returns up to ten matches, each as {@code offset: form at piece}. */
   Set<String> find(InputStream from) throws IOException {
     Set<String> found = new HashSet<>();
     byte[] block = new byte[1 << 16];

@@ -17,9 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that heartbeat key operations do not leak libcrypto's limited secure memory.
- */
+/** Tests that heartbeat key operations do not leak libcrypto's limited secure memory. */
 class SecureMemoryTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final byte[] ANY = new byte[12];

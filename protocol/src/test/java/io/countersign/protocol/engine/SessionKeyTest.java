@@ -239,9 +239,7 @@ class SessionKeyTest {
     }
   }
 
-  /**
-   * The first 32 bytes of RFC 5869, appendix A.1.
-   */
+  /** The first 32 bytes of RFC 5869, appendix A.1. */
   @Test
   void hkdfIsThatOfTheRfc() {
     HexFormat hex = HexFormat.of();
@@ -315,7 +313,7 @@ class SessionKeyTest {
         agreement.calculateAgreement(
             new ECPublicKeyParameters(
                 CURVE.getG().multiply(new BigInteger(1, R)).normalize(), DOMAIN));
-    return Octets.fixed(x, 32);
+    return UnsignedBytes.fixed(x, 32);
   }
 
   private static byte[] spki(byte[] scalar) {
@@ -325,9 +323,9 @@ class SessionKeyTest {
   }
 
   private static byte[] scalar(int seed) {
-    byte[] octets = new byte[32];
-    new Random(seed).nextBytes(octets);
-    octets[0] = 1;
-    return octets;
+    byte[] bytes = new byte[32];
+    new Random(seed).nextBytes(bytes);
+    bytes[0] = 1;
+    return bytes;
   }
 }

@@ -33,9 +33,7 @@ class ShareSealingTest {
                   + "f93ef81e9c18db02efe88d77932570b0b04a140adae6329410f725c151892e2014569641"
                   + "eb7891353452b271be014e");
 
-  /**
-   * Length of the magic and version, which identify a share file.
-   */
+  /** Length of the magic and version, which identify a share file. */
   private static final int MAGIC_AND_VERSION = 5;
 
   private final byte[] share = new byte[128];
@@ -97,7 +95,7 @@ class ShareSealingTest {
     for (SecretArithmetic engine : engines) {
       try (VaultKey vault = ShareSealing.newVault(PASSPHRASE, CHEAP, engine)) {
         byte[] file = vault.seal(LABEL, share);
-        int sealedAt = file.length - share.length - ShareFile.TAG_OCTETS;
+        int sealedAt = file.length - share.length - ShareFile.TAG_BYTES;
         for (int at = MAGIC_AND_VERSION; at < file.length; at++) {
           byte[] damaged = file.clone();
           damaged[at] ^= 0x10;

@@ -21,6 +21,7 @@ import java.util.Set;
 
 /**
  * A key to add to a {@link TestRing}: like {@code main}, but for parallel mode only.
+ *
  * @param dealing its shares
  */
 public record FurtherKey(KeyRecord record, Dealing dealing) {
@@ -55,9 +56,7 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
     return dealing.record(Family.ADD);
   }
 
-  /**
-   * Returns the change that adds the key.
-   */
+  /** Returns the change that adds the key. */
   public RingChange addedTo(
       TestRing made, Ring ring, Collection<String> entitled, IdentitySigner asking) {
     return addedTo(ring, receipts(made), entitled, asking);
@@ -65,6 +64,7 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
 
   /**
    * Returns the change that adds the key with these receipts.
+   *
    * @param holders the devices' receipts
    */
   public RingChange addedTo(
@@ -73,9 +73,7 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
         .addKey(record, List.of(PublicRecordEntry.of(shared())), holders, entitled, asking);
   }
 
-  /**
-   * Returns the receipts that its devices would sign in a ceremony.
-   */
+  /** Returns the receipts that its devices would sign in a ceremony. */
   public List<String> receipts(TestRing made) {
     return record.devices().stream()
         .map(KeyRecord.Device::name)

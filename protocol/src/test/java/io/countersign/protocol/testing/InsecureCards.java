@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fast, insecure RSA-2048 keys for approvers' cards. The keys share primes, so anyone can factor them, but a hundred take only a second to generate.
+ * Fast, insecure RSA-2048 keys for approvers' cards. The keys share primes, so anyone can factor
+ * them, but a hundred take only a second to generate.
  */
 final class InsecureCards {
   private static final BigInteger E = BigInteger.valueOf(65537);

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Alters a {@link TestRing}'s configuration record and signs it again with the real admin key, so that a test reaches the check under test instead of failing on the signature.
+ * Alters a {@link TestRing}'s configuration record and signs it again with the real admin key, so
+ * that a test reaches the check under test instead of failing on the signature.
  */
 public final class RingForge {
   private final RingRecord record;
@@ -57,9 +58,7 @@ public final class RingForge {
         record.guards());
   }
 
-  /**
-   * Returns a configuration record in which an approver may approve for exactly these keys.
-   */
+  /** Returns a configuration record in which an approver may approve for exactly these keys. */
   public RingRecord withRights(String agent, List<String> keys) {
     return withAgents(
         agents ->
@@ -87,9 +86,7 @@ public final class RingForge {
         change.apply(new ArrayList<>(record.parties())), record.agents(), record.keys(), guards);
   }
 
-  /**
-   * Alters one key's metadata and signs it again with the admin key.
-   */
+  /** Alters one key's metadata and signs it again with the admin key. */
   public RingRecord withKey(String name, UnaryOperator<KeyRecord> change) {
     return withKeys(
         keys ->

@@ -39,7 +39,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Builds real evidence for a request from the shares of devices {@code 1..t} of a {@link TestRing} and its approvers' cards, without running any node. One device may send a wrong, signed value.
+ * Builds real evidence for a request from the shares of devices {@code 1..t} of a {@link TestRing}
+ * and its approvers' cards, without running any node. One device may send a wrong, signed value.
  */
 public final class TestEvidence {
   private final TestRing ring;
@@ -87,15 +88,15 @@ public final class TestEvidence {
 
   /**
    * Returns evidence that no coordinator would issue.
-   * @param liar the index of a device that sends a wrong value; it is detected in serial mode, or if the others prove theirs
+   *
+   * @param liar the index of a device that sends a wrong value; it is detected in serial mode, or
+   *     if the others prove theirs
    */
   public static EvidenceFile withLiar(TestRing ring, SignedRequest request, Instant at, int liar) {
     return new TestEvidence(ring, request, at, 1, liar).file();
   }
 
-  /**
-   * Returns a document in the form that a verifier takes.
-   */
+  /** Returns a document in the form that a verifier takes. */
   public static Subject subject(byte[] document) {
     return new Subject(
         document.length,
@@ -118,6 +119,7 @@ public final class TestEvidence {
 
   /**
    * Returns the coordinator's signed statement that it logged an entry for a request.
+   *
    * @param kind the kind of the log entry
    */
   public static String logged(
@@ -134,9 +136,7 @@ public final class TestEvidence {
     return statement(ring, TestRing.COORDINATOR, line.line());
   }
 
-  /**
-   * Returns a party's signed statement about an arbitrary log line.
-   */
+  /** Returns a party's signed statement about an arbitrary log line. */
   public static String statement(TestRing ring, String node, String line) {
     var identity = ring.identity(node);
     return LineStatement.sign(node, line, identity.publicKey().serial(), identity::sign);
@@ -188,9 +188,7 @@ public final class TestEvidence {
         signed(device, signed));
   }
 
-  /**
-   * Includes a proof only if some device cheats, since proofs are not requested otherwise.
-   */
+  /** Includes a proof only if some device cheats, since proofs are not requested otherwise. */
   private Hop partial(int device) {
     try (KeyShare share = share(device)) {
       PartialSigner signer = new PartialSigner(record, share, Engines.best(), random);
@@ -237,9 +235,7 @@ public final class TestEvidence {
         .toList();
   }
 
-  /**
-   * Returns an approval that is valid as long as the request.
-   */
+  /** Returns an approval that is valid as long as the request. */
   public static String approval(
       TestRing ring, SignedRequest request, Ring.Agent agent, Instant at) {
     Approval approval =

@@ -55,7 +55,10 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
- * An in-memory ring for tests: n devices from {@code device-1}, each with its approvers ({@code agent-1-1} is the first of device 1, with a card at node {@code agents-1}); a coordinator {@code coordinator-1}; a requester {@code operator}; and the keys {@code swa} (add, admin) and {@code main} (add and mult, document). The moduli are the insecure 2048-bit ones of the test vectors.
+ * An in-memory ring for tests: n devices from {@code device-1}, each with its approvers ({@code
+ * agent-1-1} is the first of device 1, with a card at node {@code agents-1}); a coordinator {@code
+ * coordinator-1}; a requester {@code operator}; and the keys {@code swa} (add, admin) and {@code
+ * main} (add and mult, document). The moduli are the insecure 2048-bit ones of the test vectors.
  */
 public final class TestRing {
   public static final String MAIN = "main";
@@ -114,6 +117,7 @@ public final class TestRing {
 
   /**
    * Creates a ring with restricted algorithms.
+   *
    * @param allowed the algorithms that both keys allow in each mode
    */
   public static TestRing of(
@@ -138,9 +142,7 @@ public final class TestRing {
     }
   }
 
-  /**
-   * A t-of-n ring in which each device's message server is a separate node.
-   */
+  /** A t-of-n ring in which each device's message server is a separate node. */
   public static TestRing split(int t, int n) {
     try {
       Builder builder = new Builder(t, n, 3, 2, List.of(SignatureAlgorithm.values()));
@@ -202,7 +204,8 @@ public final class TestRing {
   }
 
   /**
-   * Returns a separate instance of the ring at configuration record 0, to which a test may apply later records.
+   * Returns a separate instance of the ring at configuration record 0, to which a test may apply
+   * later records.
    */
   public Ring freshRing() {
     return Ring.pinned(text, pin());
@@ -214,9 +217,7 @@ public final class TestRing {
     return unsigned.with(swaSigner().sign(unsigned.octets())).text();
   }
 
-  /**
-   * Signs the change as the next configuration record and applies it.
-   */
+  /** Signs the change as the next configuration record and applies it. */
   public void take(Ring inForce, RingChange change) {
     inForce.take(inForce.next(next(inForce, change)));
   }

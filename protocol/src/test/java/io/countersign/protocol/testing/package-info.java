@@ -1,5 +1,6 @@
 /**
- * Test fixtures that several modules share: a small in-memory ring built from insecure fixed primes.
+ * Test fixtures that several modules share: a small in-memory ring built from insecure fixed
+ * primes.
  */
 @NullMarked
 package io.countersign.protocol.testing;

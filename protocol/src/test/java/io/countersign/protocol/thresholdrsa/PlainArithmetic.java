@@ -14,9 +14,7 @@ import java.util.function.UnaryOperator;
  * given its nonces and can be made to compute wrongly. It protects nothing.
  */
 final class PlainArithmetic implements SecretArithmetic {
-  /**
-   * The number of bytes of a statement that are recorded.
-   */
+  /** The number of bytes of a statement that are recorded. */
   static final int STATEMENT_OCTETS = 350;
 
   /** One request for a nonce. */

@@ -16,19 +16,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Combines the devices' {@link CeremonyMessage.Partials} into signatures. If one fails, the proofs identify the device that sent a wrong value. It uses no secret.
+ * Combines the devices' {@link CeremonyMessage.Partials} into signatures. If one fails, the proofs
+ * identify the device that sent a wrong value. It uses no secret.
  */
-final class Combining {
+final class RoundCombiner {
   private final Plan plan;
   private final PublicRecord record;
   private final Combiner combiner;
 
-  /**
-   * Messages by device name.
-   */
+  /** Messages by device name. */
   private final Map<String, Said> partials;
 
-  Combining(Plan plan, Deal deal, Map<String, Said> partials) {
+  RoundCombiner(Plan plan, Deal deal, Map<String, Said> partials) {
     this.plan = plan;
     this.record = deal.swa();
     this.combiner = new Combiner(record, Engines.best().publicPower());
@@ -37,6 +36,7 @@ final class Combining {
 
   /**
    * Returns a verified signature for each output.
+   *
    * @throws CeremonyException {@code ceremony:partial}, naming the device
    */
   List<Octets> combine(List<Outputs.Output> outputs) {

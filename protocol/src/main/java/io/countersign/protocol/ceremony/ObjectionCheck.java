@@ -4,17 +4,19 @@ import io.countersign.protocol.evidence.EvidenceException;
 import java.util.Optional;
 
 /**
- * Checks whether an objection can be proven from the earlier messages and the evidence attached to it. An objection to a wrong seed or share never can, because those are encrypted.
+ * Checks whether an objection can be proven from the earlier messages and the evidence attached to
+ * it. An objection to a wrong seed or share never can, because those are encrypted.
  */
-final class Accusation {
+final class ObjectionCheck {
   private final Board before;
   private final CeremonyMessage.Objects objection;
 
   /**
    * Prepares the check.
+   *
    * @param before the ceremony's state just before the objection
    */
-  Accusation(Board before, CeremonyMessage.Objects objection) {
+  ObjectionCheck(Board before, CeremonyMessage.Objects objection) {
     this.before = before;
     this.objection = objection;
   }
@@ -24,9 +26,7 @@ final class Accusation {
         || before.stage().stream().anyMatch(stage -> isSame(() -> followFrom(stage)));
   }
 
-  /**
-   * Returns true if applying this message raises the fault that the objection reports.
-   */
+  /** Returns true if applying this message raises the fault that the objection reports. */
   private boolean isRefused(String evidence) {
     return isSame(() -> before.take(Said.read(evidence)));
   }
@@ -54,12 +54,10 @@ final class Accusation {
     }
   }
 
-  /**
-   * Returns a sentence for the report if the message is a provable objection.
-   */
+  /** Returns a sentence for the report if the message is a provable objection. */
   static Optional<String> proof(Board before, Said said) {
     if (said.message() instanceof CeremonyMessage.Objects objects
-        && new Accusation(before, objects).isProven()) {
+        && new ObjectionCheck(before, objects).isProven()) {
       return Optional.of(
           "the transcript proves that %s is at fault: %s"
               .formatted(objects.fault().who(), objects.fault().check()));

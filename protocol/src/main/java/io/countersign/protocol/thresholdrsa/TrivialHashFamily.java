@@ -8,8 +8,8 @@ import java.util.List;
  * uses its index as its colour, so every signer set is separated. Headers and proofs refer to the
  * single row as {@link Enc#NONE}.
  */
-final class OwnColours extends PerfectHashFamily {
-  OwnColours(Threshold threshold) {
+final class TrivialHashFamily extends PerfectHashFamily {
+  TrivialHashFamily(Threshold threshold) {
     super(threshold, List.of());
   }
 
@@ -60,6 +60,6 @@ final class OwnColours extends PerfectHashFamily {
 
   @Override
   public String toString() {
-    return "OwnColours[" + threshold() + "]";
+    return "TrivialHashFamily[" + threshold() + "]";
   }
 }

@@ -2,11 +2,9 @@ package io.countersign.protocol.engine;
 
 import java.math.BigInteger;
 
-/**
- * Encodes public numbers as unsigned big-endian bytes. Not for secrets: nothing is wiped.
- */
-final class Octets {
-  private Octets() {}
+/** Encodes public numbers as unsigned big-endian bytes. Not for secrets: nothing is wiped. */
+final class UnsignedBytes {
+  private UnsignedBytes() {}
 
   static int lengthOf(BigInteger value) {
     return Math.max(1, (value.bitLength() + 7) / 8);
@@ -24,9 +22,8 @@ final class Octets {
       throw new IllegalArgumentException(
           "number of " + value.bitLength() + " bits does not fit in " + length + " bytes");
     }
-    byte[] octets = new byte[length];
-    System.arraycopy(
-        signed, signed.length - significant, octets, length - significant, significant);
-    return octets;
+    byte[] bytes = new byte[length];
+    System.arraycopy(signed, signed.length - significant, bytes, length - significant, significant);
+    return bytes;
   }
 }

@@ -28,21 +28,22 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
- * A verified manufacturer's attestation of a device or card. Its key is certified by the manufacturer, directly or through a factory-certified key of the same hardware, as cards do for keys that they generate later. In the certificate that the manufacturer signed, the subject's common name is the model and the subject's serial number identifies the unit.
+ * A verified manufacturer's attestation of a device or card. Its key is certified by the
+ * manufacturer, directly or through a factory-certified key of the same hardware, as cards do for
+ * keys that they generate later. In the certificate that the manufacturer signed, the subject's
+ * common name is the model and the subject's serial number identifies the unit.
+ *
  * @param manufacturer the manufacturer's name in the plan
  * @param model a model that the plan approves
  * @param serial the unit's serial number; empty if the certificate has none
- * @param thing SHA-256 of the key that the manufacturer certified; no two parties or approvers may share it
+ * @param unitKeyHash SHA-256 of the key that the manufacturer certified; no two parties or
+ *     approvers may share it
  */
-record Manufacture(String manufacturer, String model, String serial, Octets thing) {
-  /**
-   * The longest accepted certificate chain.
-   */
-  static final int MOST = 4;
+record Attestation(String manufacturer, String model, String serial, Octets unitKeyHash) {
+  /** The longest accepted certificate chain. */
+  static final int MAX_CHAIN = 4;
 
-  /**
-   * The kinds of hardware that can be attested.
-   */
+  /** The kinds of hardware that can be attested. */
   enum Kind {
     DEVICE,
     CARD;
@@ -51,9 +52,7 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
       return this == DEVICE;
     }
 
-    /**
-     * Returns the plural noun used in messages.
-     */
+    /** Returns the plural noun used in messages. */
     String label() {
       return isDevice() ? "devices" : "cards";
     }
@@ -63,31 +62,31 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
     }
   }
 
-  /**
-   * Returns true if the plan requires attestation for this kind of hardware.
-   */
+  /** Returns true if the plan requires attestation for this kind of hardware. */
   static boolean isWanted(Plan plan, Kind kind) {
     return plan.manufacturers().stream().anyMatch(one -> !kind.models(one).isEmpty());
   }
 
   /**
    * Verifies a key's certificate chain against the plan's manufacturers.
+   *
    * @param whose the owner's name, for messages
    * @param spki SubjectPublicKeyInfo of the key
-   * @param chain certificates as DER in hex, from the key's own to the one that the manufacturer signed
+   * @param chain certificates as DER in hex, from the key's own to the one that the manufacturer
+   *     signed
    * @return empty if the plan requires no attestation and none is presented
    * @throws EvidenceException {@code ceremony:manufacturer}
    */
-  static Optional<Manufacture> check(
+  static Optional<Attestation> check(
       Plan plan, Kind kind, String whose, Octets spki, List<String> chain) {
     if (!isWanted(plan, kind)) {
       require(chain.isEmpty(), whose + " shows a manufacturer's certificate, and none is wanted");
       return Optional.empty();
     }
     require(
-        !chain.isEmpty() && chain.size() <= MOST,
+        !chain.isEmpty() && chain.size() <= MAX_CHAIN,
         "%s shows %d certificates of its manufacturer, want 1 to %d"
-            .formatted(whose, chain.size(), MOST));
+            .formatted(whose, chain.size(), MAX_CHAIN));
     try {
       List<X509Certificate> certificates = new ArrayList<>();
       for (String one : chain) {
@@ -104,7 +103,7 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
     }
   }
 
-  private static Manufacture certified(
+  private static Attestation certified(
       Plan plan, Kind kind, String whose, List<X509Certificate> chain)
       throws GeneralSecurityException {
     X509Certificate named = chain.get(chain.size() - 1);
@@ -119,7 +118,7 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
             "by %s, but its model is '%s'; approved are %s"
                 .formatted(one.name(), Name.printable(model), kind.models(one)));
       } else {
-        return new Manufacture(
+        return new Attestation(
             one.name(),
             model,
             subject(named, BCStyle.SERIALNUMBER),
@@ -130,21 +129,22 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
   }
 
   /**
-   * Records the owner, and rejects hardware that already has one, so that one card cannot count as several people.
+   * Records the owner, and rejects hardware that already has one, so that one card cannot count as
+   * several people.
+   *
    * @param made attestations by device or approver name
    * @throws EvidenceException {@code ceremony:manufacturer}
    */
-  void addTo(Map<String, Manufacture> made, String whose) {
+  void addTo(Map<String, Attestation> made, String whose) {
     made.forEach(
-        (other, his) ->
+        (other, known) ->
             require(
-                !his.thing().equals(thing), "%s and %s present the same %s".formatted(other, whose, this)));
+                !known.unitKeyHash().equals(unitKeyHash),
+                "%s and %s present the same %s".formatted(other, whose, this)));
     made.put(whose, this);
   }
 
-  /**
-   * Returns the reason why a chain does not lead to this manufacturer, or empty if it does.
-   */
+  /** Returns the reason why a chain does not lead to this manufacturer, or empty if it does. */
   private static Optional<String> wrong(
       Plan plan, Plan.Manufacturer manufacturer, List<X509Certificate> chain)
       throws GeneralSecurityException {
@@ -179,9 +179,7 @@ record Manufacture(String manufacturer, String model, String serial, Octets thin
     return found.size() == 1 && found.get(0) instanceof ASN1String text ? text.getString() : "";
   }
 
-  /**
-   * Returns a text such as {@code Acme HSM 2 (serial 17)}.
-   */
+  /** Returns a text such as {@code Acme HSM 2 (serial 17)}. */
   @Override
   public String toString() {
     String number = serial.isEmpty() ? "" : " (serial " + Name.printable(serial) + ")";

@@ -6,18 +6,19 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A cache of the results of expensive checks, shared by all boards that started from the same instance. Participants in one process thus verify each message only once. Failures are not cached. Thread-safe: a caller waits while another is computing.
+ * A cache of the results of expensive checks, shared by all boards that started from the same
+ * instance. Participants in one process thus verify each message only once. Failures are not
+ * cached. Thread-safe: a caller waits while another is computing.
  */
-final class Conclusions {
+final class CheckCache {
   private final Map<Question, Object> known = new HashMap<>();
 
-  /**
-   * Cache key: the type of the result and the messages that determine it.
-   */
+  /** Cache key: the type of the result and the messages that determine it. */
   private record Question(Class<?> type, List<String> messages) {}
 
   /**
    * Returns a cached result, or computes it.
+   *
    * @param type the result's type; the same messages must determine one result per type
    * @param messages the exact text of everything that the result depends on, apart from the plan
    * @param check computes the result, or throws
