@@ -158,7 +158,7 @@ class ManufactureTest {
     check(plan, device, thing).orElseThrow().addTo(made, "ada");
 
     assertThatThrownBy(() -> check(plan, later, key, thing).orElseThrow().addTo(made, "alan"))
-        .hasMessageContaining("ada and alan show one acme HSM 2 (serial 17)");
+        .hasMessageContaining("ada and alan present the same acme HSM 2 (serial 17)");
   }
 
   @Test
