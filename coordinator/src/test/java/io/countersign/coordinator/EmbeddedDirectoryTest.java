@@ -134,7 +134,7 @@ class EmbeddedDirectoryTest {
               new EmbeddedDirectory(
                       journal, clock, Optional.empty(), new EmbeddedDirectory.Bounds(7, 2, 1, 3))
                   .whyFull())
-          .hasValueSatisfying(why -> assertThat(why).contains("valid for less"));
+          .hasValueSatisfying(why -> assertThat(why).contains("a shorter validity"));
       directory.archive();
       assertThat(directory.holds(RequestDirectory.PREFIX + oldest.hex())).isEqualTo(held);
     }
