@@ -15,47 +15,47 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Akka's settings of a node, made by program so that no file or environment variable loosens them:
- * TLS as the only transport, untrusted mode, no Java serialization, bounded frames.
+ * A node's Akka settings. They are built in code, so that no file or environment variable can
+ * weaken them: TLS as the only transport, untrusted mode, no Java serialization, bounded frames.
  *
- * @param ring name of the ring, which names the actor system too
- * @param listen where this node is reached
- * @param role of this node
- * @param seeds addresses to join by, in order
+ * @param ring the ring's name, also used for the actor system
+ * @param listen the address at which other nodes reach this one
+ * @param role this node's role
+ * @param seeds the seed nodes, in order
  */
 public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endpoint> seeds) {
-  /** Longest frame between nodes: one sealed message and its address. */
+  /** The maximum frame size between nodes: one encrypted envelope plus its addressing. */
   public static final int MAXIMUM_FRAME = SealedEnvelope.MAX_OCTETS + 64 * 1024;
 
-  /** Path of the actor that answers whether this process is alive. */
+  /** The path of the actor that answers liveness probes. */
   static final String PRESENCE_PATH = "/user/presence";
 
-  /** Path of the one that answers whether it is a member of a cluster. */
+  /** The path of the actor that answers membership queries. */
   static final String MEMBER_PATH = PRESENCE_PATH + "/" + Presence.MEMBER;
 
   /**
-   * After which unreachable nodes are downed by the coordinator while nothing waits for it: a node
-   * that comes back alone replaces its old life at once, and parties notice silence by their own
-   * deadlines. So it is long enough for a machine that starts all nodes on few cores.
+   * The normal timeout for downing an unreachable node. It can be long enough for a machine that
+   * starts all nodes on few cores, because a single restarted node replaces its old incarnation at
+   * once, and parties detect silence by their own deadlines.
    */
   static final Duration STABLE_AFTER = Duration.ofSeconds(60);
 
-  /** As before, while another node waits to come back: it waits for these to be downed. */
+  /** The shorter downing timeout, used while a restarted node waits to rejoin. */
   static final Duration STABLE_AFTER_AWAITED = Duration.ofSeconds(5);
 
   /**
-   * How exact a node's timers are. At rest each look at them wakes a thread; only a coordinator has
-   * timers for which a request waits.
+   * The scheduler's tick. Each tick wakes a thread even when idle, and only a coordinator has
+   * timers that delay requests.
    */
   private static final String TIMERS = "100 ms";
 
   private static final String EXACT_TIMERS = "20 ms";
 
-  /** A coordinator that comes back looks for its ring this long before it begins a new one. */
-  private static final String BEGINS_ANEW = "8 s";
+  /** The time for which a restarted coordinator looks for its cluster before forming a new one. */
+  private static final String COORDINATOR_SEED_TIMEOUT = "8 s";
 
-  /** How often the others ask to join. */
-  private static final String ASKS_AGAIN = "3 s";
+  /** The interval between other nodes' attempts to join. */
+  private static final String SEED_TIMEOUT = "3 s";
 
   private static final String FIXED =
       """
@@ -68,7 +68,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
         log-dead-letters-during-shutdown = off
         jvm-exit-on-fatal-error = on
         jvm-shutdown-hooks = on
-        # Nobody records flights here, and to begin with it is a tenth of what the start of a node costs.
+        # Unused, and initialising it takes a tenth of a node's start-up time.
         java-flight-recorder.enabled = off
         actor {
           provider = cluster
@@ -84,7 +84,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           serializers.jackson-json = "io.countersign.deploy.cluster.internal.DisabledSerializer"
           serializers.jackson-cbor = "io.countersign.deploy.cluster.internal.DisabledSerializer"
           serializers.jackson-cbor-264 = "io.countersign.deploy.cluster.internal.DisabledSerializer"
-          # An actor works through a parcel before the next has its turn.
+          # Lets an actor process a whole batch before it yields its thread.
           default-dispatcher.throughput = 64
           default-dispatcher.fork-join-executor { parallelism-min = 1, parallelism-factor = 0.5, parallelism-max = 4 }
           internal-dispatcher = "akka.actor.default-dispatcher"
@@ -109,7 +109,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
               outbound-lanes = 1
               outbound-message-queue-size = 1024
               handshake-timeout = 30 s
-              # Doubled three times, then begun anew: a node that comes back is called within a second.
+              # Doubles three times, then resets, so a restarted node is reconnected within a second.
               outbound-restart-backoff = 100 ms
               # A peer can make a stream fail, and by default Akka ends the node after five failures.
               inbound-max-restarts = 1000000
@@ -125,7 +125,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
         cluster {
           downing-provider-class = "io.countersign.deploy.cluster.CoordinatorDowning"
           jmx.enabled = off
-          # With a shorter one than the node has, the cluster keeps a thread of its own awake.
+          # A tick shorter than the node's would make the cluster run its own scheduler thread.
           scheduler.tick-duration = 100 ms
           retry-unsuccessful-join-after = 1 s
           shutdown-after-unsuccessful-join-seed-nodes = off
@@ -138,8 +138,8 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
           prune-gossip-tombstones-after = 2 h
           # Names settings that must be equal on all nodes; none of ours are.
           configuration-compatibility-check.enforce-on-join = off
-          # Nobody is downed in a hurry, so nobody need be asked in a hurry: these messages were most
-          # of what a node at rest costs.
+          # Downing is slow, so heartbeats can be infrequent. At the default rate they are most
+          # of an idle node's CPU use.
           failure-detector {
             heartbeat-interval = 4 s
             acceptable-heartbeat-pause = 20 s
@@ -166,12 +166,12 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
     seeds = List.copyOf(seeds);
   }
 
-  /** The node's address as Akka writes it. */
+  /** Formats an endpoint as an Akka address. */
   String address(Endpoint endpoint) {
     return "akka://" + ring + "@" + endpoint;
   }
 
-  /** Where the ring's record says that its nodes are, by their names. */
+  /** Returns the configured addresses of the cluster's nodes, by party name. */
   public Map<String, Address> addresses(Ring members) {
     return members.parties().stream()
         .filter(members::isInCluster)
@@ -181,13 +181,13 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
                 party -> AddressFromURIString.parse(address(Endpoint.parse(party.address())))));
   }
 
-  /** The settings, over the libraries' own defaults only. */
+  /** Returns the settings, with only the libraries' defaults as fallback. */
   public Config toConfig() {
     return toConfig(listen);
   }
 
   /**
-   * The settings of a node that others reach through NAT, a port mapping or a load balancer.
+   * Returns the settings of a node behind NAT, a port mapping or a load balancer.
    *
    * @param bind the local address of its socket
    */
@@ -214,7 +214,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
                 bind.port(),
                 MAXIMUM_FRAME,
                 role == Role.COORDINATOR ? EXACT_TIMERS : TIMERS,
-                role == Role.COORDINATOR ? BEGINS_ANEW : ASKS_AGAIN,
+                role == Role.COORDINATOR ? COORDINATOR_SEED_TIMEOUT : SEED_TIMEOUT,
                 ConfigUtil.quoteString(role.label()),
                 seedNodes);
     return ConfigFactory.parseString(own)
@@ -223,7 +223,7 @@ public record ClusterSettings(String ring, Endpoint listen, Role role, List<Endp
         .resolve();
   }
 
-  /** Reads the libraries' own defaults, which are kept. */
+  /** Loads the libraries' defaults into their cache. */
   public static void readDefaults() {
     Config unused = defaults();
   }
