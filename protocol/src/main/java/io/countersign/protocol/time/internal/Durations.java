@@ -1,6 +1,6 @@
 package io.countersign.protocol.time.internal;
 
-import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.text.Printable;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -57,7 +57,7 @@ public final class Durations {
       return Duration.ofMillis((negative ? millis.negate() : millis).longValueExact());
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException(
-          "'" + Name.printable(text) + "' is too long, or not a whole number of milliseconds", e);
+          "'" + Printable.of(text) + "' is too long, or not a whole number of milliseconds", e);
     }
   }
 
@@ -88,7 +88,7 @@ public final class Durations {
   private static IllegalArgumentException malformed(String text) {
     return new IllegalArgumentException(
         "'"
-            + Name.printable(text)
+            + Printable.of(text)
             + "' is not a duration: write a number and a unit (ms, s, m, h, d or w), such as 90s,"
             + " 15m, 12h or 3d");
   }
