@@ -168,7 +168,7 @@ class ManufactureTest {
     refuses("not by acme", plan(acme(root, "HSM 2")), device, old);
     assertThatThrownBy(
             () -> plan(acme(certificate(ACME, acme, ACME, acme, true, ISSUED - 1), "HSM 2")))
-        .hasMessageContaining("manufacturer acme: his certificate");
+        .hasMessageContaining("manufacturer acme: its certificate");
   }
 
   @Test

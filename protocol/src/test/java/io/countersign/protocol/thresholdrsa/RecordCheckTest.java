@@ -38,7 +38,7 @@ class RecordCheckTest {
     BigInteger three = BigInteger.valueOf(3);
     SignedQuadraticResidues group = new SignedQuadraticResidues(ADD.modulus());
     assertRecord(
-        "v is not the one",
+        "v is not the value derived",
         ADD,
         fields -> {
           fields.v = group.pow(fields.v, three);
