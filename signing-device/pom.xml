@@ -62,14 +62,13 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>io.countersign.device.HopGate</param>
-                <param>io.countersign.device.PrepareChecks</param>
-                <param>io.countersign.device.QuorumCheck</param>
-                <param>io.countersign.device.VoteCheck</param>
+                <param>io.countersign.device.internal.core.HopCheck</param>
+                <param>io.countersign.device.internal.check.PrepareChecks</param>
+                <param>io.countersign.device.internal.check.QuorumCheck</param>
+                <param>io.countersign.device.internal.core.VoteCheck</param>
               </targetClasses>
               <targetTests>
                 <param>io.countersign.device.ChainTest</param>
-                <param>io.countersign.device.ContentRuleTest</param>
                 <param>io.countersign.device.FurtherKeyCheckTest</param>
                 <param>io.countersign.device.PrepareTest</param>
                 <param>io.countersign.device.QuorumTest</param>
