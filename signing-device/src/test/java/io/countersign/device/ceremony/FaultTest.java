@@ -278,7 +278,7 @@ class FaultTest {
   private void assertProven(boolean proven) {
     assertThat(TranscriptCheck.check(run.plan, run.lines).proven())
         .as(run.waitingFor())
-        .filteredOn(sentence -> sentence.contains("did wrong"))
+        .filteredOn(sentence -> sentence.contains("is at fault"))
         .hasSize(proven ? 1 : 0);
   }
 

@@ -165,10 +165,10 @@ class FurtherKeysTest {
         "has a key release already",
         new RingBefore(3, ring.hash(), ring.devices(), ring.agents(), List.of("swa", "release")));
     refused(
-        "cobalt is no device of the ring",
+        "cobalt is not a current device of the ring",
         new RingBefore(3, ring.hash(), ring.devices().subList(0, 2), ring.agents(), ring.keys()));
     refused(
-        "amber-anna is no such agent",
+        "amber-anna is not a current agent",
         new RingBefore(
             3, ring.hash(), ring.devices(), ring.agents().subList(1, 6), List.of("swa")));
     RingRecord.PartyEntry first = ring.devices().get(0);
@@ -183,7 +183,7 @@ class FurtherKeysTest {
             "",
             true);
     refused(
-        "amber is no device of the ring as it is now",
+        "amber is not a current device of the ring",
         new RingBefore(
             3,
             ring.hash(),
