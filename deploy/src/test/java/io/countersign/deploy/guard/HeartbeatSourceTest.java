@@ -58,7 +58,7 @@ class HeartbeatSourceTest {
               }
               return switch (host) {
                 case "amber.example" -> InetAddress.getLoopbackAddress();
-                case "strange.example" -> InetAddress.getByName("255.255.255.255");
+                case "strange.example" -> InetAddress.getByName("127.255.255.255");
                 default -> throw new UnknownHostException(host);
               };
             },
