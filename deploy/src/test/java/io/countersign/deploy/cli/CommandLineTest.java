@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Words that users and their scripts may put on the command line. */
+/** Argument parsing, and the exit code of malformed command lines. */
 class CommandLineTest {
   @TempDir private Path folder = Path.of("");
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/countersign} in a checkout, with a Java and a Maven, that only pretend to be so. */
+/** {@code bin/countersign} in a checkout, with fake java and mvn executables. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class LauncherScriptTest {
   private static final String JAVA =
@@ -35,7 +35,7 @@ class LauncherScriptTest {
       printf 'LC_ALL=%s\\n' "${LC_ALL:-}"
       """;
 
-  /** Builds when the gate is opened. */
+  /** Fake Maven that finishes its build only once the gate file exists. */
   private static final String MAVEN =
       """
       #!/bin/sh

@@ -100,7 +100,7 @@ public final class CountersignCommand implements Runnable {
       new Group(
           "Get help", List.of(HelpCommand.class, CompletionCommand.class, ManPagesCommand.class));
 
-  @SuppressWarnings("NullAway.Init") // Picocli sets it before anything runs.
+  @SuppressWarnings("NullAway.Init") // Picocli injects it.
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec;
 
@@ -136,7 +136,7 @@ public final class CountersignCommand implements Runnable {
     }
     HelpLayout.apply(line, headings);
     return line
-        // A file may be called '@x'; what stands in it must not become options.
+        // A file may be named '@x', and its content must not be read as options.
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionStrategy(

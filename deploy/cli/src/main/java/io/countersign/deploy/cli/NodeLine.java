@@ -33,7 +33,7 @@ public final class NodeLine {
    * @return the exit code, the same as {@link CountersignCommand#run} gives
    */
   public static int run(String... arguments) {
-    // Akka's threads would keep a process alive whose node never began.
+    // Akka's threads would keep a process alive whose node failed to start.
     Thread.currentThread()
         .setUncaughtExceptionHandler((thread, fault) -> System.exit(FailureHandler.end(fault)));
     return NodeRunner.run(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class NodeLineTest {
-  /** What is said otherwise, or wrongly, is Picocli's to read and to explain. */
+  /** Any other form of the command, valid or not, is left to picocli. */
   @Test
   void readsTheWordsOfSupervisorsAndNoOthers() {
     assertThat(NodeLine.is("node", "run", "--conf", "a file")).isTrue();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What {@code up}, {@code demo} and {@code ring create} make, and what they say of it. */
+/** The rings that {@code up}, {@code demo} and {@code ring create} plan, and their notices. */
 class NewRingOptionsTest {
   private static final List<String> SMALL =
       List.of("--devices", "2", "--threshold", "2", "--bits", "2048");

@@ -98,7 +98,7 @@ final class AddKeyCommand implements Callable<Integer> {
   }
 
   private static String done(List<String> keys) {
-    return "keys of the ring are now also " + String.join(", ", keys);
+    return "added keys: " + String.join(", ", keys);
   }
 
   /**
@@ -135,8 +135,8 @@ final class AddKeyCommand implements Callable<Integer> {
     CeremonyResult.require(further.deal(plan));
     Path transcript = further.transcript(plan);
     Console.say(
-        "the devices have their shares; if this ends before the keys are in the ring's record, go"
-            + " on with "
+        "the devices have their shares. If this command stops before the keys are added, resume"
+            + " with "
             + Shell.line("countersign", "admin", "add-key", transcript.toString()));
     return FurtherKeys.ofTranscript(transcript);
   }

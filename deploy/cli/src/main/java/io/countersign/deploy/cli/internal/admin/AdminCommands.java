@@ -107,7 +107,7 @@ public final class AdminCommands {
         ring -> Changes.extend(ring, whose, until),
         "cards of "
             + (whose.isEmpty() ? "all agents" : String.join(", ", whose))
-            + " count for "
+            + " are valid for "
             + Durations.text(validity));
   }
 
@@ -176,7 +176,7 @@ public final class AdminCommands {
     return name.equals(RingRecord.SWA) || ring.key(name).filter(key -> !key.deleted()).isEmpty()
         ? List.of()
         : List.of(
-            "This deletes key %s of ring %s for good: its devices destroy their shares, and it can never sign again."
+            "This deletes key %s of ring %s permanently: its devices destroy their shares, and it can never sign again."
                 .formatted(name, ring.name()));
   }
 

@@ -127,7 +127,7 @@ public final class GuardOptions {
             () ->
                 new CommandFailure(
                     ExitCode.REFUSED,
-                    "'" + Name.printable(device) + "' is no device with a guard"));
+                    "'" + Name.printable(device) + "' is not a device with a guard"));
   }
 
   private GuardPolicy checked(GuardPolicy old) {

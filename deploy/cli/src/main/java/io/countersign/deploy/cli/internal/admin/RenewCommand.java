@@ -155,7 +155,7 @@ final class RenewCommand implements Callable<Integer> {
 
   private X509Certificate make(RingFolder folder, String party) throws IOException {
     if (!Name.isValid(party)) {
-      throw new CommandFailure(ExitCode.LOCAL, "'" + Name.printable(party) + "' is no name");
+      throw new CommandFailure(ExitCode.LOCAL, "'" + Name.printable(party) + "' is not a valid party name");
     }
     NodeKeys.Sources files =
         new LocalParties(folder)
@@ -164,7 +164,7 @@ final class RenewCommand implements Callable<Integer> {
                 () ->
                     new CommandFailure(
                         ExitCode.LOCAL,
-                        "there is no folder of "
+                        "there is no directory of "
                             + party
                             + " here: make the certificate where it runs with 'countersign node"
                             + " new-certificate' and name it with --certificate"));
@@ -175,7 +175,7 @@ final class RenewCommand implements Callable<Integer> {
     try (InputStream in = Files.newInputStream(pem)) {
       return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
     } catch (CertificateException e) {
-      throw new CommandFailure(ExitCode.LOCAL, pem + " is no certificate: " + e.getMessage());
+      throw new CommandFailure(ExitCode.LOCAL, pem + " is not a certificate: " + e.getMessage());
     }
   }
 }

@@ -110,7 +110,7 @@ final class RingUpdater {
   void accept(String text) throws IOException {
     RecordFolder kept = session.keys().records();
     if (kept.text(session.ring().sequence()).filter(text::equals).isPresent()) {
-      copyRecordsToNodes(); // It is in force, with this signature.
+      copyRecordsToNodes(); // This exact record is already current.
       return;
     }
     Ring.Next next = session.ring().next(text);
@@ -262,7 +262,7 @@ final class RingUpdater {
         return before;
       }
       if (before.sequence() == wanted.sequence()) {
-        // Devices may be bound to it, and then sign no other record of that number.
+        // Keep the old draft: devices that voted for it sign no other record with that number.
         Files.move(
             file,
             file.resolveSibling("begun-" + before.sequence() + "-" + before.issued() + ".json"),
@@ -358,12 +358,12 @@ final class RingUpdater {
     Ring ring = session.ring();
     if (wanted.isEmpty()) {
       Console.say(
-          "this is already so in record %s of ring %s, nothing was changed: %s"
+          "nothing was changed, because record %s of ring %s already has this: %s"
               .formatted(ring.sequence(), ring.name(), done));
     } else if (result.exit() == ExitCode.DONE) {
       awaitApplied();
       Console.say(
-          "record %d of ring %s is in force: %s".formatted(ring.sequence(), ring.name(), done));
+          "record %d of ring %s is active: %s".formatted(ring.sequence(), ring.name(), done));
     } else {
       Console.say(result.sentence());
     }
@@ -401,7 +401,7 @@ final class RingUpdater {
       }
     } while (!behind.isEmpty() && System.nanoTime() - deadline < 0);
     if (!behind.isEmpty()) {
-      Console.say("these do not obey it yet: " + String.join(", ", behind));
+      Console.say("these nodes have not applied it yet: " + String.join(", ", behind));
     }
   }
 }

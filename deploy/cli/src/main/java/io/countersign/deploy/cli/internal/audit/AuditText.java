@@ -37,7 +37,7 @@ final class AuditText {
       lines.add(
           "  unsealed  "
               + sound.unsealedOctets()
-              + " octets"
+              + " bytes"
               + (sound.unsealedOctets() == 0
                   ? ""
                   : " after the head: a batch under way, or an unfinished write"));
@@ -45,7 +45,7 @@ final class AuditText {
       lines.add("  bad       " + place(damaged));
       lines.add("  because   " + damaged.reason());
       lines.add("  good      up to " + of(damaged.lastGood()));
-      lines.add("  do        keep the folder as evidence; see deploy/docs/node-log.md");
+      lines.add("  do        keep the directory as evidence; see docs/recovery.md");
     }
     witnesses(finding, lines);
     others(finding.folder(), lines);
@@ -62,7 +62,7 @@ final class AuditText {
 
   private static void witnesses(Finding finding, List<String> lines) {
     if (finding.witnesses().isEmpty() && finding.isSound()) {
-      lines.add("  witness   none asked: a log cut off or rolled back looks sound by itself");
+      lines.add("  witness   none given: truncation or rollback cannot be detected without one");
     }
     for (LogAudit.WitnessLog witness : finding.witnesses()) {
       lines.add("  witness   " + of(witness));
@@ -75,7 +75,7 @@ final class AuditText {
       lines.add("  missing   " + more + " more heads");
     }
     if (finding.contradictions().count() > 0) {
-      lines.add("  do        see \"Restoring a node's folder\" in deploy/docs/node-log.md");
+      lines.add("  do        see \"Restoring a node's directory\" in docs/recovery.md");
     }
   }
 
@@ -147,7 +147,7 @@ final class AuditText {
       lines.add("  torn      unfinished writes that were set aside: " + folder.torn());
     }
     if (!folder.foreign().isEmpty()) {
-      lines.add("  foreign   not of the log: " + folder.foreign());
+      lines.add("  foreign   not part of the log: " + folder.foreign());
     }
     if (folder.notShown() > 0) {
       lines.add("  foreign   " + folder.notShown() + " more files");

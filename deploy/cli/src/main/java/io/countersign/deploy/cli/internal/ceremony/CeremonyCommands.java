@@ -151,9 +151,9 @@ public final class CeremonyCommands {
     boolean ended = TableRun.abort(options.home(), folder, reason, Console::say, Clock.systemUTC());
     Console.say(
         ended
-            ? "the ceremony of ring " + options.ring() + " is over"
-            : "it goes on, for its table is not running here: end it where that is, or start the"
-                + " table again with countersign ceremony table; all parties hear it then");
+            ? "the ceremony of ring " + options.ring() + " is aborted"
+            : "the ceremony continues, because its relay is not running here: abort it there, or start the"
+                + " relay again with 'countersign ceremony table', which then notifies all parties");
     return ExitCode.DONE.code();
   }
 
@@ -185,7 +185,7 @@ public final class CeremonyCommands {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     String task = input.readLine();
     if (task == null) {
-      throw new CommandFailure(ExitCode.LOCAL, "no task came: only a seat's process starts this");
+      throw new CommandFailure(ExitCode.LOCAL, "no task on standard input: only 'countersign join' runs this command");
     }
     StdinWatcher.haltAtEnd(input);
     SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));

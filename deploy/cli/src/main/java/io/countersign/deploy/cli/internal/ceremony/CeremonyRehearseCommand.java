@@ -80,7 +80,7 @@ final class CeremonyRehearseCommand implements Callable<Integer> {
     problems.forEach(problem -> Console.print("PROBLEM   " + problem));
     Console.print(
         problems.isEmpty()
-            ? "ring %s can be made: %d signatures, one of each set of devices; %d people approve what they may. Nothing is left of the rehearsal"
+            ? "ring %s can be made: %d signatures, one per signer set; %d approvers tested. The rehearsal's keys are deleted"
                 .formatted(plan.ring(), trial.signed().size(), plan.agents().size())
             : "ring %s cannot do what its plan says".formatted(plan.ring()));
   }

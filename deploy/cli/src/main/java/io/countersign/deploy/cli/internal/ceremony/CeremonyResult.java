@@ -36,7 +36,7 @@ public final class CeremonyResult {
               + Shell.line(
                   "countersign", "admin", "add-key", records.resolve("transcript").toString()));
     } else {
-      Console.say("ring " + plan.ring() + " is there. Its transcript and certificates: " + records);
+      Console.say("ring " + plan.ring() + " is created. Its transcript and certificates: " + records);
       Console.say(
           "Start it: "
               + Shell.line("countersign", "up", "--home", home.toString(), "--ring", plan.ring()));
@@ -53,7 +53,7 @@ public final class CeremonyResult {
       boolean wanted = WANTED.contains(fault.get().check());
       throw new CommandFailure(
           wanted ? ExitCode.REFUSED : ExitCode.INTEGRITY,
-          "the ceremony has stopped, and what it made is destroyed: " + fault.get());
+          "the ceremony has stopped, and its keys are destroyed: " + fault.get());
     }
   }
 }

@@ -53,8 +53,8 @@ final class CeremonyResumeCommand implements Callable<Integer> {
     if (!folder.hasSeats()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "this machine has only the table of that ceremony, or nothing was made yet: run the"
-              + " command again that began it");
+          "this machine has only that ceremony's relay, or no keys exist yet: repeat the"
+              + " command that started the ceremony");
     }
     try (LocalCeremony ceremony =
         new LocalCeremony(home, plan, roster.person(), Console::say, Clock.systemUTC())) {

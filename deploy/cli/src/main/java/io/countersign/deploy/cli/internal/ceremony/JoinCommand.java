@@ -109,7 +109,7 @@ public final class JoinCommand implements Callable<Integer> {
       fault = process.run(seats, Endpoint.parse(table));
     }
     if (untilInputEnds) {
-      return ExitCode.DONE.code(); // Who started this knows how it ended, and clears up.
+      return ExitCode.DONE.code(); // The parent process knows the outcome and cleans up.
     }
     folder.leave(seats);
     CeremonyResult.require(fault);

@@ -70,7 +70,7 @@ final class RosterOptions {
     return Optional.of(
         wanted.isEmpty()
             ? "nobody can be asked: give --roster or --accept-roster"
-            : "its hash is " + roster.hash() + ", wanted is " + wanted);
+            : "its hash is " + roster.hash() + ", expected " + wanted);
   }
 
   private static List<String> lines(RosterView roster) {

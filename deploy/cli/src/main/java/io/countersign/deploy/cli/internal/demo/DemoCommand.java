@@ -78,7 +78,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static void run(DemoFiles files, Path home, RingPlan plan, Cleanup cleanup, Stages stages)
       throws IOException, InterruptedException {
-    stages.begin("== 1. a throw-away ring in " + home);
+    stages.begin("== 1. creating a temporary ring in " + home);
     RingFolder ring = cleanup.made(() -> make(home, plan, stages));
     Supervisor supervisor =
         new Supervisor(ring, new JavaCommand(true).with(Compilers.brief), stages::detail);

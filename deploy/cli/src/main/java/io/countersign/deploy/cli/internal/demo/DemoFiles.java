@@ -81,7 +81,7 @@ record DemoFiles(Path file, Path signature, Path publicKey, Document document) {
           signature
               + " or "
               + publicKey
-              + " is there and not an earlier demo's: move it away, or use --force");
+              + " exists and is not from an earlier demo: move it away, or use --force");
     }
   }
 

@@ -15,14 +15,14 @@ public final class DemoProcesses {
   public static List<String> lines(Ring ring) {
     boolean split = !ring.parties(Role.MESSAGE_SERVER).isEmpty();
     List<String> lines = new ArrayList<>();
-    add(lines, ring, Role.COORDINATOR, "cluster, TLS 1.3 between all of it, coordinator");
-    add(lines, ring, Role.AGENTS, "cluster, nodes of agents");
-    add(lines, ring, Role.MESSAGE_SERVER, "cluster, message servers of devices");
+    add(lines, ring, Role.COORDINATOR, "coordinator; cluster, TLS 1.3");
+    add(lines, ring, Role.AGENTS, "approver nodes; cluster, TLS 1.3");
+    add(lines, ring, Role.MESSAGE_SERVER, "in the cluster, message servers of devices");
     String devices =
-        split ? "devices, each hearing its message server alone, over TLS 1.3" : "cluster, devices";
+        split ? "devices, each connected only to its message server; TLS 1.3" : "devices; cluster, TLS 1.3";
     add(lines, ring, Role.DEVICE, devices);
     add(lines, ring, Role.HEARTBEAT, "heartbeat sources, without which no device signs; UDP");
-    add(lines, ring, Role.SATELLITE, "satellites, which must let each device go on; UDP");
+    add(lines, ring, Role.SATELLITE, "satellites, whose permission each device needs; UDP");
     NewRingOptions.unguarded(ring).ifPresent(lines::add);
     return lines;
   }

@@ -74,7 +74,7 @@ final class DemoSteps {
     int spare = key.n() - key.record().threshold();
     if (spare > 0) {
       stages.begin("== 5. killing " + spare + " devices (SIGKILL) and signing again");
-      // Sooner than it could be signed; the coordinator has not noticed, and may plan with them.
+      // The request follows at once, so the coordinator may still choose the dead devices.
       killUpTo(spare);
       Octets again = signed(sign("parallel", name() + " (again)", WAIT));
       if (!again.equals(expected)) {
@@ -93,7 +93,7 @@ final class DemoSteps {
     if (exit != ExitCode.CANNOT_SUCCEED) {
       throw new CommandFailure(
           ExitCode.REMOTE,
-          "with too few devices the answer must be exit 5, it is exit " + exit.code());
+          "expected exit 5 with too few devices, got exit " + exit.code());
     }
     Console.say("   cannot sign, as expected (exit 5): " + outcome.view().missing());
   }

@@ -33,7 +33,7 @@ public record DocumentSource(String argument) {
   public static Path filePath(String file) {
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
-      throw new CommandFailure(ExitCode.LOCAL, path + " is a folder: name a file");
+      throw new CommandFailure(ExitCode.LOCAL, path + " is a directory: name a file");
     }
     return path;
   }

@@ -116,7 +116,7 @@ public final class EvidenceFiles {
                 found.at(),
                 found.coordinator()));
     lines.add(
-        "key %s of ring %s, its record %d in force; record 0 is %s"
+        "key %s of ring %s, configuration record %d; record 0 is %s"
             .formatted(found.request().key(), found.ring(), found.ringRecord(), found.genesis()));
     return lines;
   }

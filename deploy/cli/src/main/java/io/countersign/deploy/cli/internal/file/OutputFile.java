@@ -109,7 +109,7 @@ public final class OutputFile {
     // The kernel follows the links first, so that its rules for links in shared folders apply.
     Optional<BasicFileAttributes> found = attributes(given);
     if (name.endsWith("/") || found.filter(BasicFileAttributes::isDirectory).isPresent()) {
-      throw new CommandFailure(ExitCode.LOCAL, name + " is a folder: name a file");
+      throw new CommandFailure(ExitCode.LOCAL, name + " is a directory: name a file");
     }
     Path target = Streams.followLinks(given);
     if (Streams.isDescriptor(target)) {
@@ -156,7 +156,7 @@ public final class OutputFile {
     if (!Files.isDirectory(folder())) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "cannot write %s: the folder %s does not exist%s. Create it, or name another output"
+          "cannot write %s: the directory %s does not exist%s. Create it, or name another output"
               .formatted(name, folder(), FailureHandler.workingFolderHint()));
     }
     try {
@@ -197,7 +197,7 @@ public final class OutputFile {
     if (json && isStandardOutput()) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--format json and the result both want standard output: use --output FILE");
+          "--format json and the result both need standard output: use --output FILE");
     }
     return this;
   }
@@ -241,7 +241,7 @@ public final class OutputFile {
       throw new CommandFailure(
           ExitCode.LOCAL,
           name
-              + " is there and differs: it is left as it is; "
+              + " exists with different content and was not changed; "
               + (existing == Existing.KEEP ? "name another output" : "use --force or --output"));
     }
   }
@@ -316,7 +316,7 @@ public final class OutputFile {
       return "permission denied";
     }
     if (failure instanceof NoSuchFileException) {
-      return "no such file or folder";
+      return "no such file or directory";
     }
     if (failure instanceof FileSystemException e) {
       return e.getReason() == null ? "the file system refuses it" : e.getReason();

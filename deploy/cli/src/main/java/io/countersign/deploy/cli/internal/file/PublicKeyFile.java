@@ -58,7 +58,7 @@ public final class PublicKeyFile {
     try {
       return (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers(text, bytes));
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
-      // The ASN.1 library reports another structure with many unchecked types.
+      // The ASN.1 library throws many unchecked exception types for unexpected structures.
       String cause =
           e instanceof NoSuchAlgorithmException
               ? "holds a key that is not RSA"

@@ -88,7 +88,7 @@ public final class ApproveCommand implements Callable<Integer> {
     }
     String answer = terminal.readLine("%s, is this what you approve? Type yes: ", name);
     if (answer == null || !answer.strip().equals("yes")) {
-      throw new CommandFailure(ExitCode.REFUSED, "nothing is signed");
+      throw new CommandFailure(ExitCode.REFUSED, "not confirmed, so nothing is signed");
     }
   }
 

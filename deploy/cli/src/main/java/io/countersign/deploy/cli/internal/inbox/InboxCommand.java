@@ -84,7 +84,7 @@ public final class InboxCommand implements Callable<Integer> {
     }
     sheets.forEach(sheet -> Console.print(sheet.line()));
     if (sheets.isEmpty()) {
-      Console.say("nothing waits for " + person.name());
+      Console.say("no requests are waiting for " + person.name());
     }
   }
 
@@ -95,7 +95,7 @@ public final class InboxCommand implements Callable<Integer> {
       Octets content = person.inbox().content(id);
       asked.signed().requireContent(content.toByteArray());
       target.get().writePrivately(content);
-      Console.say("the document is in " + output + ", its hash is that of the request");
+      Console.say("the document is in " + output + ", and its hash matches the request");
     }
     RequestSummary sheet = RequestSummary.of(asked, person.name());
     if (options.json()) {

@@ -102,7 +102,7 @@ record RequestSummary(
   }
 
   private String length() {
-    return size == SigningRequest.SIZE_UNKNOWN ? "size unknown" : size + " octets";
+    return size == SigningRequest.SIZE_UNKNOWN ? "size unknown" : size + " bytes";
   }
 
   /** Formats the summary as one line of a list. */

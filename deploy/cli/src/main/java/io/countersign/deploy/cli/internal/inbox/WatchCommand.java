@@ -152,7 +152,7 @@ public final class WatchCommand implements Callable<Integer> {
     } else {
       followed.values().forEach(view -> Console.print(view.id() + " " + view.state()));
       if (followed.isEmpty()) {
-        Console.say("nothing is open");
+        Console.say("no requests are open");
       }
     }
     return exit.code();

@@ -74,7 +74,7 @@ final class AcceptRollbackCommand implements Callable<Integer> {
     }
     if (reason.isBlank() || reason.length() > MAX_REASON) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "give --reason a text of 1 to " + MAX_REASON + " characters");
+          ExitCode.LOCAL, "--reason must have 1 to " + MAX_REASON + " characters");
     }
     NodeConfig config = NodeConfigReader.read(conf == null ? local().config() : conf);
     boolean accepted = accept(config);

@@ -77,7 +77,7 @@ public final class CardOptions {
                             + ring.name()
                             + " has no agent '"
                             + name
-                            + "': name him with --agent"));
+                            + "': give your approver name with --agent"));
     try {
       char[] pin = isNone(pinFile) ? typed(name, options) : PinFile.read(pinFile);
       try {

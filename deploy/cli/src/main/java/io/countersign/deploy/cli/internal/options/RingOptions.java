@@ -99,7 +99,7 @@ public final class RingOptions {
               + ring()
               + " in "
               + home()
-              + ": make and start it with countersign up");
+              + ": create and start it with countersign up");
     }
     return folder;
   }

@@ -41,12 +41,12 @@ public final class RingPin {
     if (Name.isValid(word) || !Files.isRegularFile(file)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "which ring is trusted? --ring takes the SHA-256 of its record number 0 (sha256 in every"
+          "--ring must name the trusted ring: the SHA-256 of its configuration record 0 (sha256 in every"
               + " node.conf), the file ring.jws with that record, or the name of a ring kept here;"
               + " got '"
               + Name.printable(word)
               + "'"
-              + (Name.isValid(word) ? ", of which no requester is here" : ""));
+              + (Name.isValid(word) ? ", which has no requester on this machine" : ""));
     }
     String text = TextFile.line(file, Jws.MAX_CHARS);
     return Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();

@@ -69,7 +69,7 @@ final class DatabaseOptions {
       return;
     }
     if (!new SharedDatabase(where, user, secret).giveTo(ring)) {
-      Console.say("the ring's coordinators have a database: " + URL + " is ignored");
+      Console.say("the ring's coordinators already have a database: " + URL + " is ignored");
     }
   }
 }

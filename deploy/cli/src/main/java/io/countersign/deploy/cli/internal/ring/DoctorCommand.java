@@ -75,9 +75,9 @@ public final class DoctorCommand implements Callable<Integer> {
     long wrong = group.leaves().filter(leaf -> leaf.verdict() == Verdict.WRONG).count();
     long away = group.leaves().filter(leaf -> leaf.verdict() == Verdict.AWAY).count();
     if (wrong > 0) {
-      return wrong + " to mend here";
+      return wrong + " to fix here";
     }
-    return away > 0 ? away + " to mend elsewhere" : "good";
+    return away > 0 ? away + " to fix elsewhere" : "good";
   }
 
   private static String sign(Verdict verdict) {

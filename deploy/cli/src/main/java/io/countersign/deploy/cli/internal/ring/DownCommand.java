@@ -46,7 +46,7 @@ public final class DownCommand implements Callable<Integer> {
       ErasingNotice.lines(session.ring(), folder).forEach(Console::say);
     } catch (ConfigException | TlsException | EvidenceException e) {
       Console.say(
-          "cannot tell whether erasing is on, for the ring's record cannot be opened: run"
+          "cannot tell whether erasing is on, because the ring's record cannot be opened: run"
               + " countersign doctor");
     }
   }

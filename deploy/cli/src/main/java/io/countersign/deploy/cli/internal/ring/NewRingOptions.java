@@ -123,7 +123,7 @@ public final class NewRingOptions {
         ? Optional.of(
             "the devices of ring "
                 + ring.name()
-                + " have NO GUARD (--heartbeat-sources 0): their shares are open whatever happens")
+                + " have NO GUARD (--heartbeat-sources 0): they are never disarmed or erased")
         : Optional.empty();
   }
 }

@@ -36,7 +36,7 @@ final class NodeHost {
     try {
       return node.find().map(process -> "runs as " + process.pid()).orElse("does not run");
     } catch (IOException e) {
-      return "cannot be looked at (" + e.getMessage() + ")";
+      return "cannot be checked (" + e.getMessage() + ")";
     }
   }
 }

@@ -55,7 +55,7 @@ public final class Readiness {
     }
     throw new CommandFailure(
         ExitCode.REMOTE,
-        last + " after " + wait.toSeconds() + " s: look into nodes/NODE/run/node.log of the ring");
+        last + " after " + wait.toSeconds() + " s: see nodes/NODE/run/node.log in the ring's directory");
   }
 
   private List<String> missing(StatusView status, List<String> held, Set<String> announced) {
@@ -73,7 +73,7 @@ public final class Readiness {
     for (StatusView.AgentView agent : status.agents()) {
       boolean ready = !agent.state().equals("down");
       if (!held.contains(agent.node())) {
-        note(ready, agent.name(), "agent " + agent.name() + " is there", held, announced, missing);
+        note(ready, agent.name(), "agent " + agent.name() + " is up", held, announced, missing);
       }
     }
     return missing;

@@ -41,7 +41,7 @@ final class RingCreateCommand implements Callable<Integer> {
     RingCreation creation =
         new RingCreation(options, shape, existing, new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {
-      return report(ring, "is there already");
+      return report(ring, "already exists");
     }
     if (!ifMissing) {
       creation.run();
@@ -50,7 +50,7 @@ final class RingCreateCommand implements Callable<Integer> {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
     }
-    return report(ring, "is made");
+    return report(ring, "is created");
   }
 
   private int report(RingFolder ring, String how) {

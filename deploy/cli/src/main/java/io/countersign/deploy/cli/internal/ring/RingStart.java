@@ -87,7 +87,7 @@ final class RingStart {
     noteGivenUp();
     if (!givenUp.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.REMOTE, "all is up but what is given up: " + String.join(", ", givenUp));
+          ExitCode.REMOTE, "the ring is up, except for nodes that were given up: " + String.join(", ", givenUp));
     }
     return status.get();
   }
@@ -122,7 +122,7 @@ final class RingStart {
         absent.add(name);
       } else if (why.isPresent() && !absent.contains(name)) {
         say.accept(
-            "given up: %s (%s): mend it, then countersign node start %s"
+            "given up: %s (%s): fix the cause, then run countersign node start %s"
                 .formatted(name, why.get(), name));
         givenUp.add(name);
         absent.add(name);

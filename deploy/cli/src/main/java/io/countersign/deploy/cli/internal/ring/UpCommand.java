@@ -55,7 +55,7 @@ public final class UpCommand implements Callable<Integer> {
           "--split",
           "--coordinators");
 
-  @SuppressWarnings("NullAway.Init") // Picocli sets it before anything runs.
+  @SuppressWarnings("NullAway.Init") // Picocli injects it.
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec;
 
@@ -96,7 +96,7 @@ public final class UpCommand implements Callable<Integer> {
             ? "starting " + ring.nodeNames().size() + " nodes of ring " + options.ring()
             : "ring " + options.ring() + " is running already");
     if (!started && spec.commandLine().getParseResult().hasMatchedOption("--compilers")) {
-      Console.say("--compilers is only for a ring that is started: countersign down, then again");
+      Console.say("--compilers applies only when the ring starts: run countersign down, then up again");
     }
     try (Session session = Session.open(ring)) {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);

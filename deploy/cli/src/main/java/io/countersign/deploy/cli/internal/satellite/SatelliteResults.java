@@ -34,7 +34,7 @@ final class SatelliteResults {
         return satellite
             + ": no answer about "
             + device
-            + "; it may have been switched all the same";
+            + "; the order may still have been applied";
       }
       SatelliteReceipt got = receipt.get();
       String is = satellite + ": " + device + " is " + (got.on() ? "on" : "off");
@@ -57,12 +57,12 @@ final class SatelliteResults {
     private static String why(String check) {
       String reason =
           switch (check) {
-            case "order:operator" -> "he is not one of satellite.operators";
-            case "order:revoked" -> "his card is revoked";
-            case "order:card-expired" -> "his card has expired";
+            case "order:operator" -> "the card's holder is not in satellite.operators";
+            case "order:revoked" -> "the card is revoked";
+            case "order:card-expired" -> "the card has expired";
             case "order:expired" -> "it is not valid now: compare the clocks";
             case "order:number" -> "its number is in the future: compare the clocks";
-            case SatelliteReceipt.OLD -> "a newer order was obeyed";
+            case SatelliteReceipt.OLD -> "a newer order was already applied";
             default -> "see the satellite's log";
           };
       return reason + " (" + check + ")";

@@ -70,15 +70,15 @@ public final class Outcomes {
               + ", by "
               + String.join(", ", view.signers());
       case PENDING ->
-          id + " is accepted and waits: " + view.missing() + ". Ask again later, the same way";
+          id + " is accepted and waits: " + view.missing() + ". Run the same command again later";
       case CANNOT_SUCCEED ->
           id
               + " cannot be signed as things stand: "
               + view.missing()
-              + ". It stays accepted and is signed when they return; ask again then, the same way";
+              + ". It stays open and is signed when they return; run the same command again then";
       case REFUSED -> id + " is " + view.state() + ": " + view.reason();
       default ->
-          id + ": the coordinator's answer is no signature of " + document + "; do not trust it";
+          id + ": the coordinator's answer is not a signature of " + document + "; do not trust it";
     };
   }
 }

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class CombineCommand implements Callable<Integer> {
-  @SuppressWarnings("NullAway.Init") // Picocli sets it before anything runs.
+  @SuppressWarnings("NullAway.Init") // Picocli injects it.
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec;
 
@@ -89,8 +89,8 @@ public final class CombineCommand implements Callable<Integer> {
     EvidenceFiles.lines(found).forEach(Console::say);
     if (!trusted) {
       Console.say(
-          "no --ring was given: whether that is the right ring and key, only verify with the public"
-              + " key that you trust can tell");
+          "no --ring was given, so the ring and key are not authenticated: run verify with a public"
+              + " key that you trust");
     }
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();

@@ -125,7 +125,7 @@ public final class DownloadCommand implements Callable<Integer> {
               ? source.get().defaultOutput()
               : OutputFile.derived(Requests.printable(view.name()) + ".sig");
     }
-    // The file that the request names may be here, even if it is not read.
+    // Never overwrite a local file with the request's name, even though it is not read.
     Path input = source.map(DocumentSource::path).orElse(Path.of(Requests.printable(view.name())));
     SignatureOutput target =
         SignatureOutput.of(name, evidence, force, CommandInputs.of(options, input));

@@ -47,8 +47,8 @@ final class EvidenceOptions {
     if (later() && (mode.equals("serial") || !named || evidence)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--combine later wants --output BUNDLE and mode parallel, for the last device of a chain"
-              + " has the signature itself; the bundle holds the evidence");
+          "--combine later needs --output BUNDLE and parallel mode (in serial mode the last device"
+              + " combines), and excludes --evidence, which the bundle already holds");
     }
   }
 }

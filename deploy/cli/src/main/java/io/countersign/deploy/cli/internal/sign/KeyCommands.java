@@ -59,7 +59,7 @@ public final class KeyCommands {
           Console.say(
               "key "
                   + name
-                  + " was imported, it existed whole once: whoever has a copy signs without the"
+                  + " was imported, so it existed whole once: anyone with a copy can sign without the"
                   + " ring");
         }
         Console.print(target.isStandardOutput() ? pem.stripTrailing() : output);

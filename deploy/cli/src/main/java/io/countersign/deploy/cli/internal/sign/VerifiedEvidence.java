@@ -34,7 +34,7 @@ record VerifiedEvidence(Octets file, Findings findings) {
                     EvidenceFile.parse(bytes), session.ring().genesis(), document));
     if (!found.signature().octets().equals(signature) || !found.requestId().hex().equals(id)) {
       throw new CommandFailure(
-          ExitCode.INTEGRITY, "the coordinator's evidence is of another signature or request");
+          ExitCode.INTEGRITY, "the coordinator's evidence is for another signature or request");
     }
     return new VerifiedEvidence(Octets.of(bytes), found);
   }

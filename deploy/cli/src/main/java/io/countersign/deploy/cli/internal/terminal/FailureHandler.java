@@ -124,7 +124,7 @@ public final class FailureHandler
     if (failure instanceof IOException || failure instanceof UncheckedIOException) {
       return "input or output failed: " + failure.getMessage();
     }
-    return "a fault of this program, please report it: " + trace(failure);
+    return "internal error, please report it: " + trace(failure);
   }
 
   /**
@@ -134,7 +134,7 @@ public final class FailureHandler
   public static String workingFolderHint() {
     String folder = System.getProperty("user.dir");
     return folder.contains(Arguments.UNDECODABLE) && !new File(folder).isDirectory()
-        ? " (the name of the current folder is not valid UTF-8: rename it, or work in another)"
+        ? " (the name of the current directory is not valid UTF-8: rename it, or work in another)"
         : "";
   }
 

@@ -52,7 +52,7 @@ public final class Stages implements AutoCloseable {
   /** Reports a step of the current stage. */
   public synchronized void detail(String line) {
     if (verbose || line.startsWith("warning")) {
-      print.accept(INDENT + line);
+      print.accept(line);
     } else if (!finished) {
       live.accept(INDENT + line.strip());
       recent.addLast(INDENT + line);

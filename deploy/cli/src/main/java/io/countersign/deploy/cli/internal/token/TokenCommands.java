@@ -109,7 +109,7 @@ public final class TokenCommands {
       }
       ClientConfig.Coordinator first = session.config().coordinators().get(0);
       String there = first.name() + ":" + first.api().port();
-      Console.say("it is in " + file + "; try it:");
+      Console.say("the token is in " + file + "; try it:");
       Console.say(
           "  countersign token certificates >coordinators.pem && curl --cacert coordinators.pem"
               + " --connect-to "
@@ -134,7 +134,7 @@ public final class TokenCommands {
       String kept = new String(content.get().toByteArray(), StandardCharsets.UTF_8).strip();
       if (!kept.matches(FORM)) {
         throw new CommandFailure(
-            ExitCode.LOCAL, file + " is there and holds no token: name another with --output");
+            ExitCode.LOCAL, file + " exists and holds no token: name another with --output");
       }
       return kept;
     }
@@ -172,7 +172,7 @@ public final class TokenCommands {
       if (options.json()) {
         Console.json(ended);
       } else {
-        Console.print("token " + ended.name() + " has ended");
+        Console.print("token " + ended.name() + " is revoked");
       }
     }
     return ExitCode.DONE.code();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RingUpdaterTest {
   private static final long DAY = Duration.ofDays(1).toSeconds();
 
-  /** A record of some day, whose agents' cards count until others. */
+  /** Returns a record issued on one day, with cards that expire on the other given days. */
   private static RingRecord record(int day, long ada, long ben) {
     List<AgentEntry> agents =
         List.of(
@@ -25,7 +25,7 @@ class RingUpdaterTest {
     return RingUpdater.isSameCardChange(record(0, 10, 20), begun, wanted);
   }
 
-  /** Else devices that signed the first record would refuse the second one. */
+  /** A new draft would be refused by devices that already voted for the first one. */
   @Test
   void whoWantsCardsExtendedAgainOnALaterDayGoesOnWithTheRecordThatHeBegan() {
     assertThat(isSame(record(1, 800, 800), record(1, 800, 800))).isTrue();

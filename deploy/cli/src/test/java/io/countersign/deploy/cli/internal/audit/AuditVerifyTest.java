@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An auditor's check of a log folder (issue 3, acceptance 3; I7). */
+/** {@code audit verify} on intact and damaged audit logs. */
 class AuditVerifyTest {
   private static final TestRing RING = TestRing.of(2, 2, 2, 2);
   private static final String DEVICE = "device-1";
@@ -45,7 +45,7 @@ class AuditVerifyTest {
     write(log, DEVICE, 9).close();
   }
 
-  /** A log of several segments: that many batches of two records. */
+  /** Writes a log of several segments, in batches of two entries. */
   private static NodeLog write(Path log, String node, int batches) throws IOException {
     FileLogStore.createFolder(log);
     NodeLog written =
@@ -78,7 +78,7 @@ class AuditVerifyTest {
       assertThat(finding.result()).isEqualTo(new Sound(open.head(), 5, 3, 0));
       assertThat(AuditText.lines(finding))
           .contains("  head      record 8, hash " + open.head().hash())
-          .contains("  unsealed  0 octets");
+          .contains("  unsealed  0 bytes");
       assertThat(AuditText.json(finding, ExitCode.DONE))
           .containsEntry("exit", 0)
           .containsEntry("sound", true)
@@ -243,7 +243,7 @@ class AuditVerifyTest {
     assertThat(finding.folder().foreign()).hasSize(100);
     assertThat(finding.folder().notShown()).isEqualTo(21);
     assertThat(String.join("", AuditText.lines(finding)))
-        .contains("not of the log")
+        .contains("not part of the log")
         .doesNotContain("\u001b");
 
     Files.writeString(log.resolve("log-7.jsonl"), "");
@@ -302,7 +302,7 @@ class AuditVerifyTest {
         .audit(folder, node.isEmpty() ? Optional.empty() : Optional.of(node));
   }
 
-  /** The command with this ring's record. */
+  /** Runs the command with this ring's configuration record. */
   private int verify(String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--record", record.toString(), "--pin", RING.pin().hex()));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What other nodes recorded of a log shows that its end is gone or another (I7). */
+/** Checkpoints recorded by other nodes reveal a truncated or forked audit log. */
 class AuditWitnessTest {
   private static final TestRing RING = TestRing.of(2, 2, 2, 2);
   private static final String NODE = "device-1";
@@ -48,7 +48,7 @@ class AuditWitnessTest {
   private Path older = Path.of("");
   private Path witness = Path.of("");
 
-  /** A log of heads 2, 4, 6 and 8, of which the other node recorded 4 and 8. */
+  /** Writes a log with checkpoints 2, 4, 6 and 8. The witness records 4 and 8. */
   @BeforeEach
   void makeLogs() throws IOException {
     log = folder.resolve("log");
@@ -73,7 +73,7 @@ class AuditWitnessTest {
     assertThat(finding.witnesses().get(0).heads()).isEqualTo(2);
     assertThat(finding.witnesses().get(0).newest()).isEqualTo(8);
     assertThat(run(log, "--witness", witness.toString())).isZero();
-    assertThat(AuditText.lines(audit(log)).toString()).contains("none asked");
+    assertThat(AuditText.lines(audit(log)).toString()).contains("none given");
   }
 
   @Test

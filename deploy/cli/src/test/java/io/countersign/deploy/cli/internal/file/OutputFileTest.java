@@ -56,7 +56,7 @@ class OutputFileTest {
     Path file = Files.writeString(folder.resolve("a.sig"), "other");
 
     assertThatThrownBy(() -> output(file, Existing.forced(false)).write(RESULT))
-        .hasMessageContainingAll("is there and differs", "--force");
+        .hasMessageContainingAll("exists with different content", "--force");
     assertThatThrownBy(() -> output(file, Existing.KEEP).requireReplaceable(RESULT::equals))
         .hasMessageNotContaining("--force");
     assertThat(file).hasContent("other");
@@ -110,9 +110,9 @@ class OutputFileTest {
     Path file = Files.writeString(folder.resolve("file"), "text");
     Path loop = Files.createSymbolicLink(folder.resolve("loop"), Path.of("loop"));
 
-    assertRefused(folder + "/missing/a.sig", "the folder " + folder + "/missing does not exist");
-    assertRefused(folder.toString(), "is a folder");
-    assertRefused(folder + "/new/", "is a folder");
+    assertRefused(folder + "/missing/a.sig", "the directory " + folder + "/missing does not exist");
+    assertRefused(folder.toString(), "is a directory");
+    assertRefused(folder + "/new/", "is a directory");
     assertRefused(file + "/a.sig", "cannot write " + file + "/a.sig");
     assertRefused(loop.toString(), "cannot write " + loop);
     assertRefused(folder + "/" + "x".repeat(300), "cannot write");

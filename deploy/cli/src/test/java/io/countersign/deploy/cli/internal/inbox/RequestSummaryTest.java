@@ -15,7 +15,7 @@ class RequestSummaryTest {
     RequestSummary sheet = RequestSummary.of(view(List.of("ada"), List.of()), "boris", RING.ring());
 
     assertThat(String.join("\n", sheet.lines()))
-        .contains("charter.txt, 11 octets")
+        .contains("charter.txt, 11 bytes")
         .contains("7f000001")
         .contains("lusab-babad") // The known answer of arXiv 0901.4016 for 127.0.0.1.
         .contains("main (document), RSASSA-PKCS1-v1_5-SHA256")

@@ -62,7 +62,7 @@ class RingStartTest {
         .isEqualTo(ExitCode.REMOTE);
     assertThat(said)
         .containsExactly(
-            "given up: amber (ended with exit code 64): mend it, then countersign node start"
+            "given up: amber (ended with exit code 64): fix the cause, then run countersign node start"
                 + " amber");
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code verify --evidence} and {@code combine} with nothing but files: what they return. */
+/** {@code verify --evidence} and {@code combine} offline, and their exit codes. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCommandsTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);

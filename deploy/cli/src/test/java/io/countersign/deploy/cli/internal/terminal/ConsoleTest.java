@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class ConsoleTest {
-  /** Clears a terminal, sets its title, turns text around, and has letters that must stay. */
+  /** Terminal escape sequences and a bidirectional override, mixed with harmless letters. */
   private static final String HOSTILE = "a\u001b[2J\u009b2J\r\u202eb\u2028\u00e9\ud83d\ude00";
 
   @Test

@@ -21,7 +21,7 @@ class StagesTest {
       stages.detail("late");
     }
 
-    assertThat(printed).containsExactly("first", "   warning: two");
+    assertThat(printed).containsExactly("first", "warning: two");
     assertThat(live).containsExactly("   one", "", "");
   }
 
@@ -32,7 +32,7 @@ class StagesTest {
       stages.detail("one");
     }
 
-    assertThat(printed).containsExactly("first", "   one");
+    assertThat(printed).containsExactly("first", "one");
   }
 
   @Test

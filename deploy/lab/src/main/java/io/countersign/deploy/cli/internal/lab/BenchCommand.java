@@ -133,8 +133,8 @@ public final class BenchCommand implements Callable<Integer> {
     RingFolder folder = options.existing();
     SecretArithmetic engine = Engines.best();
     if (engine.name().equals("java")) {
-      // As the launcher compiles this process it would be nine times slower, and every ratio too
-      // good.
+      // With the launcher's JIT settings the Java engine is nine times slower, which would flatter
+      // every ratio.
       throw new CommandFailure(
           ExitCode.LOCAL,
           "there is no native exponentiation to compare with: install libcrypto 3 (Debian: apt-get"
@@ -165,7 +165,7 @@ public final class BenchCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Row memory = bench.memory();
     if (only.contains(Part.primitives)) {
-      Console.say("the arithmetic");
+      Console.say("measuring the arithmetic");
       Primitives primitives = new Primitives(engine);
       primitives.warmUp();
       SIZES.forEach(bits -> rows.addAll(primitives.measure(bits, STEP_ROUNDS)));
@@ -198,7 +198,7 @@ public final class BenchCommand implements Callable<Integer> {
       rows.add(bench.start());
     }
     if (only.contains(Part.demo)) {
-      Console.say("a demo");
+      Console.say("timing a demo");
       rows.add(bench.demo());
     }
   }
@@ -213,7 +213,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private static void draw(Path file, List<LoadPicture.Point> points) throws InterruptedException {
-    String svg = LoadPicture.svg(points, "A ring on one machine under more and more load");
+    String svg = LoadPicture.svg(points, "A ring on one machine under increasing load");
     plotFile(file).write(Octets.of(svg.getBytes(StandardCharsets.UTF_8)));
     Console.say(file + " written");
   }

@@ -59,7 +59,7 @@ final class BenchPrimitivesCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, "--rounds must be 1 to " + MOST + ", got " + rounds);
     }
     if (!List.of(2048, 3072, 4096).containsAll(bits)) {
-      throw new CommandFailure(ExitCode.LOCAL, "--bits are of 2048, 3072 and 4096, got " + bits);
+      throw new CommandFailure(ExitCode.LOCAL, "--bits must be 2048, 3072 or 4096, got " + bits);
     }
     List<Row> rows = new ArrayList<>();
     try {

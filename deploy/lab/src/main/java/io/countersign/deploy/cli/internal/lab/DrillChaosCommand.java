@@ -174,7 +174,7 @@ final class DrillChaosCommand implements Callable<Integer> {
     Path work = PrivateFiles.temporary(PrivateFiles.folder(options.home()), "chaos-");
     int exit = shared.isPresent() ? drill(shared, work) : runApart(work);
     if (exit == ExitCode.LOCAL.code()) {
-      Console.say("the ring's folder is left in " + work);
+      Console.say("the ring's directory is left in " + work);
     } else {
       PrivateFiles.deleteTree(work);
     }
@@ -222,7 +222,7 @@ final class DrillChaosCommand implements Callable<Integer> {
             () ->
                 "root".equals(System.getProperty("user.name"))
                     ? Optional.empty()
-                    : Optional.of("only root may make hosts and disks"));
+                    : Optional.of("only root can create network namespaces and disks"));
   }
 
   /** Runs this command again in new network and mount namespaces, which vanish when it exits. */

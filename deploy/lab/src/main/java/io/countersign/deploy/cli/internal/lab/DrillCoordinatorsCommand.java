@@ -67,7 +67,7 @@ final class DrillCoordinatorsCommand implements Callable<Integer> {
             ExitCode.LOCAL,
             "ring "
                 + options.ring()
-                + " has one coordinator, and nobody takes its place: make one with countersign up"
+                + " has one coordinator, so it cannot fail over: create a ring with countersign up"
                 + " --coordinators 3");
       }
       Console.say("seed " + seed);
@@ -94,7 +94,7 @@ final class DrillCoordinatorsCommand implements Callable<Integer> {
                 found.unsigned(),
                 found.differing().size(),
                 found.differing()));
-    Console.print(row("from the end of the serving one to the next signature", found.gap()));
+    Console.print(row("from killing the leader to the next signature", found.gap()));
     Console.print(row("from a client's first try to the signature", found.latency()));
   }
 

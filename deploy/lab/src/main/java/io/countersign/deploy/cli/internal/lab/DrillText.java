@@ -32,7 +32,7 @@ final class DrillText {
         lines.add(row("erased", result.erased()));
       }
       lines.add(
-          "disarmed before their beats were lost, on a busy machine with short limits: "
+          "disarmed before their heartbeats stopped (busy machine, short limits): "
               + report.disarmsBefore());
     }
     Optional.ofNullable(report.loss())

@@ -85,7 +85,7 @@ final class DrillTimingCommand implements Callable<Integer> {
 
   private static void print(TimingDrill.Report report) {
     Console.print(
-        "RSA-%d, engine %s, %d rounds; compared with a chance share:"
+        "RSA-%d, engine %s, %d rounds; compared with a random share:"
             .formatted(report.bits(), report.engine(), report.rounds()));
     for (TimingDrill.Difference difference : report.differences()) {
       Console.print(
@@ -98,7 +98,7 @@ final class DrillTimingCommand implements Callable<Integer> {
     }
     Console.print(
         report.isGood()
-            ? "the time shows nothing of the share above the control"
-            : "THE TIME SHOWS THE SHARE");
+            ? "no timing difference beyond the control"
+            : "THE TIMING DEPENDS ON THE SHARE");
   }
 }
