@@ -20,13 +20,15 @@ public record DocumentSource(String argument) {
 
   /** Reads and hashes the whole document in one pass. */
   public Document read(Collection<String> hashes) throws IOException {
-    // A socket or another user's pipe can be read, but not opened again as /dev/stdin.
-    try (InputStream in =
-        path().equals(Streams.STANDARD_INPUT)
-            ? System.in
-            : Files.newInputStream(filePath(argument))) {
+    try (InputStream in = open()) {
       return Document.read(in, hashes);
     }
+  }
+
+  /** Opens the document. The caller closes the stream. */
+  public InputStream open() throws IOException {
+    // A socket or another user's pipe can be read, but not opened again as /dev/stdin.
+    return path().equals(Streams.STANDARD_INPUT) ? System.in : Files.newInputStream(filePath(argument));
   }
 
   /** Returns the path of an input file, and rejects a directory. */

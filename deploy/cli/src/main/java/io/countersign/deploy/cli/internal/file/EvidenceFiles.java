@@ -54,10 +54,7 @@ public final class EvidenceFiles {
             .map(SignatureAlgorithm::hashAlgorithm)
             .distinct()
             .toList();
-    try (InputStream in =
-        file.equals("-") ? System.in : Files.newInputStream(DocumentSource.filePath(file))) {
-      return Document.read(in, hashes);
-    }
+    return new DocumentSource(file).read(hashes);
   }
 
   public static Subject subject(Document document) {

@@ -76,10 +76,10 @@ final class AcceptRollbackCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--reason must have 1 to " + MAX_REASON + " characters");
     }
-    NodeConfig config = NodeConfigReader.read(conf == null ? local().config() : conf);
+    NodeConfig config = NodeConfigReader.read(conf == null ? options.node(name).config() : conf);
     boolean accepted = accept(config);
     if (accepted && conf == null) {
-      new NodeProcess(local()).release();
+      new NodeProcess(options.node(name)).release();
     }
     String next = conf == null ? "it starts with the ring" : "start the node again";
     String result =
@@ -116,15 +116,5 @@ final class AcceptRollbackCommand implements Callable<Integer> {
     } catch (LogDamaged e) {
       throw new CommandFailure(ExitCode.INTEGRITY, String.valueOf(e.getMessage()));
     }
-  }
-
-  private RingFolder.NodeFolder local() {
-    RingFolder ring = options.existing();
-    if (!ring.nodeNames().contains(name)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "ring " + options.ring() + " has no node '" + name + "'; it has " + ring.nodeNames());
-    }
-    return ring.node(name);
   }
 }

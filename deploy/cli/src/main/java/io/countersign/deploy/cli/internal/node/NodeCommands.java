@@ -70,7 +70,7 @@ public final class NodeCommands {
       @Mixin RingOptions options,
       @Parameters(paramLabel = "NAME", description = "Name of the node.") String name)
       throws IOException {
-    NodeProcess node = node(options, name);
+    NodeProcess node = new NodeProcess(options.node(name));
     node.hold();
     boolean killed = node.kill();
     say(options, name, killed ? "killed and held down" : "was not running; is held down");
@@ -88,7 +88,7 @@ public final class NodeCommands {
       @Mixin RingOptions options,
       @Parameters(paramLabel = "NAME", description = "Name of the node.") String name)
       throws IOException {
-    NodeProcess node = node(options, name);
+    NodeProcess node = new NodeProcess(options.node(name));
     node.release();
     say(options, name, "will be started by the supervisor");
     return ExitCode.DONE.code();
@@ -143,16 +143,6 @@ public final class NodeCommands {
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("a fresh certificate has no encoding", e);
     }
-  }
-
-  private static NodeProcess node(RingOptions options, String name) {
-    RingFolder ring = options.existing();
-    if (!ring.nodeNames().contains(name)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "ring " + options.ring() + " has no node '" + name + "'; it has " + ring.nodeNames());
-    }
-    return new NodeProcess(ring.node(name));
   }
 
   private static void say(RingOptions options, String name, String what) {

@@ -104,8 +104,12 @@ public final class RingOptions {
     return folder;
   }
 
-  @Override
-  public String toString() {
-    return "RingOptions[" + ring + ", nonInteractive=" + nonInteractive + "]";
+  /** Returns a node's directory, and fails the command if the ring has no such node here. */
+  public RingFolder.NodeFolder node(String name) {
+    RingFolder folder = existing();
+    if (!folder.nodeNames().contains(name)) {
+      throw new CommandFailure(ExitCode.LOCAL, "ring " + ring() + " has no node '" + name + "'; it has " + folder.nodeNames());
+    }
+    return folder.node(name);
   }
 }

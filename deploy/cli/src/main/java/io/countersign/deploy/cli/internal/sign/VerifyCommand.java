@@ -105,7 +105,7 @@ public final class VerifyCommand implements Callable<Integer> {
     RSAPublicKey key = PublicKeyFile.read(publicKey);
     int size = (key.getModulus().bitLength() + 7) / 8;
     try (InputStream document =
-        file.equals("-") ? System.in : Files.newInputStream(DocumentSource.filePath(file))) {
+        new DocumentSource(file).open()) {
       Octets bytes = SignatureInput.read(signatureFile, length -> length == size);
       if (bytes.length() != size) {
         return report(
