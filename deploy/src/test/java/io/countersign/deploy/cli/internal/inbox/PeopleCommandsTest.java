@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The approvers' commands against a real coordinator in its own process. No other node
- * runs, so requests keep waiting for these approvers and for the devices.
+ * The approvers' commands against a real coordinator in its own process. No other node runs, so
+ * requests keep waiting for these approvers and for the devices.
  */
 class PeopleCommandsTest {
   private static final Duration START = Duration.ofSeconds(120);

@@ -155,7 +155,8 @@ final class RenewCommand implements Callable<Integer> {
 
   private X509Certificate make(RingFolder folder, String party) throws IOException {
     if (!Name.isValid(party)) {
-      throw new CommandFailure(ExitCode.LOCAL, "'" + Name.printable(party) + "' is not a valid party name");
+      throw new CommandFailure(
+          ExitCode.LOCAL, "'" + Name.printable(party) + "' is not a valid party name");
     }
     NodeKeys.Sources files =
         new LocalParties(folder)

@@ -84,6 +84,8 @@ final class AuditEvidenceCommand implements Callable<Integer> {
   }
 
   private CommandFailure notInArchive() {
-    return new CommandFailure(ExitCode.LOCAL, archive + " has no signature for that request: check the id, or try another archive");
+    return new CommandFailure(
+        ExitCode.LOCAL,
+        archive + " has no signature for that request: check the id, or try another archive");
   }
 }

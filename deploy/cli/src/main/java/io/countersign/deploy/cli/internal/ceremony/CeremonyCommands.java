@@ -152,8 +152,9 @@ public final class CeremonyCommands {
     Console.say(
         ended
             ? "the ceremony of ring " + options.ring() + " is aborted"
-            : "the ceremony continues, because its relay is not running here: abort it there, or start the"
-                + " relay again with 'countersign ceremony table', which then notifies all parties");
+            : "the ceremony continues, because its relay is not running here: abort it there, or"
+                + " start the relay again with 'countersign ceremony table', which then notifies"
+                + " all parties");
     return ExitCode.DONE.code();
   }
 
@@ -185,7 +186,8 @@ public final class CeremonyCommands {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     String task = input.readLine();
     if (task == null) {
-      throw new CommandFailure(ExitCode.LOCAL, "no task on standard input: only 'countersign join' runs this command");
+      throw new CommandFailure(
+          ExitCode.LOCAL, "no task on standard input: only 'countersign join' runs this command");
     }
     StdinWatcher.haltAtEnd(input);
     SecretProcess.protect().forEach(warning -> Console.say("warning: " + warning));

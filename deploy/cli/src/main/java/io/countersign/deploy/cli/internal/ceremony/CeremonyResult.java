@@ -36,7 +36,8 @@ public final class CeremonyResult {
               + Shell.line(
                   "countersign", "admin", "add-key", records.resolve("transcript").toString()));
     } else {
-      Console.say("ring " + plan.ring() + " is created. Its transcript and certificates: " + records);
+      Console.say(
+          "ring " + plan.ring() + " is created. Its transcript and certificates: " + records);
       Console.say(
           "Start it: "
               + Shell.line("countersign", "up", "--home", home.toString(), "--ring", plan.ring()));

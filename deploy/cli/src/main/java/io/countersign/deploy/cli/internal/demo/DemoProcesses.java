@@ -19,7 +19,9 @@ public final class DemoProcesses {
     add(lines, ring, Role.AGENTS, "approver nodes; cluster, TLS 1.3");
     add(lines, ring, Role.MESSAGE_SERVER, "in the cluster, message servers of devices");
     String devices =
-        split ? "devices, each connected only to its message server; TLS 1.3" : "devices; cluster, TLS 1.3";
+        split
+            ? "devices, each connected only to its message server; TLS 1.3"
+            : "devices; cluster, TLS 1.3";
     add(lines, ring, Role.DEVICE, devices);
     add(lines, ring, Role.HEARTBEAT, "heartbeat sources, without which no device signs; UDP");
     add(lines, ring, Role.SATELLITE, "satellites, whose permission each device needs; UDP");

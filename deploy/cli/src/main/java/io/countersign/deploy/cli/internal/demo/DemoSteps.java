@@ -73,7 +73,8 @@ final class DemoSteps {
   private void loseDevices(Octets expected) throws IOException, InterruptedException {
     int spare = key.n() - key.record().threshold();
     if (spare > 0) {
-      stages.begin("== 5. killing " + spare + " devices (SIGKILL) and signing again");
+      stages.begin(
+          "== 5. killing " + spare + " of " + key.n() + " devices (SIGKILL) and signing again");
       // The request follows at once, so the coordinator may still choose the dead devices.
       killUpTo(spare);
       Octets again = signed(sign("parallel", name() + " (again)", WAIT));
@@ -92,8 +93,7 @@ final class DemoSteps {
     ExitCode exit = Outcomes.exit(outcome);
     if (exit != ExitCode.CANNOT_SUCCEED) {
       throw new CommandFailure(
-          ExitCode.REMOTE,
-          "expected exit 5 with too few devices, got exit " + exit.code());
+          ExitCode.REMOTE, "expected exit 5 with too few devices, got exit " + exit.code());
     }
     Console.say("   cannot sign, as expected (exit 5): " + outcome.view().missing());
   }

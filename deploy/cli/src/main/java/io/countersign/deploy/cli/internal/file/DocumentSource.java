@@ -28,7 +28,9 @@ public record DocumentSource(String argument) {
   /** Opens the document. The caller closes the stream. */
   public InputStream open() throws IOException {
     // A socket or another user's pipe can be read, but not opened again as /dev/stdin.
-    return path().equals(Streams.STANDARD_INPUT) ? System.in : Files.newInputStream(filePath(argument));
+    return path().equals(Streams.STANDARD_INPUT)
+        ? System.in
+        : Files.newInputStream(filePath(argument));
   }
 
   /** Returns the path of an input file, and rejects a directory. */

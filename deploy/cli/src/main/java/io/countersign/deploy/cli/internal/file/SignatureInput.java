@@ -47,7 +47,8 @@ public final class SignatureInput {
     if (raw.length == 0) {
       throw refused(file, "is empty");
     }
-    // Raw bytes may begin like a byte-order mark by chance, so they are decoded only if all is text.
+    // Raw bytes may begin like a byte-order mark by chance, so they are decoded only if all is
+    // text.
     String text = new String(TextFile.toUtf8(raw), StandardCharsets.ISO_8859_1);
     byte[] bytes = TEXT.matcher(text).matches() ? decoded(file, text) : unended(raw, isLength);
     if (HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 20)).contains(CMS)) {

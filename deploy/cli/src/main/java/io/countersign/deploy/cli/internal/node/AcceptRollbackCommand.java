@@ -9,7 +9,6 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.NodeProcess;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogDamaged;

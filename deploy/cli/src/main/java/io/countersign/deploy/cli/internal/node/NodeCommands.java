@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.node;
 
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -12,7 +11,6 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RenewedTls;
-import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;

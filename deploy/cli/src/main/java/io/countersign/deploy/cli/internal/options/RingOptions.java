@@ -108,7 +108,9 @@ public final class RingOptions {
   public RingFolder.NodeFolder node(String name) {
     RingFolder folder = existing();
     if (!folder.nodeNames().contains(name)) {
-      throw new CommandFailure(ExitCode.LOCAL, "ring " + ring() + " has no node '" + name + "'; it has " + folder.nodeNames());
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "ring " + ring() + " has no node '" + name + "'; it has " + folder.nodeNames());
     }
     return folder.node(name);
   }

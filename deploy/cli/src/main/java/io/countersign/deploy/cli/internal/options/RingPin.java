@@ -41,9 +41,9 @@ public final class RingPin {
     if (Name.isValid(word) || !Files.isRegularFile(file)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
-          "--ring must name the trusted ring: the SHA-256 of its configuration record 0 (sha256 in every"
-              + " node.conf), the file ring.jws with that record, or the name of a ring kept here;"
-              + " got '"
+          "--ring must name the trusted ring: the SHA-256 of its configuration record 0 (sha256 in"
+              + " every node.conf), the file ring.jws with that record, or the name of a ring kept"
+              + " here; got '"
               + Name.printable(word)
               + "'"
               + (Name.isValid(word) ? ", which has no requester on this machine" : ""));

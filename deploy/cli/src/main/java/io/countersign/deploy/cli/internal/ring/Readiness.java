@@ -55,7 +55,10 @@ public final class Readiness {
     }
     throw new CommandFailure(
         ExitCode.REMOTE,
-        last + " after " + wait.toSeconds() + " s: see nodes/NODE/run/node.log in the ring's directory");
+        last
+            + " after "
+            + wait.toSeconds()
+            + " s: see nodes/NODE/run/node.log in the ring's directory");
   }
 
   private List<String> missing(StatusView status, List<String> held, Set<String> announced) {

@@ -87,7 +87,8 @@ final class RingStart {
     noteGivenUp();
     if (!givenUp.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.REMOTE, "the ring is up, except for nodes that were given up: " + String.join(", ", givenUp));
+          ExitCode.REMOTE,
+          "the ring is up, except for nodes that were given up: " + String.join(", ", givenUp));
     }
     return status.get();
   }

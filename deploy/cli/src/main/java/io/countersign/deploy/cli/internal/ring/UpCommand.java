@@ -96,7 +96,8 @@ public final class UpCommand implements Callable<Integer> {
             ? "starting " + ring.nodeNames().size() + " nodes of ring " + options.ring()
             : "ring " + options.ring() + " is running already");
     if (!started && spec.commandLine().getParseResult().hasMatchedOption("--compilers")) {
-      Console.say("--compilers applies only when the ring starts: run countersign down, then up again");
+      Console.say(
+          "--compilers applies only when the ring starts: run countersign down, then up again");
     }
     try (Session session = Session.open(ring)) {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);

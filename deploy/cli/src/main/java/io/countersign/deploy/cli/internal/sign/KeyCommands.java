@@ -59,8 +59,8 @@ public final class KeyCommands {
           Console.say(
               "key "
                   + name
-                  + " was imported, so it existed whole once: anyone with a copy can sign without the"
-                  + " ring");
+                  + " was imported, so it existed whole once: anyone with a copy can sign without"
+                  + " the ring");
         }
         Console.print(target.isStandardOutput() ? pem.stripTrailing() : output);
       }

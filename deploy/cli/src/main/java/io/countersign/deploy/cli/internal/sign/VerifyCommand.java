@@ -17,7 +17,6 @@ import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
 import java.util.LinkedHashMap;
@@ -104,8 +103,7 @@ public final class VerifyCommand implements Callable<Integer> {
   private int withKey() throws IOException {
     RSAPublicKey key = PublicKeyFile.read(publicKey);
     int size = (key.getModulus().bitLength() + 7) / 8;
-    try (InputStream document =
-        new DocumentSource(file).open()) {
+    try (InputStream document = new DocumentSource(file).open()) {
       Octets bytes = SignatureInput.read(signatureFile, length -> length == size);
       if (bytes.length() != size) {
         return report(

@@ -116,7 +116,8 @@ public final class Console {
     OUT.write(bytes, 0, bytes.length);
     if (writeFailed()) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "the result could not be written to standard output: run the command again");
+          ExitCode.LOCAL,
+          "the result could not be written to standard output: run the command again");
     }
   }
 

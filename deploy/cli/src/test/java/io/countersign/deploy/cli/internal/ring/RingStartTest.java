@@ -62,8 +62,8 @@ class RingStartTest {
         .isEqualTo(ExitCode.REMOTE);
     assertThat(said)
         .containsExactly(
-            "given up: amber (ended with exit code 64): fix the cause, then run countersign node start"
-                + " amber");
+            "given up: amber (ended with exit code 64): fix the cause, then run countersign node"
+                + " start amber");
   }
 
   @Test
