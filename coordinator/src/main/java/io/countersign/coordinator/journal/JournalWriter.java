@@ -1,18 +1,17 @@
 package io.countersign.coordinator.journal;
 
+import io.countersign.protocol.internal.io.CommitQueue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * The journal's writer thread, with group commit: all that is submitted during one fsync forms the
@@ -21,14 +20,10 @@ import java.util.concurrent.locks.ReentrantLock;
 final class JournalWriter {
   private final JournalStore store;
   private final EventIndex index;
-  private final Thread thread;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
-  private final Deque<Submission> queue = new ArrayDeque<>();
+  private final CommitQueue<Submission> queue;
   private volatile long length;
   private long batch;
   private boolean doubtful;
-  private boolean closed;
 
   /**
    * @param renewal a compaction to finish after the frames are written
@@ -45,14 +40,12 @@ final class JournalWriter {
     this.index = index;
     this.length = length;
     this.batch = batch;
-    this.thread = new Thread(this::run, "request-journal");
-    this.thread.setDaemon(true);
+    this.queue =
+        new CommitQueue<>("request-journal", JournalLimits.WAITING, store.writer(), new Batches());
   }
 
   void start() {
-    if (store.writer().isEmpty()) {
-      thread.start();
-    }
+    queue.start();
   }
 
   /** Queues frames. An empty list writes nothing and completes after all earlier submissions. */
@@ -80,71 +73,22 @@ final class JournalWriter {
                   + " bytes, got "
                   + EncodedFrame.length(frames)));
     }
-    lock.lock();
-    try {
-      if (closed || queue.size() >= JournalLimits.WAITING) {
-        return CompletableFuture.failedFuture(
-            new JournalUnwritable(
-                closed
-                    ? store.name() + " is closed"
-                    : JournalLimits.WAITING + " writes wait for the journal already",
-                null));
-      }
-      queue.add(submission);
-      changed.signal();
-    } finally {
-      lock.unlock();
+    CommitQueue.Admission admission = queue.add(submission);
+    if (admission != CommitQueue.Admission.QUEUED) {
+      return CompletableFuture.failedFuture(
+          new JournalUnwritable(
+              admission == CommitQueue.Admission.CLOSED
+                  ? store.name() + " is closed"
+                  : JournalLimits.WAITING + " writes wait for the journal already",
+              null));
     }
-    store.writer().ifPresent(other -> other.execute(this::commitWaiting));
+    queue.wake();
     return submission.done;
   }
 
   /** Stops the writer after pending submissions, and waits for it. */
   void stop() {
-    refuseMore();
-    store.writer().ifPresent(other -> run());
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Commits pending submissions, when the store supplies the executor. */
-  private void commitWaiting() {
-    if (isAnyWaiting()) {
-      commit(next());
-    }
-  }
-
-  private boolean isAnyWaiting() {
-    lock.lock();
-    try {
-      return !queue.isEmpty();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void run() {
-    List<Submission> submissions = next();
-    try {
-      while (!submissions.isEmpty()) {
-        commit(submissions);
-        submissions = next();
-      }
-    } finally {
-      refuseMore();
-      JournalUnwritable ended = new JournalUnwritable(store.name() + " is closed", null);
-      submissions.forEach(submission -> submission.done.completeExceptionally(ended));
-      waiting().forEach(submission -> submission.done.completeExceptionally(ended));
-    }
+    queue.close();
   }
 
   private void commit(List<Submission> submissions) {
@@ -256,46 +200,23 @@ final class JournalWriter {
     return true;
   }
 
-  /** Waits for submissions and takes as many as make one batch; empty when closed. */
-  private List<Submission> next() {
-    List<Submission> taken = new ArrayList<>();
-    lock.lock();
-    try {
-      while (queue.isEmpty() && !closed) {
-        changed.awaitUninterruptibly();
-      }
-      long octets = 0;
-      while (!queue.isEmpty()) {
-        octets += EncodedFrame.length(queue.element().frames);
-        if (!taken.isEmpty() && octets > JournalLimits.BATCH_BYTES) {
-          break;
-        }
-        taken.add(queue.remove());
-      }
-    } finally {
-      lock.unlock();
+  private final class Batches implements CommitQueue.Writer<Submission> {
+    @Override
+    public Predicate<Submission> newBatch() {
+      AtomicLong bytes = new AtomicLong();
+      return next -> bytes.addAndGet(EncodedFrame.length(next.frames)) <= JournalLimits.BATCH_BYTES;
     }
-    return taken;
-  }
 
-  private List<Submission> waiting() {
-    lock.lock();
-    try {
-      List<Submission> waiting = List.copyOf(queue);
-      queue.clear();
-      return waiting;
-    } finally {
-      lock.unlock();
+    @Override
+    public void commit(List<Submission> submissions) {
+      JournalWriter.this.commit(submissions);
     }
-  }
 
-  private void refuseMore() {
-    lock.lock();
-    try {
-      closed = true;
-      changed.signal();
-    } finally {
-      lock.unlock();
+    @Override
+    public void abandon(List<Submission> inFlight, List<Submission> waiting) {
+      JournalUnwritable ended = new JournalUnwritable(store.name() + " is closed", null);
+      inFlight.forEach(submission -> submission.done.completeExceptionally(ended));
+      waiting.forEach(submission -> submission.done.completeExceptionally(ended));
     }
   }
 }

@@ -1,17 +1,14 @@
 package io.countersign.protocol.log;
 
+import io.countersign.protocol.internal.io.CommitQueue;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * Group commit for a {@link NodeLog}: a single writer thread puts everything submitted during one
@@ -23,21 +20,14 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class GroupCommitter implements Closeable {
   private final NodeLog log;
   private final int maxWaiting;
-  private final Optional<Executor> writer;
-  private final Thread thread;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
-  private final Deque<Submission> queue = new ArrayDeque<>();
-  private boolean closed;
+  private final CommitQueue<Submission> queue;
 
   private record Submission(List<LogEntry> entries, CompletableFuture<List<LogRecord>> done) {}
 
   private GroupCommitter(NodeLog log, int maxWaiting) {
     this.log = log;
     this.maxWaiting = maxWaiting;
-    this.writer = log.writer();
-    this.thread = new Thread(this::run, "node-log");
-    this.thread.setDaemon(true);
+    this.queue = new CommitQueue<>("node-log", maxWaiting, log.writer(), new Batches());
   }
 
   /**
@@ -47,9 +37,7 @@ public final class GroupCommitter implements Closeable {
    */
   public static GroupCommitter start(NodeLog log, int maxWaiting) {
     GroupCommitter committer = new GroupCommitter(log, maxWaiting);
-    if (committer.writer.isEmpty()) {
-      committer.thread.start();
-    }
+    committer.queue.start();
     return committer;
   }
 
@@ -71,86 +59,23 @@ public final class GroupCommitter implements Closeable {
    */
   public CompletionStage<List<LogRecord>> submit(List<LogEntry> entries, Executor behind) {
     Submission submission = new Submission(List.copyOf(entries), new CompletableFuture<>());
-    lock.lock();
-    try {
-      if (closed || queue.size() >= maxWaiting) {
-        submission.done.completeExceptionally(
-            new IllegalStateException(
-                closed
-                    ? "the log is closed"
-                    : maxWaiting + " submissions are already waiting for the log"));
-      } else {
-        queue.add(submission);
-      }
-    } finally {
-      lock.unlock();
+    CommitQueue.Admission admission = queue.add(submission);
+    if (admission != CommitQueue.Admission.QUEUED) {
+      submission.done.completeExceptionally(
+          new IllegalStateException(
+              admission == CommitQueue.Admission.CLOSED
+                  ? "the log is closed"
+                  : maxWaiting + " submissions are already waiting for the log"));
     }
-    behind.execute(this::wake);
+    behind.execute(queue::wake);
     return submission.done;
-  }
-
-  private void wake() {
-    lock.lock();
-    try {
-      if (!queue.isEmpty()) {
-        changed.signal();
-      }
-    } finally {
-      lock.unlock();
-    }
-    writer.ifPresent(other -> other.execute(this::commitWaiting));
   }
 
   /** Waits until all submissions are written, then closes the log. */
   @Override
   public void close() throws IOException {
-    stop();
-    writer.ifPresent(other -> run());
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    queue.close();
     log.close();
-  }
-
-  /** Commits one waiting batch. Runs on the store's own executor after each submission. */
-  private void commitWaiting() {
-    if (isAnyWaiting()) {
-      commit(next());
-    }
-  }
-
-  private boolean isAnyWaiting() {
-    lock.lock();
-    try {
-      return !queue.isEmpty();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void run() {
-    List<Submission> batch = next();
-    try {
-      while (!batch.isEmpty()) {
-        commit(batch);
-        batch = next();
-      }
-    } finally {
-      stop();
-      fail(
-          batch,
-          new IllegalStateException(
-              "the log's writer thread stopped because of an internal error"));
-      fail(waiting(), new IllegalStateException("the log is closed"));
-    }
   }
 
   private void commit(List<Submission> batch) {
@@ -165,40 +90,12 @@ public final class GroupCommitter implements Closeable {
         from = to;
       }
     } catch (LogUnwritable e) {
-      List<Submission> behind = waiting();
+      List<Submission> behind = queue.drain();
       fail(batch, e);
       fail(behind, e);
     } catch (IllegalArgumentException e) {
       fail(batch, e);
     }
-  }
-
-  /**
-   * Waits for submissions and takes as many as fit one batch. Returns none once closed and drained.
-   */
-  private List<Submission> next() {
-    List<Submission> batch = new ArrayList<>();
-    lock.lock();
-    try {
-      while (queue.isEmpty() && !closed) {
-        changed.awaitUninterruptibly();
-      }
-      int records = 0;
-      long bytes = 0;
-      while (!queue.isEmpty()) {
-        Submission first = queue.element();
-        records += first.entries.size();
-        bytes += bytes(first);
-        boolean fits = records <= LogLimits.BATCH_RECORDS && bytes <= LogLimits.BATCH_OCTETS - 1024;
-        if (!batch.isEmpty() && !fits) {
-          break;
-        }
-        batch.add(queue.remove());
-      }
-    } finally {
-      lock.unlock();
-    }
-    return batch;
   }
 
   private static long bytes(Submission submission) {
@@ -207,28 +104,38 @@ public final class GroupCommitter implements Closeable {
         .sum();
   }
 
-  private List<Submission> waiting() {
-    lock.lock();
-    try {
-      List<Submission> waiting = List.copyOf(queue);
-      queue.clear();
-      return waiting;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void stop() {
-    lock.lock();
-    try {
-      closed = true;
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   private static void fail(List<Submission> submissions, Exception cause) {
     submissions.forEach(submission -> submission.done.completeExceptionally(cause));
+  }
+
+  private final class Batches implements CommitQueue.Writer<Submission> {
+    @Override
+    public Predicate<Submission> newBatch() {
+      return new Predicate<>() {
+        private int records;
+        private long bytes;
+
+        @Override
+        public boolean test(Submission next) {
+          records += next.entries.size();
+          bytes += bytes(next);
+          return records <= LogLimits.BATCH_RECORDS && bytes <= LogLimits.BATCH_OCTETS - 1024;
+        }
+      };
+    }
+
+    @Override
+    public void commit(List<Submission> batch) {
+      GroupCommitter.this.commit(batch);
+    }
+
+    @Override
+    public void abandon(List<Submission> inFlight, List<Submission> waiting) {
+      fail(
+          inFlight,
+          new IllegalStateException(
+              "the log's writer thread stopped because of an internal error"));
+      fail(waiting, new IllegalStateException("the log is closed"));
+    }
   }
 }
