@@ -14,10 +14,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * CPU time of one exponentiation with a random exponent as long as the modulus, under a key of the
- * ring: the yardstick of all costs. It is taken four times a second for as long as this is open,
- * beside what is measured: a shared machine changes its speed by half from one second to the next,
- * so a yardstick of another moment says little. Thread: one, and its own.
+ * The baseline for all cost ratios: the CPU time of one exponentiation modulo a ring key's modulus, with a random exponent of the same length.
+ * <p>Sampled in the background four times a second until closed, alongside the workload. A shared machine's speed can change by half between seconds, so a baseline taken at another time says little. Call from one thread.
  */
 final class BareExponentiation implements AutoCloseable {
   private static final long PAUSE_MILLIS = 250;
@@ -37,10 +35,12 @@ final class BareExponentiation implements AutoCloseable {
     this.exponent = engine.load(new BigInteger(bits - 1, random).toByteArray(), bits);
   }
 
-  /** Begins to take it. */
+  /**
+   * Takes the first sample and starts background sampling.
+   */
   static BareExponentiation begin(SecretArithmetic engine, BigInteger modulus) {
     BareExponentiation bare = new BareExponentiation(engine, modulus);
-    bare.exponent.pow(bare.base, modulus); // The first prepares the modulus.
+    bare.exponent.pow(bare.base, modulus); // Not measured: the first call precomputes values for the modulus.
     bare.take();
     Future<?> unused =
         bare.thread.scheduleWithFixedDelay(
@@ -48,7 +48,9 @@ final class BareExponentiation implements AutoCloseable {
     return bare;
   }
 
-  /** A thread keeps to its core, and virtual cores differ in speed. */
+  /**
+   * Samples on a new thread, because a thread stays on its core and virtual cores differ in speed.
+   */
   private void takeElsewhere() {
     new Thread(this::take, "yardstick").start();
   }
@@ -62,14 +64,15 @@ final class BareExponentiation implements AutoCloseable {
     }
   }
 
-  /** The mean so far, in milliseconds. */
+  /**
+   * Returns the mean of the samples so far, in milliseconds.
+   */
   synchronized double milliseconds() {
     return mean(nanos) / 1e6;
   }
 
   /**
-   * Harmonic. Samples are even in time, and a ring does more of its work while the machine is
-   * quick: the plain mean would make every ratio look better than it is.
+   * Returns the harmonic mean. Samples are evenly spaced in time, but a ring does more of its work while the machine is fast, so the arithmetic mean would flatter every ratio.
    */
   static double mean(List<Long> times) {
     return times.size() / times.stream().mapToDouble(time -> 1.0 / time).sum();

@@ -4,15 +4,16 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Measured values in milliseconds; all 0 where there are none.
- *
- * @param n how many
- * @param p99Millis at most this are 99 of 100
+ * Summary statistics of durations in milliseconds; all 0 if there are no samples.
+ * @param n the number of samples
+ * @param p99Millis the 99th percentile
  */
 public record Distribution(
     int n, long minMillis, long medianMillis, long p99Millis, long maxMillis) {
 
-  /** Of some values, in any order. */
+  /**
+   * Summarizes values given in any order.
+   */
   public static Distribution of(Collection<Long> values) {
     List<Long> sorted = values.stream().sorted().toList();
     if (sorted.isEmpty()) {
@@ -26,7 +27,9 @@ public record Distribution(
         sorted.get(sorted.size() - 1));
   }
 
-  /** The nearest rank: the smallest value that at least so many of a hundred do not exceed. */
+  /**
+   * Returns a percentile by the nearest-rank method.
+   */
   private static long rank(List<Long> sorted, int percent) {
     return sorted.get((sorted.size() * percent + 99) / 100 - 1);
   }

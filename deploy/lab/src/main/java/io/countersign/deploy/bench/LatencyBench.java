@@ -13,8 +13,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * How long signatures of a running local ring take, from the approved request to the verified
- * signature. Thread: one.
+ * Measures signing latency on a running local ring, from the approved request to the verified signature. Not thread-safe.
  */
 public final class LatencyBench {
   private static final double TAIL_TARGET = 4;
@@ -29,7 +28,9 @@ public final class LatencyBench {
   private final SecretArithmetic engine;
   private final Consumer<String> say;
 
-  /** Parameters as of {@link RingBench}. */
+  /**
+   * Takes the same parameters as {@link RingBench}.
+   */
   public LatencyBench(
       Ring.KeySet key,
       ApiClient api,
@@ -48,9 +49,8 @@ public final class LatencyBench {
   }
 
   /**
-   * How much longer signatures take at half of what the ring can do than when it has nothing else.
-   *
-   * @param perSecond its throughput
+   * Compares the p99 latency at half of the ring's throughput with the median latency of an idle ring.
+   * @param perSecond the ring's throughput
    */
   public Row tail(double perSecond, Duration duration) throws IOException, InterruptedException {
     Distribution alone = load.closed(approved(ALONE), 1).latency();
@@ -63,7 +63,7 @@ public final class LatencyBench {
         "x",
         String.format(
             Locale.ROOT,
-            "%d ms of %d signatures at %.1f per second, median %d ms, %d turned away; unloaded %d ms",
+            "%d ms of %d signatures at %.1f per second, median %d ms, %d rejected as busy; unloaded %d ms",
             half.latency().p99Millis(),
             half.latency().n(),
             half.rate(),
@@ -73,9 +73,8 @@ public final class LatencyBench {
   }
 
   /**
-   * A serial signature's latency over that of the arithmetic which must come one by one.
-   *
-   * @param warmUp serial signatures that are made before, at least 1
+   * Compares the latency of a serial signature with the time its sequential arithmetic needs.
+   * @param warmUp the number of unmeasured serial signatures made first, at least 1
    */
   public Row serial(int warmUp) throws IOException, InterruptedException {
     SigningLoad.Measured unused = load.closed(orders.approved(SigningMode.SERIAL, warmUp), FEW);
@@ -109,10 +108,9 @@ public final class LatencyBench {
   }
 
   /**
-   * Open loops of more and more requests.
-   *
+   * Runs open-loop measurements at increasing request rates.
    * @param perSecond the ring's throughput
-   * @param each how long each lasts
+   * @param each the duration of each measurement
    */
   public List<LoadPicture.Point> sweep(double perSecond, Duration each)
       throws IOException, InterruptedException {
@@ -126,7 +124,7 @@ public final class LatencyBench {
       say.accept(
           String.format(
               Locale.ROOT,
-              "offered %.1f per second: %.1f signed, median %d ms, 99 of 100 within %d ms",
+              "offered %.1f per second: %.1f signed, median %d ms, p99 %d ms",
               point.offered(),
               point.signed(),
               point.latency().medianMillis(),

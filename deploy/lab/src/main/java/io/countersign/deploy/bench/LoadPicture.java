@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A picture of throughput and latencies over offered load, as SVG without anything from elsewhere.
+ * A self-contained SVG chart of throughput and latency against offered load.
  */
 public final class LoadPicture {
   private static final int WIDTH = 720;
@@ -23,11 +23,10 @@ public final class LoadPicture {
   private final StringBuilder out = new StringBuilder();
 
   /**
-   * One load.
-   *
+   * The measurements at one load level.
    * @param offered requests per second
    * @param signed signatures per second
-   * @param busy requests that were turned away
+   * @param busy the number of requests rejected as busy
    */
   public record Point(double offered, double signed, Distribution latency, int busy) {}
 
@@ -36,9 +35,8 @@ public final class LoadPicture {
   }
 
   /**
-   * The picture.
-   *
-   * @param points at least one, in the order of their offered loads
+   * Renders the chart.
+   * @param points at least one, sorted by offered load
    * @param title free text
    */
   public static String svg(List<Point> points, String title) {
@@ -56,7 +54,7 @@ public final class LoadPicture {
     panel(FIRST, signed, "signed per second");
     line(FIRST, signed, BLUE, Point::signed);
     double slowest = points.stream().mapToDouble(p -> p.latency().p99Millis()).max().orElse(1);
-    panel(SECOND, slowest, "latency in ms: median (blue), 99 of 100 within (orange)");
+    panel(SECOND, slowest, "latency in ms: median (blue), p99 (orange)");
     line(SECOND, slowest, BLUE, p -> p.latency().medianMillis());
     line(SECOND, slowest, ORANGE, p -> p.latency().p99Millis());
     text(WIDTH - RIGHT, HEIGHT - 8, "end", "requests offered per second");

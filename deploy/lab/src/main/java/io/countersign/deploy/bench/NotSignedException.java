@@ -1,6 +1,8 @@
 package io.countersign.deploy.bench;
 
-/** A request of a bench was not signed, so there is nothing to measure; the message says why. */
+/**
+ * Thrown when a benchmark request was not signed, which leaves nothing to measure.
+ */
 public final class NotSignedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

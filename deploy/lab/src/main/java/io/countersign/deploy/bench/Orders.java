@@ -27,9 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Makes the requests of a bench before it measures, and has them approved with the cards that lie
- * in a local ring and approve everything: people's cards are no part of the machines that sign.
- * Secrets: these cards, forgotten by {@link #close()}. Thread: one.
+ * Prepares benchmark requests and their approvals before measuring starts, because approvers' cards are not part of the signing machines. Uses the auto-approving cards of a local ring.
+ * <p>Holds those cards unlocked until {@link #close()}. Not thread-safe.
  */
 public final class Orders implements AutoCloseable {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -41,15 +40,20 @@ public final class Orders implements AutoCloseable {
   private final Requests requests;
   private final SecureRandom random = new SecureRandom();
 
-  /** One quorum for each device that has one. */
+  /**
+   * The cards of one quorum for each device that has enough auto-approving cards.
+   */
   private final List<List<Card>> quorums = new ArrayList<>();
 
-  /** What is handed in for one signature. */
+  /**
+   * Everything submitted for one signature.
+   */
   record Order(SignedRequest request, Octets content, List<String> approvals) {}
 
   /**
-   * @param key that signs documents of any content
-   * @throws NotSignedException if the cards of the ring's folder are too few for a signature
+   * Unlocks the ring's auto-approving cards.
+   * @param key a key that signs documents of any content
+   * @throws NotSignedException if the ring's directory has too few such cards for a signature
    */
   public Orders(RingFolder folder, Ring ring, Ring.KeySet key, Requests requests) {
     this.ring = ring;
@@ -70,7 +74,7 @@ public final class Orders implements AutoCloseable {
     if (quorums.size() < key.record().threshold()) {
       close();
       throw new NotSignedException(
-          "too few agents of this ring approve by themselves: measure another, countersign up --ring NAME makes it");
+          "this ring has too few auto-approving agents to benchmark: create a trial ring with countersign up --ring NAME");
     }
   }
 
@@ -85,13 +89,15 @@ public final class Orders implements AutoCloseable {
         : Stream.empty();
   }
 
-  /** Requests for which the ring has to ask its agents. */
+  /**
+   * Creates requests without approvals, so that the ring has to ask its agents.
+   */
   List<Order> plain(SigningMode mode, int count) throws IOException {
     List<Order> orders = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       byte[] content = new byte[DOCUMENT_OCTETS];
       random.nextBytes(content);
-      content[0] = '.'; // Neither DER nor a JWS begins so, which this key would refuse.
+      content[0] = '.'; // Keeps the content from looking like DER or a JWS, which this key refuses.
 
       Document document =
           Document.read(new ByteArrayInputStream(content), List.of(ALGORITHM.hashAlgorithm()));
@@ -103,7 +109,9 @@ public final class Orders implements AutoCloseable {
     return orders;
   }
 
-  /** Requests with the quorums of t devices; all devices take turns. */
+  /**
+   * Creates requests approved by the quorums of t devices, rotating through all devices.
+   */
   List<Order> approved(SigningMode mode, int count) throws IOException {
     List<Order> plain = plain(mode, count);
     return IntStream.range(0, count)
@@ -125,7 +133,9 @@ public final class Orders implements AutoCloseable {
     return new Order(request, order.content(), approvals);
   }
 
-  /** Whether this is the signature that was ordered. */
+  /**
+   * Returns true if the signature is valid for the order's content.
+   */
   boolean verifies(Order order, Octets signature) {
     return SignatureVerifier.verify(
         Engines.best().publicPower(),

@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Costs of a device's arithmetic as ratios to one bare constant-time exponentiation. All are taken
- * in turns, and the least CPU time of each counts: what disturbs a shared machine only adds.
+ * Measures a device's arithmetic as ratios to one bare constant-time exponentiation. The steps are interleaved and the minimum CPU time of each counts, because noise on a shared machine only adds time.
  */
 public final class Primitives {
   private static final double PARTIAL_TARGET = 1.05;
@@ -27,13 +26,15 @@ public final class Primitives {
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
   /**
-   * @param engine that computes the steps; the yardstick is libcrypto's
+   * Creates a benchmark of one engine. The baseline always uses libcrypto.
    */
   public Primitives(SecretArithmetic engine) {
     this.engine = engine;
   }
 
-  /** Lets Java compile what small numbers go through as large ones do. */
+  /**
+   * Warms up the JIT compiler with small numbers, which take the same code paths as large ones.
+   */
   public void warmUp() {
     try (ShareSteps steps = new ShareSteps(WARM_UP_BITS, engine, random)) {
       List<Runnable> all = steps(steps);
@@ -48,32 +49,32 @@ public final class Primitives {
   }
 
   /**
-   * CPU time of each step in milliseconds.
-   *
-   * @param bare one exponentiation by libcrypto with all numbers in its memory already
-   * @param partial a partial signature, from the encoded message on
-   * @param prepare what is done for a proof in advance
-   * @param proof a proof, before the device verifies it
+   * The CPU time of each step in milliseconds.
+   * @param bare one libcrypto exponentiation with all operands already in native memory
+   * @param partial computing a partial signature from the encoded message
+   * @param prepare the precomputation for a proof
+   * @param proof computing a proof, excluding the device's own verification of it
    */
   public record Costs(
       double bare, double partial, double prepare, double proof, double verification) {}
 
   /**
-   * Measures one size and compares it with its targets.
-   *
-   * @param rounds how often each step is taken
-   * @throws IllegalStateException if this host has no libcrypto to compare with
+   * Measures one modulus size and compares the results with their targets.
+   * @param rounds the number of times each step is run
+   * @throws IllegalStateException if this host has no libcrypto for the baseline
    */
   public List<Row> measure(int bits, int rounds) {
     return rows(bits, costs(bits, rounds));
   }
 
-  /** Measures one size; {@link #measure}. */
+  /**
+   * Measures one modulus size like {@link #measure}, but returns the raw times.
+   */
   public Costs costs(int bits, int rounds) {
     try (ShareSteps steps = new ShareSteps(bits, engine, random);
         Yardstick bare =
             Yardstick.of(steps.modulus(), random)
-                .orElseThrow(() -> new IllegalStateException("no libcrypto to compare with"))) {
+                .orElseThrow(() -> new IllegalStateException("libcrypto is not installed, and the benchmark needs it as its baseline"))) {
       List<Runnable> all = steps(steps);
       double[] least = new double[all.size()];
       Arrays.fill(least, Double.MAX_VALUE);
@@ -106,8 +107,7 @@ public final class Primitives {
             PROOF_TARGET,
             String.format(
                 Locale.ROOT,
-                "; its nonce takes %.2f before, while the device is idle; the device verifies it"
-                    + " before it sends it",
+                "; precomputing its nonce takes %.2f while the device is idle; the device verifies the proof before sending it",
                 costs.prepare() / bare)),
         row("verification of a proof" + of, costs.verification(), bare, VERIFICATION_TARGET, ""));
   }

@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * CPU time and memory of some nodes' processes, as the kernel counts them.
- *
- * @param processes the processes, in the order of their names
+ * CPU time and memory of a group of node processes, as reported by the kernel.
+ * @param processes the processes, in the order in which the nodes were named
  */
 public record ProcessCosts(List<ProcessHandle> processes) {
   public ProcessCosts {
@@ -19,8 +18,8 @@ public record ProcessCosts(List<ProcessHandle> processes) {
   }
 
   /**
-   * @param names of nodes that run now
-   * @throws IOException if one does not
+   * Finds the processes of the named nodes.
+   * @throws IOException if one of them is not running
    */
   public static ProcessCosts of(RingFolder ring, List<String> names) throws IOException {
     List<ProcessHandle> found = new ArrayList<>();
@@ -39,7 +38,9 @@ public record ProcessCosts(List<ProcessHandle> processes) {
     return new ProcessCosts(found);
   }
 
-  /** CPU time of all of them so far, in milliseconds. */
+  /**
+   * Returns their total CPU time so far, in milliseconds.
+   */
   public double cpuMilliseconds() {
     return processes.stream()
         .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
@@ -47,7 +48,9 @@ public record ProcessCosts(List<ProcessHandle> processes) {
         .sum();
   }
 
-  /** Resident memory of the largest of them, in MiB. */
+  /**
+   * Returns the resident memory of the largest process, in MiB.
+   */
   public double largestResidentMebibytes() {
     return processes.stream()
         .mapToDouble(process -> ProcessMemory.residentBytes(process.pid()) / (1024.0 * 1024))

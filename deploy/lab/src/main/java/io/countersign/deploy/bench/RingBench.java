@@ -20,9 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What signatures of a running local ring cost and how many it makes, as ratios to what the bare
- * exponentiations alone would (issue 6). Everything runs on one machine, the client too. Thread:
- * one.
+ * Measures the CPU cost and throughput of signing on a running local ring, as ratios to the bare exponentiations alone. All nodes and the client run on one machine. Not thread-safe.
  */
 public final class RingBench {
   private static final double COST_TARGET = 1.35;
@@ -50,10 +48,11 @@ public final class RingBench {
   private final Consumer<String> say;
 
   /**
-   * @param key whose signatures are measured
-   * @param engine that the ring's devices use
-   * @param say is told how far it is
-   * @throws IOException if a node that takes part does not run
+   * Creates the benchmark.
+   * @param key the key to sign with
+   * @param engine the engine that the ring's devices use
+   * @param say receives progress messages
+   * @throws IOException if a participating node is not running
    */
   public RingBench(
       RingFolder folder,
@@ -80,7 +79,9 @@ public final class RingBench {
     return ring.inForce(role).stream().map(Ring.Party::name).toList();
   }
 
-  /** Resident memory; to be asked before the ring has worked. */
+  /**
+   * Measures resident memory at rest. Call before the ring has done any work.
+   */
   public Row memory() {
     return Row.atMost(
         "resident memory of the largest device process at rest",
@@ -95,10 +96,8 @@ public final class RingBench {
   }
 
   /**
-   * Signs until signatures cost no less than before: a ring that has just been started compiles
-   * itself for some minutes.
-   *
-   * @return how many it took
+   * Signs until the cost per signature stops falling. JIT compilation goes on for some minutes after a ring starts.
+   * @return the number of signatures made
    */
   public int warmUp(int inFlight) throws IOException, InterruptedException {
     double least = Double.MAX_VALUE;
@@ -118,7 +117,9 @@ public final class RingBench {
     return made;
   }
 
-  /** The same with so many signatures. */
+  /**
+   * Warms up with a fixed number of signatures.
+   */
   public void warmUp(int count, int inFlight) throws IOException, InterruptedException {
     for (int made = 0; made < count; made += LONGEST_BATCH) {
       say.accept("warming up: " + made + " of " + count + " made");
@@ -127,14 +128,18 @@ public final class RingBench {
     }
   }
 
-  /** Lets the clients come a few at a time: a ring that was just started is slow to shake hands. */
+  /**
+   * Opens client connections a few at a time, because TLS handshakes are slow on a newly started ring.
+   */
   public void connect(int clients) throws IOException, InterruptedException {
     for (int come = Math.min(FEW, clients); come <= clients; come += FEW) {
       sign(come, come);
     }
   }
 
-  /** Signs so many documents, which is measured by nobody. */
+  /**
+   * Signs documents without measuring.
+   */
   private void sign(int count, int inFlight) throws IOException, InterruptedException {
     SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight);
   }
@@ -147,7 +152,9 @@ public final class RingBench {
     return devices.cpuMilliseconds() + coordinators.cpuMilliseconds();
   }
 
-  /** What one round found; all times in milliseconds of CPU for one signature. */
+  /**
+   * The results of one round. Times are milliseconds of CPU per signature.
+   */
   private record Round(
       double devices, double coordinators, double agents, double rate, double bare) {
     double ratio() {
@@ -156,10 +163,9 @@ public final class RingBench {
   }
 
   /**
-   * What a signature costs and how many are made; {@code perSecond} is the ring's throughput.
-   *
-   * @param rows {@code CPU} under full load, under light load and where the ring asks its agents,
-   *     and {@code throughput}
+   * The cost per signature and the throughput.
+   * @param rows CPU cost under full load, under light load and when the ring asks its agents, then throughput
+   * @param perSecond the ring's throughput
    */
   public record Capacity(List<Row> rows, double perSecond) {
     public Capacity {
@@ -168,11 +174,8 @@ public final class RingBench {
   }
 
   /**
-   * A closed loop. What the processes spend at rest is measured before and taken off. The yardstick
-   * is taken during each round, since the speed of a shared machine changes; the median of the
-   * rounds counts.
-   *
-   * @param count signatures, at least 5
+   * Measures cost and throughput in a closed loop and reports the median round. Idle CPU use is measured first and subtracted. The baseline is sampled during each round, because a shared machine's speed varies.
+   * @param count the number of signatures, at least 5
    */
   public Capacity capacity(int count, int clients) throws IOException, InterruptedException {
     int inFlight = Math.min(clients, count / ROUNDS);
@@ -230,7 +233,9 @@ public final class RingBench {
         usual.rate());
   }
 
-  /** Of requests that come without approvals, as those of {@code countersign sign} do. */
+  /**
+   * Measures the cost of requests that arrive without approvals, as those of {@code countersign sign} do.
+   */
   private Row askingCost(int count, int inFlight, double[] idle)
       throws IOException, InterruptedException {
     sign(count, inFlight);
@@ -250,7 +255,9 @@ public final class RingBench {
             asking.rate()));
   }
 
-  /** With so few at once little is done in batches. */
+  /**
+   * Measures the cost with few requests in flight, where batching saves little.
+   */
   private Row lightCost(int count, double[] idle) throws IOException, InterruptedException {
     int inFlight = Math.min(FEW, count);
     Round light = round(approved(count), inFlight, idle);
@@ -269,8 +276,7 @@ public final class RingBench {
   }
 
   /**
-   * Milliseconds of CPU in a second of rest, as {@link #spent} lists them: the least of several
-   * rests, for after work a process compiles and collects, which must not be taken off.
+   * Returns idle CPU use in milliseconds per second, in the order of {@link #spent}. Takes the minimum of several samples, so that compilation and garbage collection left over from earlier work are not counted as idle use.
    */
   private double[] idle() throws InterruptedException {
     double[] least = {Double.MAX_VALUE, Double.MAX_VALUE, Double.MAX_VALUE};

@@ -1,15 +1,14 @@
 package io.countersign.deploy.bench;
 
 /**
- * One measured figure against its target.
- *
- * @param name what was measured
- * @param ratio measured; a time or a size where the unit says so
- * @param target at most this, or at least, as {@code bound} says
+ * One measured figure and its target.
+ * @param name the quantity measured
+ * @param ratio the measured value: a ratio, or a time or size if the unit says so
+ * @param target an upper or lower limit, depending on {@code bound}
  * @param bound {@link #MOST} or {@link #LEAST}
- * @param unit of both; {@code x} is a ratio
+ * @param unit the unit of value and target; {@code x} for a ratio
  * @param verdict {@link #PASS} or {@link #FALLS_SHORT}
- * @param detail the numbers behind it
+ * @param detail the underlying numbers
  */
 public record Row(
     String name,
@@ -24,12 +23,16 @@ public record Row(
   public static final String PASS = "PASS";
   public static final String FALLS_SHORT = "FALLS SHORT";
 
-  /** A figure that shall be at most its target. */
+  /**
+   * Creates a row whose target is an upper limit.
+   */
   public static Row atMost(String name, double value, double target, String unit, String detail) {
     return new Row(name, value, target, MOST, unit, verdict(value <= target), detail);
   }
 
-  /** A figure that shall be at least its target. */
+  /**
+   * Creates a row whose target is a lower limit.
+   */
   public static Row atLeast(String name, double value, double target, String unit, String detail) {
     return new Row(name, value, target, LEAST, unit, verdict(value >= target), detail);
   }

@@ -20,8 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has small documents signed under load and notes how long each took, from when it is handed in
- * until its signature is verified. Thread: one.
+ * A load generator that submits small documents and records each one's latency, from submission to the verified signature. Not thread-safe.
  */
 final class SigningLoad {
 
@@ -29,7 +28,9 @@ final class SigningLoad {
   private static final Duration POLL = Duration.ofSeconds(5);
   private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
 
-  /** More than a ring on one machine has open before it says that it is busy. */
+  /**
+   * More open requests than a single-machine ring accepts before it answers "busy".
+   */
   private static final int MOST_OPEN = 256;
 
   private final ApiClient api;
@@ -41,22 +42,22 @@ final class SigningLoad {
   }
 
   /**
-   * What was measured.
-   *
-   * @param latency of each request that was signed
-   * @param busy requests that were turned away, since the ring had too many
-   * @param seconds from the first request to the last signature
+   * The result of one load run.
+   * @param latency the latencies of the signed requests
+   * @param busy the number of requests rejected because the ring had too many open
+   * @param seconds the time from the first request to the last signature
    */
   record Measured(Distribution latency, int busy, double seconds) {
-    /** Signatures per second. */
+    /**
+     * Returns signatures per second.
+     */
     double rate() {
       return latency.n() / seconds;
     }
   }
 
   /**
-   * A closed loop: each client asks for the next signature when it has the last.
-   *
+   * Runs a closed loop: each client submits its next request once the previous one is signed.
    * @throws NotSignedException if a request was not signed
    */
   Measured closed(List<Order> wanted, int clients) throws IOException, InterruptedException {
@@ -87,10 +88,8 @@ final class SigningLoad {
   }
 
   /**
-   * An open loop: requests come at moments of chance (a Poisson process), whether or not earlier
-   * ones are signed. A latency counts from the moment at which the request was due.
-   *
-   * @param perSecond requests on average
+   * Runs an open loop: requests arrive as a Poisson process, whether or not earlier ones are signed. Latency counts from the time a request was due.
+   * @param perSecond the mean request rate
    * @throws NotSignedException if a request was not signed
    */
   Measured open(List<Order> wanted, double perSecond) throws IOException, InterruptedException {
@@ -119,7 +118,9 @@ final class SigningLoad {
     }
   }
 
-  /** Of clients that all come at once some are turned away, and come again. */
+  /**
+   * Signs, retrying while the ring is busy, as it can be when all clients start at once.
+   */
   private long signPatiently(Order order) throws IOException, InterruptedException {
     long since = System.nanoTime();
     while (System.nanoTime() - since < PATIENCE.toNanos()) {
@@ -129,7 +130,7 @@ final class SigningLoad {
       }
       TimeUnit.MILLISECONDS.sleep(BUSY_PAUSE.toMillis());
     }
-    throw new NotSignedException("the ring stays busy: countersign status");
+    throw new NotSignedException("the ring keeps rejecting requests as busy: check it with countersign status");
   }
 
   private OptionalLong signUnlessBusy(Order order, long since)
@@ -144,7 +145,9 @@ final class SigningLoad {
     }
   }
 
-  /** Milliseconds since a moment until the signature is verified. */
+  /**
+   * Signs and verifies, and returns the milliseconds elapsed from {@code since}.
+   */
   private long sign(Order order, long since) throws IOException, InterruptedException {
     RequestView view =
         api.submit(order.request().jws().text(), order.content(), order.approvals(), POLL);
@@ -154,10 +157,10 @@ final class SigningLoad {
     }
     if (!view.state().equals(RequestView.SIGNED)) {
       throw new NotSignedException(
-          "a request of the bench is " + view.state() + ": " + view.missing() + view.reason());
+          "a benchmark request is " + view.state() + ": " + view.missing() + view.reason());
     }
     if (!orders.verifies(order, ApiClient.signature(view))) {
-      throw new NotSignedException("the ring gave out something that is no signature");
+      throw new NotSignedException("the ring returned a signature that does not verify");
     }
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
   }

@@ -20,20 +20,20 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long it takes until a device of a running local ring that was killed can sign again, and how
- * long a demo takes (issue 6). Thread: one.
+ * Measures how long a killed device of a running local ring needs until it can sign again, and how long {@code countersign demo} takes. Not thread-safe.
  */
 public final class StartBench {
   private static final double START_TARGET = 2.5;
   private static final double DEMO_TARGET = 45;
   private static final Duration START_PATIENCE = Duration.ofMinutes(1);
 
-  /** To ask more often would take the machine from what is measured. */
+  /**
+   * Polling more often would take CPU from the process being measured.
+   */
   private static final long LOOK_MILLIS = 100;
 
   /**
-   * A device signs before the cluster has taken it in again, which is work for all; one start is
-   * measured at a time.
+   * The pause between two measured starts. A device can sign before it has rejoined the cluster, and rejoining loads all nodes.
    */
   private static final Duration SETTLING = Duration.ofSeconds(12);
 
@@ -45,7 +45,7 @@ public final class StartBench {
   private final ApiClient api;
 
   /**
-   * @param key whose devices are started
+   * Creates a benchmark that restarts the devices of {@code key}.
    */
   public StartBench(RingFolder folder, Ring.KeySet key, ApiClient api) {
     this.folder = folder;
@@ -54,10 +54,8 @@ public final class StartBench {
   }
 
   /**
-   * Kills each device once, and sees how long the process that its supervisor starts takes until it
-   * can sign.
-   *
-   * @throws NotSignedException if one does not come back
+   * Kills each device once and measures the time from the start of its new process until it can sign.
+   * @throws NotSignedException if a device does not come back
    */
   public Row start() throws IOException, InterruptedException {
     List<Long> took = new ArrayList<>();
@@ -94,10 +92,12 @@ public final class StartBench {
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
-    throw new NotSignedException(device + " did not come back: countersign doctor");
+    throw new NotSignedException(device + " did not come back after its restart: run countersign doctor");
   }
 
-  /** Whether it could sign, as its answer to the coordinator says that came after a moment. */
+  /**
+   * Returns true if the device has told the coordinator, after {@code since}, that it can sign.
+   */
   private boolean ready(String device, long since) throws InterruptedException {
     StatusView status;
     try {
@@ -120,9 +120,8 @@ public final class StartBench {
   }
 
   /**
-   * The demo on this machine, beside the ring, which rests meanwhile.
-   *
-   * @throws NotSignedException if it failed
+   * Times the demo on this machine while the ring is idle.
+   * @throws NotSignedException if the demo failed
    */
   public Row demo() throws IOException, InterruptedException {
     Path scratch = Files.createTempDirectory("countersign-bench-");
@@ -140,7 +139,7 @@ public final class StartBench {
         if (!demo.waitFor(DEMO_PATIENCE.toSeconds(), TimeUnit.SECONDS) || demo.exitValue() != 0) {
           List<String> lines = Files.readAllLines(said);
           throw new NotSignedException(
-              "the demo did not end well: " + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
+              "the demo failed: " + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
         }
       } finally {
         demo.destroy();
@@ -151,7 +150,7 @@ public final class StartBench {
           seconds,
           DEMO_TARGET,
           "s",
-          "beside this ring, which rests");
+          "run while this ring is idle");
     } finally {
       PrivateFiles.deleteTree(scratch);
     }

@@ -7,7 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BareExponentiationTest {
-  /** In 12 ms at 6 each and 12 ms at 12 each, three are done. */
+  /**
+   * Three runs finish in 24 ms: two at 6 ms and one at 12 ms.
+   */
   @Test
   void theMeanIsWhatTheWorkCost() {
     assertThat(BareExponentiation.mean(List.of(6L, 12L))).isCloseTo(24.0 / 3, within(1e-9));

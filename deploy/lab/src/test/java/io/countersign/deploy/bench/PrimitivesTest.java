@@ -18,7 +18,7 @@ class PrimitivesTest {
             "proof, RSA-2048 / bare exponentiation",
             "verification of a proof, RSA-2048 / bare exponentiation");
     assertThat(rows).extracting(Row::target).containsExactly(1.05, 1.3, 1.7);
-    // Each contains a whole exponentiation; two would be too many for any but a verification.
+    // Each step includes one full exponentiation; only verification may approach two.
     assertThat(rows).allMatch(row -> row.ratio() > 0.95 && row.ratio() < 4);
     assertThat(rows)
         .allMatch(
