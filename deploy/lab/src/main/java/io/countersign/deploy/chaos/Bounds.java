@@ -5,9 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Who may be harmed at the same time, so that t devices with their agents and a majority of the
- * coordinators stay: what the ring promises, it promises under that condition. A lone coordinator
- * may be harmed, too; it comes back. Thread-safe.
+ * Limits concurrent faults so that t devices with their agents and a majority of the coordinators stay healthy, which is the condition for the ring's guarantees. A single coordinator may also be faulted, because it restarts. Thread-safe.
  */
 final class Bounds {
   private final Set<Site> harmed = new HashSet<>();
@@ -21,7 +19,9 @@ final class Bounds {
     this.coordinatorsAtOnce = Math.max(1, (coordinators.size() - 1) / 2);
   }
 
-  /** Takes a node's site for a fault, unless it or too many others are harmed already. */
+  /**
+   * Reserves a node's failure domain for a fault. Returns false if it, or too many others, already have one.
+   */
   synchronized boolean take(String node) {
     Site site = Site.of(node);
     boolean coordinator = isCoordinator(site);
@@ -29,7 +29,9 @@ final class Bounds {
     return alike < (coordinator ? coordinatorsAtOnce : devicesAtOnce) && harmed.add(site);
   }
 
-  /** It is well again. */
+  /**
+   * Releases a node's failure domain after it has recovered.
+   */
   synchronized void free(String node) {
     harmed.remove(Site.of(node));
   }

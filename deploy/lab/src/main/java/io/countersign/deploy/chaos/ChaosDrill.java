@@ -31,8 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Makes a throw-away ring of processes, has documents signed and harms the ring meanwhile, heals
- * it, and lets the judge say what was lost (issue 7, item 2; I6). Thread: one runs it.
+ * A chaos test on real processes. Creates a temporary ring, injects faults while clients request signatures, heals the ring, and has the judge check that no accepted request was lost or signed twice (I6). Not thread-safe.
  */
 public final class ChaosDrill {
   private static final Duration START = Duration.ofMinutes(8);
@@ -48,9 +47,10 @@ public final class ChaosDrill {
   private final Clock clock;
 
   /**
-   * @param work an empty folder for the ring
-   * @param report where the judge's material and the page go
-   * @param say is told what happens
+   * Creates the drill.
+   * @param work an empty directory for the ring
+   * @param report the directory for the judge's input and the HTML report
+   * @param say receives progress messages
    */
   public ChaosDrill(Settings settings, Path work, Path report, Consumer<String> say, Clock clock) {
     this.settings = settings;
@@ -61,9 +61,8 @@ public final class ChaosDrill {
   }
 
   /**
-   * Runs it.
-   *
-   * @throws IOException if the ring does not start, or a fault could not be made or healed
+   * Runs the drill and returns the judge's verdict.
+   * @throws IOException if the ring does not start, or a fault cannot be injected or undone
    */
   public Verdict run() throws IOException, InterruptedException {
     try (Chronicle chronicle = new Chronicle(report);
@@ -74,7 +73,7 @@ public final class ChaosDrill {
               settings.kinds(),
               settings.lasting(),
               (kind, why) -> {
-                say.accept("kind " + kind + " is left out: " + why);
+                say.accept("skipping fault kind " + kind + ": " + why);
                 chronicle.add("skipped", Map.of("kind", kind, "why", why));
               });
       JavaCommand.Surroundings surroundings = stage.prepare(folder, faults, report.resolve("logs"));
@@ -96,7 +95,7 @@ public final class ChaosDrill {
       }
       collect(folder);
     }
-    say.accept("the judge reads what is left");
+    say.accept("judging the history and the nodes' logs");
     return Judge.judge(report);
   }
 
@@ -130,7 +129,7 @@ public final class ChaosDrill {
       heal(ring, crowd);
     }
     List<Client.Open> asked = clients.stream().flatMap(one -> one.asked().stream()).toList();
-    say.accept("asking once more for " + asked.size() + " requests");
+    say.accept("checking the final state of " + asked.size() + " requests");
     new Reckoning(ring, chronicle).settle(asked, SETTLE);
   }
 
@@ -140,7 +139,7 @@ public final class ChaosDrill {
   }
 
   private void heal(ChaosRing ring, Crowd crowd) throws InterruptedException {
-    say.accept("all faults are over; waiting for the ring to be whole");
+    say.accept("all faults are over; waiting for the ring to recover");
     if (!ring.awaitAll(HEAL)) {
       say.accept("not all nodes are up " + HEAL.toSeconds() + " s after the last fault");
     }
@@ -150,7 +149,9 @@ public final class ChaosDrill {
     }
   }
 
-  /** Runs them side by side until all have ended. */
+  /**
+   * Runs the tasks concurrently and waits for all of them.
+   */
   private static void together(List<Callable<Boolean>> all)
       throws IOException, InterruptedException {
     ExecutorService threads = Executors.newFixedThreadPool(all.size());
@@ -179,7 +180,9 @@ public final class ChaosDrill {
     return "-----BEGIN PUBLIC KEY-----\n" + text + "\n-----END PUBLIC KEY-----\n";
   }
 
-  /** Copies the nodes' own output, which tells why one ended or did not rejoin. */
+  /**
+   * Copies the nodes' console output, which shows why a node exited or did not rejoin.
+   */
   private void keepOutput(RingFolder folder) throws IOException {
     for (String node : folder.nodeNames()) {
       Path run = folder.node(node).run();
@@ -195,7 +198,9 @@ public final class ChaosDrill {
     }
   }
 
-  /** What the judge reads beside the history. */
+  /**
+   * Copies the audit logs and the configuration record for the judge.
+   */
   private void collect(RingFolder folder) throws IOException, InterruptedException {
     for (String node : folder.nodeNames()) {
       Path log = folder.node(node).path().resolve("log");

@@ -30,7 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** The ring of a drill: its processes, and the way its clients reach it. */
+/**
+ * The ring under test: its node processes and the API client that reaches them.
+ */
 final class ChaosRing implements Closeable {
   private static final long POLL_MILLIS = 300;
   private static final String UP = "up";
@@ -42,13 +44,14 @@ final class ChaosRing implements Closeable {
   private final Supervisor supervisor;
   private final Clock clock;
 
-  /** Devices that have run with an old disk. */
+  /**
+   * Devices that have run from an outdated disk.
+   */
   private final Set<String> forked = ConcurrentHashMap.newKeySet();
 
   /**
-   * Opens it; {@link #start} starts its nodes.
-   *
-   * @param events is told what happens to nodes
+   * Opens the ring's client configuration; {@link #start} starts the nodes.
+   * @param events receives the supervisor's messages about nodes
    */
   ChaosRing(
       RingFolder folder,
@@ -88,15 +91,16 @@ final class ChaosRing implements Closeable {
         config.folder().resolve("requests"), ring(), config.requester(), keys.identity(), clock);
   }
 
-  /** Waits until every node is up; says whether that came true in time. */
+  /**
+   * Waits until every node is up. Returns false on timeout.
+   */
   boolean awaitAll(Duration wait) throws InterruptedException {
     return await(folder.nodeNames(), wait, () -> false);
   }
 
   /**
-   * Waits until these nodes are up; a coordinator is when it knows t devices.
-   *
-   * @param over when it is of no interest any more
+   * Waits until the given nodes are up. A coordinator counts as up once it sees t devices.
+   * @param over ends the wait early when true
    */
   boolean await(List<String> nodes, Duration wait, BooleanSupplier over)
       throws InterruptedException {
@@ -119,8 +123,7 @@ final class ChaosRing implements Closeable {
   }
 
   /**
-   * A device has its newest disk back. If it signed a head with the old one meanwhile, it will
-   * halt, and the drill then does what an operator would.
+   * Notes that a device has its newest disk back. If it signed a log head while on the old disk, it will halt, and the drill then accepts the rollback as an operator would.
    */
   void mayHaveForked(String device) {
     forked.add(device);

@@ -14,8 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Writes down what clients, people and the nemesis did, for the judge: one JSON object a line, with
- * the documents and signatures beside it (deploy/docs/chaos.md). Thread-safe.
+ * Writes the history for the judge: one JSON line for each action of a client, approver or nemesis, with documents and signatures in files beside it. See docs/chaos-testing.md. Thread-safe.
  */
 final class Chronicle implements AutoCloseable {
   private final Path folder;
@@ -29,13 +28,15 @@ final class Chronicle implements AutoCloseable {
     this.out = Files.newOutputStream(folder.resolve(Judge.HISTORY));
   }
 
-  /** Something that happens now. */
+  /**
+   * Appends an event with the current time.
+   */
   void add(String event, Map<String, Object> fields) {
     add(System.currentTimeMillis(), event, fields);
   }
 
   /**
-   * @param at milliseconds since 1970
+   * Appends an event with the time {@code at}, in epoch milliseconds.
    */
   synchronized void add(long at, String event, Map<String, Object> fields) {
     Map<String, Object> line = new LinkedHashMap<>();
@@ -50,19 +51,23 @@ final class Chronicle implements AutoCloseable {
     }
   }
 
-  /** A client is about to ask for a signature of a document. */
+  /**
+   * Records that a client is about to request a signature, and saves the document.
+   */
   void asked(String request, Octets document, String mode, String algorithm) throws IOException {
     Files.write(folder.resolve("documents").resolve(request), document.toByteArray());
     add("asked", Map.of("request", request, "mode", mode, "algorithm", algorithm));
   }
 
-  /** A client was given a signature. */
+  /**
+   * Records that a client received a signature, and saves it.
+   */
   void answered(String request, Octets signature) throws IOException {
     String hash = signature.sha256().hex();
     try {
       PrivateFiles.create(folder.resolve("signatures").resolve(hash), signature.toByteArray());
     } catch (FileAlreadyExistsException e) {
-      // The same answer again.
+      // This signature was saved before.
     }
     add("answered", Map.of("request", request, "signature", hash));
   }

@@ -21,11 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks for one signature after the other, in both modes, and writes down what it was told. What has
- * no answer after a while is left for {@link Reckoning}.
+ * A client that requests one signature after another, in both modes, and records the responses. Requests that time out are left for {@link Reckoning}.
  */
 final class Client implements Callable<Boolean> {
-  /** A request whose fate is settled when the ring is whole again. */
+  /**
+   * A request whose final state is checked after the ring has recovered.
+   */
   record Open(SignedRequest request, Octets content, Story story) {}
 
   private static final int MOST_OCTETS = 4096;
@@ -38,7 +39,9 @@ final class Client implements Callable<Boolean> {
           SignatureAlgorithm.RSASSA_PSS_SHA256,
           SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
 
-  /** What a coordinator whose clock is wrong says of a good request. */
+  /**
+   * Check codes with which a coordinator whose clock is wrong rejects a valid request.
+   */
   private static final List<String> OF_CLOCKS = List.of("request:not-yet", "request:expired");
 
   private final ChaosRing ring;
@@ -50,7 +53,7 @@ final class Client implements Callable<Boolean> {
   private final Queue<Open> asked = new ConcurrentLinkedQueue<>();
 
   /**
-   * @param pauseMillis between an answer and the next document
+   * Creates a client that pauses {@code pauseMillis} between a response and its next request.
    */
   Client(
       ChaosRing ring,
@@ -67,7 +70,9 @@ final class Client implements Callable<Boolean> {
     this.over = over;
   }
 
-  /** All that it asked for. */
+  /**
+   * Returns all requests made so far.
+   */
   List<Open> asked() {
     return List.copyOf(asked);
   }
@@ -84,7 +89,7 @@ final class Client implements Callable<Boolean> {
   private void one() throws IOException, InterruptedException {
     byte[] octets = new byte[1 + random.nextInt(MOST_OCTETS)];
     random.nextBytes(octets);
-    octets[0] = '.'; // Neither DER nor a JWS begins so, which a key for documents refuses.
+    octets[0] = '.'; // Keeps the content from looking like DER or a JWS, which a document key refuses.
     Octets content = Octets.of(octets);
     SignatureAlgorithm algorithm = ALGORITHMS.get(random.nextInt(ALGORITHMS.size()));
     String mode = random.nextBoolean() ? "parallel" : "serial";

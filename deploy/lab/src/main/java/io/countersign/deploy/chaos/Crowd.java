@@ -22,9 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The people of a ring. At t - 1 devices machines' cards are a quorum by themselves; at all others
- * one person has to agree, so that nothing is signed without people. Who decides himself has his
- * card here and not in his agents' node.
+ * The drill's stand-ins for human approvers. At t - 1 devices, auto-approving cards form a quorum alone. Every other device also needs one of these approvers, so nothing is signed without them. Their cards are held here instead of on an agents' node.
  */
 final class Crowd implements Closeable {
   private static final int AT_ONCE = 4;
@@ -35,7 +33,9 @@ final class Crowd implements Closeable {
 
   private Crowd() {}
 
-  /** Names of those who decide themselves, by device; for a ring that does not run yet. */
+  /**
+   * Returns the names of the human approvers, grouped by device.
+   */
   static List<List<String>> deciding(RingPlan plan) {
     List<String> devices = plan.devices();
     return devices.subList(plan.threshold().t() - 1, devices.size()).stream()
@@ -44,9 +44,8 @@ final class Crowd implements Closeable {
   }
 
   /**
-   * Gives them their cards.
-   *
-   * @param folder where the cards go
+   * Moves the approvers' cards out of their agents' nodes. Call before the ring starts.
+   * @param folder the directory that receives the cards
    */
   static void take(RingPlan plan, RingFolder ring, Path folder) throws IOException {
     PrivateFiles.folder(folder);
@@ -86,7 +85,9 @@ final class Crowd implements Closeable {
     return crowd;
   }
 
-  /** They decide about a request that was accepted. */
+  /**
+   * Has the approvers decide on an accepted request in the background, following the scenario.
+   */
   void decide(Story story, SignedRequest request, Octets content, Random random) {
     int special = random.nextInt(devices.size());
     for (int i = 0; i < devices.size(); i++) {
@@ -118,7 +119,9 @@ final class Crowd implements Closeable {
             }));
   }
 
-  /** Whether all have heard whether what they did counts. */
+  /**
+   * Returns true if no approver is still submitting a decision.
+   */
   synchronized boolean isDone() {
     reap();
     return acts.isEmpty();
@@ -139,7 +142,7 @@ final class Crowd implements Closeable {
     try {
       act.get();
     } catch (InterruptedException | ExecutionException e) {
-      throw new IllegalStateException("a person failed: " + e.getCause(), e);
+      throw new IllegalStateException("an approver failed: " + e.getCause(), e);
     }
   }
 

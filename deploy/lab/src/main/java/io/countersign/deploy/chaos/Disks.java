@@ -14,9 +14,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A disk for each node: an ext4 file system in an image file, mounted in this process' own mount
- * namespace. What a node wrote and did not sync is not in the image, so that a copy of the image is
- * what a power cut leaves.
+ * Disk faults. Each node gets an ext4 file system in an image file, mounted in this process's private mount namespace. Unsynced writes are not in the image, so a copy of the image is what a power cut would leave.
  */
 final class Disks {
   static final List<String> NEEDS = List.of("mkfs.ext4 e2fsprogs", "mount mount", "cp coreutils");
@@ -31,8 +29,9 @@ final class Disks {
   private final Path forks;
 
   /**
-   * @param images an empty folder
-   * @param forks where logs are kept that nodes wrote with an old disk
+   * Creates the faults; {@link #place} creates the disks.
+   * @param images an empty directory for the image files
+   * @param forks the directory that keeps logs written while a node ran from an outdated disk
    */
   Disks(RingFolder ring, Path images, Path forks) {
     this.ring = ring;
@@ -41,13 +40,11 @@ final class Disks {
   }
 
   /**
-   * Puts every node's folder on a disk of its own, but for what its supervisor keeps there. Where
-   * that is not mounted the node is held down, or its supervisor would start it without its disk.
-   *
-   * @throws IOException if this machine gives no such disks
+   * Moves each node's directory, except the supervisor's files, onto its own disk. Each node is also marked as held in the underlying directory, so that the supervisor does not start it while its disk is unmounted.
+   * @throws IOException if this machine cannot create or mount the images
    */
   void place() throws IOException, InterruptedException {
-    // In memory: to sync costs little, and nothing of it stays.
+    // The images live in memory, so fsync is cheap and nothing is left behind.
     Tool.run("mount", "-t", "tmpfs", "-o", "mode=700", "none", images.toString());
     Path first = PrivateFiles.folder(images.resolve("first"));
     for (String name : ring.nodeNames()) {
@@ -69,7 +66,9 @@ final class Disks {
     return images.resolve(node + ".img");
   }
 
-  /** On the disk of this machine, and there afterwards. */
+  /**
+   * Returns the node's run directory on the real disk, which outlives the image.
+   */
   private Path outside(NodeFolder node) {
     return images.resolveSibling("run").resolve(node.name());
   }
@@ -84,24 +83,28 @@ final class Disks {
     Tool.run("umount", "-l", node.path().toString());
   }
 
-  /** No room is left. */
+  /**
+   * Fills the node's disk.
+   */
   Done full(String name, Random random) throws IOException, InterruptedException {
     Path filler = ring.node(name).path().resolve("filler");
     String folder = filler.resolveSibling("").toString();
     String free = Tool.run("df", "--output=avail", "-k", folder).replaceAll("\\D", "");
     Tool.run("fallocate", "-l", (Long.parseLong(free) - 64) + "K", filler.toString());
-    // What is left goes in small pieces, until the disk says no.
+    // Fill the remainder with small writes until the disk is full.
     Tool.run("sh", "-c", "cat /dev/zero >>\"$1\" || true", "fill", filler + ".rest");
     return new Done(
         List.of(name),
-        "no room on its disk",
+        "disk full",
         () -> {
           Files.delete(filler);
           Files.delete(Path.of(filler + ".rest"));
         });
   }
 
-  /** To sync fails. */
+  /**
+   * Makes the node's fsync and fdatasync calls fail with EIO.
+   */
   Done failing(String name, Random random) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = new NodeProcess(ring.node(name)).alive();
     if (process.isEmpty()) {
@@ -129,7 +132,9 @@ final class Disks {
         });
   }
 
-  /** Power fails: what was not synced is gone. */
+  /**
+   * Simulates a power cut: kills the node and discards its unsynced writes.
+   */
   Done cut(String name, Random random) throws IOException, InterruptedException {
     NodeFolder node = ring.node(name);
     NodeProcess process = new NodeProcess(node);
@@ -140,14 +145,16 @@ final class Disks {
     PrivateFiles.move(left, image(name));
     return new Done(
         List.of(name),
-        "power cut, what it had not synced is lost",
+        "power cut, unsynced writes are lost",
         () -> {
           mount(node);
           process.release();
         });
   }
 
-  /** It returns with the disk of some seconds ago, and later with that of before its return. */
+  /**
+   * Restarts the node from a disk image that is some seconds old. Undoing the fault restores the newest image.
+   */
   Done old(String name, Random random) throws IOException, InterruptedException {
     NodeFolder node = ring.node(name);
     NodeProcess process = new NodeProcess(node);
@@ -163,7 +170,7 @@ final class Disks {
     process.release();
     return new Done(
         List.of(name),
-        "returned with the disk of " + OLD_MILLIS / 1000 + " s before",
+        "restarted from a disk image " + OLD_MILLIS / 1000 + " s old",
         () -> {
           process.hold();
           process.kill();
@@ -184,8 +191,7 @@ final class Disks {
   }
 
   /**
-   * What is on the disk of a node that is stopped here. The kernel may be writing still: a copy
-   * counts that is the same afterwards.
+   * Pauses the node and copies its disk image. The kernel may still be writing, so copying is repeated until the copy matches the image.
    */
   private Path copy(NodeFolder node) throws IOException, InterruptedException {
     Processes.signal(new NodeProcess(node), "STOP");
@@ -197,6 +203,6 @@ final class Disks {
         return copy;
       }
     }
-    throw new IOException("the disk of " + node.name() + " does not come to rest");
+    throw new IOException("cannot copy the disk of " + node.name() + ": it keeps changing");
   }
 }

@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiConsumer;
 
-/** The wanted kinds of faults that this machine can make, with how, and how long one lasts. */
+/**
+ * The requested fault kinds that this machine supports, with their injectors and their duration.
+ */
 final class Faults {
   private static final int LEAST_MILLIS = 1000;
   private static final int MOST_MILLIS = 6000;
@@ -20,8 +22,9 @@ final class Faults {
   private final BiConsumer<String, String> skipped;
 
   /**
-   * @param lasting how long each fault lasts; empty for one to six seconds
-   * @param skipped is told each kind that is left out, and why
+   * Creates an empty catalog.
+   * @param lasting the duration of each fault; empty for a random one to six seconds
+   * @param skipped receives each unsupported kind and the reason
    */
   Faults(List<String> wanted, Optional<Duration> lasting, BiConsumer<String, String> skipped) {
     this.wanted = List.copyOf(wanted);
@@ -30,9 +33,8 @@ final class Faults {
   }
 
   /**
-   * Adds kinds, as far as they are wanted.
-   *
-   * @param whyNot a reason why this machine cannot make them
+   * Adds those of the given kinds that were requested.
+   * @param whyNot the reason, if this machine does not support them
    */
   void add(Optional<String> whyNot, Map<String, Harm> kinds) {
     for (String kind : wanted) {
@@ -45,7 +47,9 @@ final class Faults {
     }
   }
 
-  /** For one fault. */
+  /**
+   * Returns the duration of the next fault.
+   */
   Duration lasts(Random random) {
     int millis = LEAST_MILLIS + random.nextInt(MOST_MILLIS - LEAST_MILLIS);
     return lasting.orElse(Duration.ofMillis(millis));
@@ -60,7 +64,8 @@ final class Faults {
   }
 
   /**
-   * @throws IllegalArgumentException if this machine cannot make it
+   * Returns the injector for a kind.
+   * @throws IllegalArgumentException if the kind is not available
    */
   Harm of(String kind) {
     Harm harm = possible.get(kind);

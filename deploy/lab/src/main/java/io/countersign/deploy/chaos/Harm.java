@@ -4,17 +4,20 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** One way to harm a node. */
+/**
+ * Injects one kind of fault into a node.
+ */
 @FunctionalInterface
 interface Harm {
   /**
-   * What was done.
-   *
-   * @param victims names of all nodes that it concerns
-   * @param detail for people
+   * An injected fault.
+   * @param victims the names of all affected nodes
+   * @param detail a human-readable description
    */
   record Done(List<String> victims, String detail, Undo undo) {}
 
-  /** Begins it; it lasts until it is undone. */
+  /**
+   * Starts the fault, which lasts until it is undone.
+   */
   Done begin(String node, Random random) throws IOException, InterruptedException;
 }

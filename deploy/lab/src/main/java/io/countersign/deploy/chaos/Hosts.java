@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A host for each node: a network namespace with one cable to a bridge in this process' own network
- * namespace, which has no way out. A namespace lives as long as a process that holds it, and that
- * ends with this one.
+ * A virtual host for each node: a network namespace linked by a veth pair to a bridge in this process's own, isolated network namespace. Each namespace is kept alive by a helper process that exits with this one.
  */
 final class Hosts implements Closeable {
   static final List<String> NEEDS =
@@ -27,12 +25,16 @@ final class Hosts implements Closeable {
   private final Map<String, String> addresses = new LinkedHashMap<>();
   private final Map<String, Process> holders = new LinkedHashMap<>();
 
-  /** Address of a node's host; a node that is asked for gets one. */
+  /**
+   * Returns the address of a node's host, assigning one on first use.
+   */
   synchronized String address(String node) {
     return addresses.computeIfAbsent(node, name -> NET + (FIRST + addresses.size()));
   }
 
-  /** A node whose address was chosen before. */
+  /**
+   * Registers a node whose address is already assigned.
+   */
   synchronized void add(String node, String address) {
     addresses.put(node, address);
   }
@@ -41,7 +43,9 @@ final class Hosts implements Closeable {
     return List.copyOf(addresses.keySet());
   }
 
-  /** Makes them, for all nodes that have an address by now. */
+  /**
+   * Creates the bridge and a host for every node that has an address.
+   */
   void open() throws IOException, InterruptedException {
     Tool.run("ip", "link", "add", BRIDGE, "type", "bridge");
     Tool.run("ip", "address", "add", NET + "1/24", "dev", BRIDGE);
@@ -68,23 +72,31 @@ final class Hosts implements Closeable {
     return Path.of("/proc", Long.toString(holder.pid()), "ns", "net");
   }
 
-  /** This end of a node's cable; names of links have 15 characters at most. */
+  /**
+   * Returns the name of the bridge end of a node's veth pair. Interface names are limited to 15 characters.
+   */
   String cable(String node) {
     return "c" + List.copyOf(addresses.keySet()).indexOf(node);
   }
 
-  /** The bridge between all cables. */
+  /**
+   * Returns the name of the bridge that connects all hosts.
+   */
   String bridge() {
     return BRIDGE;
   }
 
-  /** What comes before a command that shall run at a node's host. */
+  /**
+   * Returns the prefix that makes a command run on a node's host.
+   */
   List<String> enter(String node) {
     Process holder = Optional.ofNullable(holders.get(node)).orElseThrow();
     return List.of("nsenter", "--net=" + space(holder), "--");
   }
 
-  /** Runs a command at a node's host. */
+  /**
+   * Runs a command on a node's host.
+   */
   void run(String node, String input, String... command) throws IOException, InterruptedException {
     List<String> whole = new ArrayList<>(enter(node));
     whole.addAll(List.of(command));

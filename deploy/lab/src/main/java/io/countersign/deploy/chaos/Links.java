@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Faults of the network between {@link Hosts}: filters at a node's own host, and a wire that is
- * slow in the place of its cable.
+ * Network faults between {@link Hosts}: packet filters on a node's host, and a delaying link that replaces its normal one.
  */
 final class Links {
   static final List<String> SLOW_NEEDS =
@@ -38,20 +37,24 @@ final class Links {
   private final AtomicInteger made = new AtomicInteger();
 
   /**
-   * @param folder for sockets of the slow wire
+   * Creates the faults; {@code folder} holds the sockets of delaying links.
    */
   Links(Hosts hosts, Path folder) {
     this.hosts = hosts;
     this.folder = folder;
   }
 
-  /** The node hears nothing of one other, which hears it. */
+  /**
+   * Drops packets from one random peer to the node, but not in the other direction.
+   */
   Done deaf(String node, Random random) throws IOException, InterruptedException {
     String other = another(node, random);
     return filter(node, "does not hear " + other, "ip saddr " + hosts.address(other) + " drop", "");
   }
 
-  /** No packet between the node and one other. */
+  /**
+   * Drops all packets between the node and one random peer.
+   */
   Done cut(String node, Random random) throws IOException, InterruptedException {
     String other = hosts.address(another(node, random));
     return filter(
@@ -62,7 +65,7 @@ final class Links {
   }
 
   /**
-   * The ring in two: the node and its companions, if it has any, hear each other and nobody else.
+   * Partitions the ring: the nodes of this node's failure domain reach only each other.
    */
   Done split(String node, Random random) throws IOException, InterruptedException {
     List<String> side = hosts.names().stream().filter(name -> isOneSide(name, node)).toList();
@@ -87,12 +90,16 @@ final class Links {
         });
   }
 
-  /** A device and its agents' node are at one place. */
+  /**
+   * Returns true if both nodes are in the same failure domain.
+   */
   private static boolean isOneSide(String one, String other) {
     return Site.of(one).equals(Site.of(other));
   }
 
-  /** Packets are lost, both ways. */
+  /**
+   * Drops a random share of the node's packets in both directions.
+   */
   Done loss(String node, Random random) throws IOException, InterruptedException {
     int percent = 2 + random.nextInt(19);
     String drop = " numgen random mod 100 < " + percent + " drop";
@@ -103,7 +110,9 @@ final class Links {
         "oifname eth0" + drop);
   }
 
-  /** Packets take their time, both ways: the cable leads through a process that keeps them. */
+  /**
+   * Delays the node's packets in both directions by routing them through {@code wirefilter}.
+   */
   Done slow(String node, Random random) throws IOException, InterruptedException {
     int number = made.incrementAndGet();
     int millis = 20 + random.nextInt(180);
@@ -123,7 +132,7 @@ final class Links {
     Tool.run("ip", "link", "set", hosts.cable(node), "master", side);
     return new Done(
         List.of(node),
-        millis + " ms and up to a quarter more, each way",
+        millis + " ms of delay plus up to 25 % jitter, each way",
         () -> {
           Tool.run("ip", "link", "set", hosts.cable(node), "master", hosts.bridge());
           wire.destroy();
@@ -139,7 +148,7 @@ final class Links {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
     while (!Tool.run("ip", "-brief", "link").contains(name + " ")) {
       if (System.nanoTime() > end) {
-        throw new IOException("vde_switch made no link " + name);
+        throw new IOException("vde_switch did not create the interface " + name);
       }
       TimeUnit.MILLISECONDS.sleep(20);
     }

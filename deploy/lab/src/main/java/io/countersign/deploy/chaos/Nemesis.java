@@ -17,8 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Makes one fault after the other, of all kinds in turn, at nodes that {@link Bounds} allow.
- * Several of these work side by side.
+ * Injects faults one after another, cycling through all kinds, into nodes that the {@link Bounds} allows. Several instances run concurrently.
  */
 final class Nemesis implements Callable<Boolean> {
   private static final int STEP_MILLIS = 100;
@@ -37,7 +36,7 @@ final class Nemesis implements Callable<Boolean> {
   private final List<String> round = new ArrayList<>();
 
   /**
-   * @param numbers of faults, shared by all
+   * Creates a nemesis; {@code numbers} is the fault counter shared by all instances.
    */
   Nemesis(
       ChaosRing ring,
@@ -77,7 +76,9 @@ final class Nemesis implements Callable<Boolean> {
     return true;
   }
 
-  /** Devices mostly; an old disk only for them, since a lone coordinator's journal has no twin. */
+  /**
+   * Picks a random node. Only devices get an old disk, because a single coordinator's journal has no replica.
+   */
   private String victim(String kind) {
     List<String> nodes = new ArrayList<>(ring.folder().nodeNames());
     if (kind.equals(OLD_DISK)) {

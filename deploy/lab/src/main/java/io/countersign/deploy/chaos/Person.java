@@ -16,8 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * An agent with his card who decides as he is told, and tries until he hears whether it counts.
- * Secrets: the card, until {@link #close}.
+ * A scripted approver that signs a decision with its card and resubmits it until the ring accepts or rejects it. Holds the card unlocked until {@link #close}.
  */
 final class Person implements AutoCloseable {
   static final String APPROVE = "approve";
@@ -31,8 +30,9 @@ final class Person implements AutoCloseable {
   private final BooleanSupplier over;
 
   /**
-   * @param folder with his card and its PIN
-   * @param over when he gives up
+   * Unlocks the approver's card.
+   * @param folder the directory with the card and its PIN
+   * @param over stops retries when true
    */
   Person(
       String name,
@@ -55,15 +55,14 @@ final class Person implements AutoCloseable {
   }
 
   /**
-   * Does it.
-   *
+   * Submits a decision and records the outcome in the history.
    * @param act {@link #APPROVE}, {@link Dissent#REFUSE} or {@link Dissent#WITHDRAW}
    */
   void decide(SignedRequest request, Octets content, String act) throws InterruptedException {
     String id = request.id().hex();
     String asked = request.jws().text();
     Map<String, Object> what = Map.of("request", id, "agent", name, "act", act);
-    // Signed once: handed in again it is the same evidence.
+    // Sign once, so that every retry submits the same evidence.
     String evidence =
         act.equals(APPROVE)
             ? hand.approve(request.id(), asked, content).jws().text()
@@ -79,7 +78,7 @@ final class Person implements AutoCloseable {
         return;
       } catch (ApiException e) {
         if (!e.transientFailure()) {
-          return; // It does not count: the request has ended, or he is too late to take it back.
+          return; // Rejected: the request has ended, or it is too late to withdraw.
         }
         if (over.getAsBoolean()) {
           chronicle.add("undecided", what);

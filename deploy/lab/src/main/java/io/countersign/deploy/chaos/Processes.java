@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** Faults of processes: killed, stopped, or with a clock that jumps. */
+/**
+ * Process faults: kill, pause and wall-clock jump.
+ */
 final class Processes {
   private static final int MOST_SECONDS = 3600;
 
@@ -20,14 +22,16 @@ final class Processes {
   private final Path clocks;
 
   /**
-   * @param clocks folder for a file for each node, from which its clock is set
+   * Creates the faults; {@code clocks} holds one libfaketime offset file for each node.
    */
   Processes(RingFolder ring, Path clocks) {
     this.ring = ring;
     this.clocks = clocks;
   }
 
-  /** Sends a signal to a node that runs. */
+  /**
+   * Sends a signal to a node if it is running.
+   */
   static void signal(NodeProcess node, String name) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = node.alive();
     if (process.isPresent()) {
@@ -35,32 +39,40 @@ final class Processes {
     }
   }
 
-  /** SIGKILL; its supervisor starts it again. */
+  /**
+   * Kills the node with SIGKILL. Its supervisor restarts it.
+   */
   Done kill(String node, Random random) throws IOException {
     boolean ran = new NodeProcess(ring.node(node)).kill();
     return new Done(List.of(node), ran ? "kill -9" : "was down already", Undo.NOTHING);
   }
 
-  /** SIGSTOP. */
+  /**
+   * Pauses the process with SIGSTOP.
+   */
   Done pause(String node, Random random) throws IOException, InterruptedException {
     NodeProcess process = new NodeProcess(ring.node(node));
     signal(process, "STOP");
     return new Done(List.of(node), "stopped", () -> signal(process, "CONT"));
   }
 
-  /** What a node's process needs so that its clock can be set. */
+  /**
+   * Returns the environment variables that let the drill set a node's clock.
+   */
   Map<String, String> clock(FakeTime library, String node) throws IOException {
     Path file = clocks.resolve(node);
     FakeTime.set(file, 0);
     Map<String, String> environment = new HashMap<>(library.environment(file, false));
-    // To read the file at every look at the clock would cost more than all else.
+    // Cache the offset: rereading the file on every clock call would dominate the run.
     environment.remove("FAKETIME_NO_CACHE");
     environment.put("FAKETIME_CACHE_DURATION", "1");
     environment.put("NO_FAKE_STAT", "1");
     return environment;
   }
 
-  /** Its wall clock jumps, and jumps back. */
+  /**
+   * Shifts the node's wall clock until the fault is undone.
+   */
   Done jump(String node, Random random) throws IOException {
     int seconds = (1 + random.nextInt(MOST_SECONDS)) * (random.nextBoolean() ? 1 : -1);
     FakeTime.set(clocks.resolve(node), seconds);

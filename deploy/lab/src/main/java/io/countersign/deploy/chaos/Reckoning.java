@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When the ring is whole again: every request is asked for once more, and what came of it is
- * written down, whether it is what was said before or not.
+ * Queries every request once more after the ring has recovered and records its final state, whether or not that matches earlier responses.
  */
 final class Reckoning {
   private static final long POLL_MILLIS = 500;
@@ -27,7 +26,7 @@ final class Reckoning {
   }
 
   /**
-   * @param patience for requests that are not signed yet and should be
+   * Records each request's final state, waiting up to {@code patience} for those that should be signed and are not yet.
    */
   void settle(List<Client.Open> all, Duration patience) throws IOException, InterruptedException {
     List<Client.Open> left = new ArrayList<>(all);
@@ -58,7 +57,9 @@ final class Reckoning {
     chronicle.add("state", Map.of("request", id, "state", state));
   }
 
-  /** Empty if nobody answered. */
+  /**
+   * Returns the request's state, or an empty string if no coordinator answered.
+   */
   private String state(String id) throws InterruptedException {
     try {
       return ring.api().show(id, Duration.ZERO).state();

@@ -6,19 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is drilled.
- *
- * @param plan of the ring
- * @param length of the time with faults
- * @param documents after so many it ends earlier; 0 for no limit
- * @param clients documents in work at the same time
- * @param pauseMillis of a client between two documents
- * @param nemeses faults at the same time
- * @param kinds of faults, of {@link #KINDS}
- * @param lasting how long each fault lasts; empty for one to six seconds
- * @param shared why the nodes get no hosts and disks of their own; empty if this process has
- *     network and mounts for itself
- * @param seed repeats the choices
+ * The parameters of a chaos drill.
+ * @param plan the ring to create
+ * @param length the length of the period with faults
+ * @param documents ends that period early after this many documents; 0 for no limit
+ * @param clients the number of concurrent requests
+ * @param pauseMillis a client's pause between two documents
+ * @param nemeses the number of concurrent faults
+ * @param kinds the fault kinds, from {@link #KINDS}
+ * @param lasting the duration of each fault; empty for a random one to six seconds
+ * @param shared the reason why nodes cannot get their own hosts and disks; empty if this process has private network and mount namespaces
+ * @param seed the seed of all random choices
  */
 public record Settings(
     RingPlan plan,
@@ -31,7 +29,9 @@ public record Settings(
     Optional<Duration> lasting,
     Optional<String> shared,
     long seed) {
-  /** All kinds of faults, in the order in which they are told. */
+  /**
+   * All fault kinds, in display order.
+   */
   public static final List<String> KINDS =
       List.of(
           "kill",
@@ -51,12 +51,16 @@ public record Settings(
     kinds = List.copyOf(kinds);
   }
 
-  /** Why a node cannot have a host of its own, if a program is missing. */
+  /**
+   * Returns a message naming the first missing program that virtual hosts need, if any.
+   */
   public static Optional<String> missing() {
     return Tool.missing(Hosts.NEEDS);
   }
 
-  /** For people. */
+  /**
+   * Returns a human-readable summary.
+   */
   String title() {
     return "%d of %d devices, %d-bit keys, coordinators: %d; clients: %d; seed %d; %s"
         .formatted(

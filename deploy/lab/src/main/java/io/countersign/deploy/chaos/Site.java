@@ -1,6 +1,8 @@
 package io.countersign.deploy.chaos;
 
-/** What falls together: a device and the node of its agents. A coordinator is one by itself. */
+/**
+ * Nodes that fail together: a device and its agents' node, or one coordinator.
+ */
 record Site(String name) {
   private static final String AGENTS = "agents-";
 

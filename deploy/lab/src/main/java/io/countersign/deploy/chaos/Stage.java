@@ -18,8 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a drill takes place: a fresh ring, hosts and disks for its nodes, and with them the faults
- * that can be made.
+ * Sets up a drill: a fresh ring, virtual hosts and disks for its nodes, and the faults that these make possible.
  */
 final class Stage implements Closeable {
   private static final Pattern LISTEN = Pattern.compile("(?m)^listen \\{ host = \"([^\"]*)\"");
@@ -30,7 +29,7 @@ final class Stage implements Closeable {
   private final Optional<FakeTime> fakeTime = FakeTime.find();
 
   /**
-   * @param work an empty folder
+   * Creates the environment in the empty directory {@code work}.
    */
   Stage(Settings settings, Path work) {
     this.settings = settings;
@@ -41,12 +40,16 @@ final class Stage implements Closeable {
     return settings.shared().isEmpty();
   }
 
-  /** Where the cards of those lie who decide themselves. */
+  /**
+   * Returns the directory of the human approvers' cards.
+   */
   Path cards() {
     return work.resolve("people");
   }
 
-  /** Makes the ring, or copies one that was made for an earlier drill and never ran. */
+  /**
+   * Creates the ring, or copies an unused one cached by an earlier drill.
+   */
   RingFolder ring(Consumer<String> say, Clock clock) throws IOException, InterruptedException {
     if (isOwn()) {
       Tool.run("ip", "link", "set", "lo", "up");
@@ -74,9 +77,8 @@ final class Stage implements Closeable {
   }
 
   /**
-   * Prepares the faults.
-   *
-   * @param forks where logs go that are in no node's folder any more
+   * Registers the available faults and returns the hook that starts each node on its host with its clock.
+   * @param forks the directory for logs that a node wrote while running from an outdated disk
    */
   JavaCommand.Surroundings prepare(RingFolder ring, Faults faults, Path forks)
       throws IOException, InterruptedException {

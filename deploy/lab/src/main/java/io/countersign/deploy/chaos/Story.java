@@ -2,15 +2,25 @@ package io.countersign.deploy.chaos;
 
 import java.util.Random;
 
-/** What people do about one request. */
+/**
+ * The approvers' behaviour towards one request.
+ */
 enum Story {
-  /** One more yes than the machines' at each device, as soon as they see it. */
+  /**
+   * One approver at each device approves at once, completing the machines' quorum.
+   */
   AGREED,
-  /** The same, but at one device somebody takes his yes back, and another has to give his. */
+  /**
+   * Like {@link #AGREED}, but at one device the approval is withdrawn and another approver gives theirs.
+   */
   WITHDRAWN,
-  /** Both people of one device refuse: the others have to sign. */
+  /**
+   * Both approvers of one device refuse, so the other devices have to sign.
+   */
   REFUSED_ONCE,
-  /** All people refuse: it must never be signed. */
+  /**
+   * All approvers refuse, so the request must never be signed.
+   */
   REFUSED;
 
   static Story draw(Random random) {

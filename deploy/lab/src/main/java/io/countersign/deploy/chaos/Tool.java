@@ -8,13 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Programs of the system that harm and heal. */
+/**
+ * Runs the system programs that inject and undo faults.
+ */
 final class Tool {
   private static final long SECONDS = 30;
 
   private Tool() {}
 
-  /** The first of these programs that is missing here, and the Debian package that has it. */
+  /**
+   * Returns a message naming the first missing program and its Debian package. Each entry has the form {@code "PROGRAM PACKAGE"}.
+   */
   static Optional<String> missing(List<String> programs) {
     return programs.stream()
         .filter(program -> !isThere(program.replaceAll(" .*", "")))
@@ -29,16 +33,17 @@ final class Tool {
   }
 
   /**
-   * Runs one to its end.
-   *
-   * @return what it printed
-   * @throws IOException if it failed, with what it said
+   * Runs a command to completion.
+   * @return its output
+   * @throws IOException if it fails; the message includes its output
    */
   static String run(String... command) throws IOException, InterruptedException {
     return feed("", command);
   }
 
-  /** The same with text on its standard input. */
+  /**
+   * Runs a command like {@link #run}, with text on its standard input.
+   */
   static String feed(String input, String... command) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().merge("PATH", "/usr/sbin:/sbin", (path, more) -> path + ":" + more);
@@ -54,8 +59,7 @@ final class Tool {
   }
 
   /**
-   * Starts one that runs until it is destroyed, or its standard input ends, which it does with this
-   * process.
+   * Starts a command that runs until it is destroyed or its standard input closes, which happens when this process exits.
    */
   static Process start(String... command) throws IOException {
     ProcessBuilder builder =

@@ -2,7 +2,9 @@ package io.countersign.deploy.chaos;
 
 import java.io.IOException;
 
-/** Ends a fault. */
+/**
+ * Ends an injected fault.
+ */
 @FunctionalInterface
 interface Undo {
   Undo NOTHING = () -> {};

@@ -1,7 +1,11 @@
 /**
- * The chaos drill (issue 7): a throw-away ring of real processes, clients and people who use it,
- * and a nemesis that harms it. What happened is written down for {@link
- * io.countersign.deploy.judge}, which believes none of the classes here.
+ * The chaos drill: a temporary ring of real processes that serves clients and approvers while faults are injected. The history goes to {@link io.countersign.deploy.judge}, which trusts none of the classes here. See docs/chaos-testing.md.
+ * <ul>
+ * <li>{@code ChaosDrill} is the entry point and takes {@code Settings}.
+ * <li>{@code DrillEnvironment}, {@code Hosts} and {@code ChaosRing} set up and run the ring.
+ * <li>{@code Client} and {@code Approvers} generate the workload; {@code FinalCheck} collects each request's final state; {@code HistoryWriter} records it all.
+ * <li>{@code Nemesis} injects {@code ProcessFaults}, {@code NetworkFaults} and {@code DiskFaults} within a {@code FaultBudget}.
+ * </ul>
  */
 @NullMarked
 package io.countersign.deploy.chaos;

@@ -8,9 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Shows that faults of the network do what they say, and nothing when they are over. Runs in a
- * network namespace of its own ({@code chaos-2-processes.sh}) and asks {@code ping}. Argument: an
- * empty folder.
+ * Checks with {@code ping} that each network fault has its stated effect, and none once undone. {@code chaos-2-processes.sh} runs it in a private network namespace. Argument: an empty directory.
  */
 public final class LinkFaults {
   private static final Pattern LOSS = Pattern.compile("([0-9.]+)% packet loss");
@@ -55,7 +53,9 @@ public final class LinkFaults {
     expect(kind + " is over", 0, 0, 0, 15);
   }
 
-  /** Percent of loss and milliseconds of the round trip between the two, within these bounds. */
+  /**
+   * Requires packet loss (percent) and round-trip time (milliseconds) between the two hosts to be within these bounds.
+   */
   private void expect(String what, int least, int most, int fastest, int slowest)
       throws IOException, InterruptedException {
     String said =
