@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acts in the place of signing devices, all the time: one thread asks every gate each few
- * milliseconds, another computes partial signatures, device after device. What was under way when
- * the process was stopped goes on when it wakes, as requests in a socket would.
+ * Continuously exercises devices under their guards. One thread polls each device's gate every few milliseconds; another computes partial signatures on each device in turn. Work in progress when the process is paused continues on resume, as requests queued in a socket would.
  */
 final class Acting {
   private static final Logger LOG = LoggerFactory.getLogger(Acting.class);
@@ -24,7 +22,9 @@ final class Acting {
   private final List<One> all = new CopyOnWriteArrayList<>();
   private final Supplier<Duration> clock;
 
-  /** One device. */
+  /**
+   * The state kept for one device.
+   */
   private static final class One {
     private final GuardDrill drill;
     private final Trace trace;
@@ -42,7 +42,7 @@ final class Acting {
   }
 
   /**
-   * @param clock the boot clock
+   * Starts both threads; {@code clock} is the boot clock.
    */
   static Acting start(Supplier<Duration> clock) {
     Acting acting = new Acting(clock);
@@ -85,7 +85,9 @@ final class Acting {
 
   private int next;
 
-  /** Of the acting thread alone. */
+  /**
+   * Computes one partial signature on the next device. Called only by the signing thread.
+   */
   private void actOnce() {
     if (all.isEmpty()) {
       return;
@@ -100,7 +102,7 @@ final class Acting {
                 one.trace.count(Slot.ACTS);
               });
     } catch (IllegalStateException e) {
-      LOG.error("an act failed", e);
+      LOG.error("a partial signature failed", e);
       one.trace.count(Slot.FAULTS);
     }
   }

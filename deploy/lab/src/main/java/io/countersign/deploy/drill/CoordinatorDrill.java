@@ -36,9 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Kills coordinators of a running local ring, one at a time at random moments, while clients have
- * documents signed (I6). Afterwards every request that was accepted is asked for again, and has to
- * have one signature, and the same. Thread: one runs it.
+ * Kills the coordinators of a running local ring, one at a time at random moments, while clients request signatures. Then resubmits every request and checks that each has exactly one, unchanged signature (I6). Not thread-safe.
  */
 public final class CoordinatorDrill {
   private static final Duration WAIT = Duration.ofMinutes(2);
@@ -58,14 +56,16 @@ public final class CoordinatorDrill {
   private final Queue<Answered> answers = new ConcurrentLinkedQueue<>();
   private volatile boolean over;
 
-  /** A request and the first answer to it; times are of {@link System#nanoTime}. */
+  /**
+   * A request and its first response. Times are from {@link System#nanoTime}.
+   */
   private record Answered(
       SignedRequest request, Octets content, Optional<Octets> signature, long asked, long came) {}
 
   private record Kill(boolean serving, long at) {}
 
   /**
-   * @param say is told each kill
+   * Creates the drill; {@code say} receives a message for each kill.
    */
   public CoordinatorDrill(
       RingFolder folder, ClientConfig config, NodeKeys keys, Consumer<String> say) {
@@ -77,11 +77,9 @@ public final class CoordinatorDrill {
   }
 
   /**
-   * Runs it.
-   *
-   * @param clients documents in work at the same time
-   * @throws IOException if a coordinator did not come back, or a client failed at something else
-   *     than a coordinator
+   * Runs the drill.
+   * @param clients the number of concurrent requests
+   * @throws IOException if a coordinator did not come back, or a client failed for a reason other than a lost coordinator
    */
   public CoordinatorLosses run(int kills, int clients, Ring.KeySet key, long seed)
       throws IOException, InterruptedException {
@@ -116,10 +114,9 @@ public final class CoordinatorDrill {
       while (!over) {
         byte[] content = new byte[SIZE];
         random.nextBytes(content);
-        content[0] = '.'; // Neither DER nor a JWS begins so, which a key for documents refuses.
+        content[0] = '.'; // Keeps the content from looking like DER or a JWS, which a document key refuses.
         sign(content, key, mode);
-        // The drill is about losses: a machine that has nothing left for the lost one's next life
-        // would be another.
+        // Leave CPU for the killed coordinator's restart: this drill tests failover, not overload.
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
       return true;
@@ -167,7 +164,7 @@ public final class CoordinatorDrill {
       throw new IOException(victim.name() + " does not run on this machine");
     }
     say.accept(
-        "%d: %s was killed%s".formatted(number, victim.name(), serving ? ", which served" : ""));
+        "%d: %s was killed%s".formatted(number, victim.name(), serving ? " while active" : ""));
     long end = at + BACK.toNanos();
     while (stateOf(victim).filter(who -> who.isEmpty() || isReady(who)).isEmpty()) {
       if (System.nanoTime() > end) {
@@ -178,12 +175,16 @@ public final class CoordinatorDrill {
     return new Kill(serving, at);
   }
 
-  /** Whether a standby that says so could take over. */
+  /**
+   * Returns true if a standby's message shows that it could take over.
+   */
   private static boolean isReady(String who) {
     return who.contains(" answers for ") && !who.contains("not yet");
   }
 
-  /** Empty text if it serves, what it says while it stands by; nothing if it does not answer. */
+  /**
+   * Returns an empty string for the active coordinator, the error message for a standby, and nothing if it does not answer.
+   */
   private Optional<String> stateOf(ClientConfig.Coordinator coordinator)
       throws InterruptedException {
     try {
@@ -195,7 +196,9 @@ public final class CoordinatorDrill {
     }
   }
 
-  /** Asks again for everything. */
+  /**
+   * Resubmits every request and compares the result with the first response.
+   */
   private CoordinatorLosses judge(long seed, List<Kill> kills) throws InterruptedException {
     List<String> unsigned = new ArrayList<>();
     List<String> differing = new ArrayList<>();

@@ -5,16 +5,15 @@ import io.countersign.deploy.bench.Distribution;
 import java.util.List;
 
 /**
- * What a drill with lost coordinators found.
- *
- * @param seed repeats its choices
- * @param kills coordinators that were killed
- * @param ofServing those of them that answered for the ring at that time
- * @param signed documents that were accepted and signed, each signature verified
- * @param unsigned ids of requests that were accepted and are not signed: lost
- * @param differing ids of requests that got two answers
- * @param gap from the end of the serving coordinator to the next signature
- * @param latency of all documents, from the client's first try to the signature
+ * The result of a {@link CoordinatorDrill}.
+ * @param seed the seed of all random choices
+ * @param kills the number of coordinators killed
+ * @param ofServing the number of those that were active when killed
+ * @param signed the number of documents signed, each with a verified signature
+ * @param unsigned the ids of lost requests: accepted but not signed
+ * @param differing the ids of requests that got two different answers
+ * @param gap the time from killing the active coordinator to the next signature
+ * @param latency the time from a client's first try to the signature, over all documents
  */
 public record CoordinatorLosses(
     long seed,
@@ -30,7 +29,9 @@ public record CoordinatorLosses(
     differing = List.copyOf(differing);
   }
 
-  /** Whether nothing was lost and nothing answered twice differently. */
+  /**
+   * Returns true if something was signed, nothing was lost, and no request got two different answers.
+   */
   @JsonProperty("good")
   public boolean isGood() {
     return signed > 0 && unsigned.isEmpty() && differing.isEmpty();

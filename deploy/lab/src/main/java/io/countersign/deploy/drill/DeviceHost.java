@@ -27,17 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of some throw-away devices: each from its own folder, opened as a node opens it, with
- * its own guard, port, log and mark. Secrets: those of the devices.
+ * A process that hosts several temporary devices for the heartbeat drill. Each is opened from its own directory as a real node would open it, with its own guard, port, log and mark. Holds the devices' secrets.
  */
 public final class DeviceHost {
-  /** All devices are erased. */
+  /**
+   * The exit code when all devices are erased.
+   */
   public static final int ERASED = 78;
 
-  /** File by which the process says that its devices are opened. */
+  /**
+   * The marker file that this process creates once its devices are open.
+   */
   static final String READY = "ready";
 
-  /** File by which the drill says that their guards shall begin. */
+  /**
+   * The marker file that the drill creates to start the guards.
+   */
   static final String GO = "go";
 
   private static final Duration LOOK = Duration.ofMillis(10);
@@ -63,11 +68,10 @@ public final class DeviceHost {
   }
 
   /**
-   * Runs until all devices are erased or standard input ends.
-   *
-   * @param folder whose folders are the devices
-   * @param guarded whether their guards are set up
-   * @param acting whether something acts under them
+   * Runs until all devices are erased or standard input closes.
+   * @param folder the directory with one subdirectory for each device
+   * @param guarded true to set up the devices' guards
+   * @param acting true to compute partial signatures continuously
    * @return the exit code
    */
   public static int run(Path folder, boolean guarded, boolean acting, Clock clock)
@@ -127,7 +131,9 @@ public final class DeviceHost {
     }
   }
 
-  /** Says that all is opened, and waits until the drill wants the guards to begin. */
+  /**
+   * Signals that all devices are open, and waits for the drill's signal to start the guards.
+   */
   private void awaitGo() throws IOException {
     Files.writeString(folder.resolve(READY), "");
     while (!Files.exists(folder.resolve(GO))) {
@@ -135,7 +141,9 @@ public final class DeviceHost {
     }
   }
 
-  /** Watches the guards; the system ends when the last of them has erased its device. */
+  /**
+   * Watches the guards, and stops the actor system once all have erased their devices.
+   */
   private Behavior<Message> guardian(int count) {
     return Behaviors.setup(
         context -> {
@@ -174,7 +182,9 @@ public final class DeviceHost {
         });
   }
 
-  /** A pipe ends with the process that holds its other end, however that process ends. */
+  /**
+   * Halts this process when standard input closes, which happens however the parent process ends.
+   */
   private static void endWithInput() {
     Thread watching =
         new Thread(

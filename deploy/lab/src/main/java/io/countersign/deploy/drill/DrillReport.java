@@ -6,15 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a drill measured.
- *
- * @param seed repeats its choices
- * @param kinds trials by kind
- * @param all trials together
- * @param disarmsBefore how often a device with a trial's short limits was disarmed while its beats
- *     came: the machine was too busy for limits that nobody would set
- * @param notes what was left out, and why
- * @param failures what must not be; empty if all is well
+ * The result of a {@link HeartbeatDrill}.
+ * @param seed the seed of all random choices
+ * @param kinds the results for each kind of trial
+ * @param all the results of all trials together
+ * @param disarmsBefore the number of disarms while heartbeats were still arriving; these mean that the machine was too busy for the trials' unrealistically short limits
+ * @param notes the parts that were skipped, with reasons
+ * @param failures the violations found; empty if the drill passed
  */
 public record DrillReport(
     long seed,
@@ -32,10 +30,9 @@ public record DrillReport(
   }
 
   /**
-   * Trials of one kind, in milliseconds past the limit.
-   *
-   * @param acted when they acted last; negative is before the limit
-   * @param late how many were late, acted past the limit or were erased too early
+   * The results of one kind of trial, in milliseconds past the limit.
+   * @param acted the time of each device's last action; negative is before the limit
+   * @param late the number of trials that disarmed or erased late, acted past the limit or erased too early
    */
   public record KindResult(
       String kind,
@@ -56,13 +53,12 @@ public record DrillReport(
   }
 
   /**
-   * Devices behind a bad network.
-   *
-   * @param deviceMinutes of all devices together
-   * @param datagrams sent to them
-   * @param lost of these
-   * @param longestSilenceMillis in which a device heard too few sources
-   * @param falseDisarms how often a device might act no more, or its log says so
+   * The results for devices behind a lossy network.
+   * @param deviceMinutes the observation time summed over all devices
+   * @param datagrams the number of heartbeat datagrams sent to them
+   * @param lost the number of those dropped
+   * @param longestSilenceMillis the longest time in which a device heard too few sources
+   * @param falseDisarms the number of disarms, seen at the gate or in the log
    */
   public record Loss(
       int devices,
@@ -74,21 +70,24 @@ public record DrillReport(
       long falseDisarms) {}
 
   /**
-   * What a guard costs an idle device.
-   *
-   * @param percentOfCore guarded less unguarded
+   * The CPU cost of the guard on an idle device.
+   * @param percentOfCore the guarded device's CPU use minus the unguarded one's
    */
   public record Cost(
       double seconds, double guardedMillis, double unguardedMillis, double percentOfCore) {}
 
-  /** The same with further notes. */
+  /**
+   * Returns a copy with additional notes.
+   */
   public DrillReport with(List<String> further) {
     List<String> joined = new ArrayList<>(notes);
     joined.addAll(further);
     return new DrillReport(seed, kinds, all, disarmsBefore, loss, cost, joined, failures);
   }
 
-  /** Whether everything was as promised. */
+  /**
+   * Returns true if there were no failures.
+   */
   public boolean isGood() {
     return failures.isEmpty();
   }

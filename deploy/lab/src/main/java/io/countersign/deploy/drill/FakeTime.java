@@ -9,10 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Sets the clocks of single processes with libfaketime. The kernel's {@code /proc/uptime} stays as
- * it is, which is why the guard looks there.
- *
- * @param library the file that is loaded before others
+ * Shifts the clocks of individual processes with libfaketime. The kernel's {@code /proc/uptime} is unaffected, which is why the guard reads it.
+ * @param library the shared library to preload
  */
 public record FakeTime(Path library) {
   private static final String NAME = "libfaketimeMT.so.1";
@@ -25,7 +23,9 @@ public record FakeTime(Path library) {
           Path.of("/usr/lib/faketime"),
           Path.of("/usr/local/lib/faketime"));
 
-  /** Where it is installed. */
+  /**
+   * Looks for libfaketime in the usual directories.
+   */
   public static Optional<FakeTime> find() {
     return PLACES.stream()
         .map(place -> place.resolve(NAME))
@@ -35,9 +35,8 @@ public record FakeTime(Path library) {
   }
 
   /**
-   * The environment of a process whose clocks follow a file.
-   *
-   * @param monotonic whether the monotonic clock is set with the wall clock
+   * Returns the environment variables that make a process's clocks follow an offset file.
+   * @param monotonic true to shift the monotonic clock along with the wall clock
    */
   public Map<String, String> environment(Path file, boolean monotonic) {
     return Map.of(
@@ -49,12 +48,14 @@ public record FakeTime(Path library) {
         "1",
         "FAKETIME_DONT_FAKE_MONOTONIC",
         monotonic ? "0" : "1",
-        // How its waits are counted: wrongly told, they return at once, or never.
+        // Must match the line above, or timed waits return at once or never.
         "FAKETIME_FORCE_MONOTONIC_FIX",
         monotonic ? "1" : "0");
   }
 
-  /** Sets the clocks of who follows the file. */
+  /**
+   * Sets the clock offset of all processes that follow the file.
+   */
   public static void set(Path file, long seconds) throws IOException {
     PrivateFiles.replace(file, (seconds < 0 ? "" : "+") + seconds + "\n");
   }

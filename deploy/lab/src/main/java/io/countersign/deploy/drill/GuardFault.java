@@ -2,7 +2,9 @@ package io.countersign.deploy.drill;
 
 import java.io.IOException;
 
-/** The guard did what it must not, so that a drill could not go on. */
+/**
+ * Thrown when a guard misbehaves in a way that prevents the drill from continuing.
+ */
 final class GuardFault extends IOException {
   private static final long serialVersionUID = 1L;
 

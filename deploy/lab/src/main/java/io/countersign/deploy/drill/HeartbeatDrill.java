@@ -16,11 +16,12 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * The drill of the heartbeat (M27, I5): how long after the loss of their beats devices are disarmed
- * and erased, whether lost packets disarm them, and what guarding costs.
+ * Tests the heartbeat guarantee (I5) on real processes: how soon devices disarm and erase after losing their heartbeats, whether packet loss disarms them, and how much CPU the guard uses.
  */
 public final class HeartbeatDrill {
-  /** The guard of an idle device may cost so much of a core (issue 3). */
+  /**
+   * The limit on an idle device's guard, in percent of one core.
+   */
   static final double COST_MOST = 1.0;
 
   private static final int HOSTS = 4;
@@ -35,14 +36,13 @@ public final class HeartbeatDrill {
   private final Clock clock;
 
   /**
-   * What is drilled.
-   *
-   * @param trials at least 0
-   * @param kinds of the trials
-   * @param lossDevices devices behind a bad network, 0 to 60
-   * @param lossSeconds for which they are watched
-   * @param keep whether what devices wrote is left behind
-   * @param steady whether loss and cost are measured
+   * The parameters of the drill.
+   * @param trials the number of trials, at least 0
+   * @param kinds the kinds of trial to run
+   * @param lossDevices the number of devices behind a lossy network, 0 to 60
+   * @param lossSeconds the time for which they are observed
+   * @param keep true to keep the devices' files afterwards
+   * @param steady true to measure packet loss and CPU cost
    */
   public record Settings(
       int trials,
@@ -55,14 +55,15 @@ public final class HeartbeatDrill {
     public Settings {
       kinds = List.copyOf(kinds);
       if (trials < 0 || (trials > 0 && kinds.isEmpty())) {
-        throw new IllegalArgumentException("need a kind for each trial and no negative number");
+        throw new IllegalArgumentException("the number of trials must not be negative, and trials need at least one kind");
       }
     }
   }
 
   /**
-   * @param fakeTime sets clocks, where kinds need it
-   * @param progress is told what is being done, one sentence at a time
+   * Creates the drill.
+   * @param fakeTime libfaketime, for the kinds that shift clocks
+   * @param progress receives progress messages
    */
   public HeartbeatDrill(
       Settings settings, Optional<FakeTime> fakeTime, Consumer<String> progress, Clock clock) {
@@ -73,15 +74,14 @@ public final class HeartbeatDrill {
   }
 
   /**
-   * Runs it.
-   *
-   * @param home folder in which a throw-away ring is made and removed
-   * @throws IOException if processes do not come up
-   * @throws InterruptedException if the caller was interrupted; no process is left
+   * Runs the drill.
+   * @param home the directory in which a temporary ring is created and removed
+   * @throws IOException if the processes do not start
+   * @throws InterruptedException if the caller is interrupted; no process is left running
    */
   public DrillReport run(Path home) throws IOException, InterruptedException {
     Path folder = PrivateFiles.temporary(PrivateFiles.folder(home), "drill-");
-    progress.accept("making a throw-away ring in " + folder);
+    progress.accept("creating a temporary ring in " + folder);
     try (ThrowAwayRing ring =
         ThrowAwayRing.make(folder, DEVICES, SOURCES, new PrimeSearch(progress), clock)) {
       Workplace place =
@@ -91,14 +91,14 @@ public final class HeartbeatDrill {
       int before = trials(place, trials, failures);
       Optional<Steady.Result> steady = Optional.empty();
       if (settings.steady()) {
-        progress.accept("watching devices behind a bad network, and what guarding costs");
+        progress.accept("measuring the guard's CPU cost and its tolerance of packet loss");
         try {
           steady =
               Optional.of(
                   new Steady(place, new SplittableRandom(settings.seed()))
                       .run(settings.lossDevices(), settings.lossSeconds()));
         } catch (IOException e) {
-          // What the trials showed is told all the same.
+          // Still report the results of the trials.
           failures.add("loss and cost were not measured: " + e.getMessage());
         }
       }
@@ -130,7 +130,7 @@ public final class HeartbeatDrill {
         before += result.disarmsBefore();
       } catch (TooBusy e) {
         repeated++;
-        progress.accept("the machine is too busy, a wave is repeated: " + e.getMessage());
+        progress.accept("the machine is too busy, repeating a batch of trials: " + e.getMessage());
         if (repeated > REPEATED_MOST) {
           throw e;
         }
@@ -148,7 +148,9 @@ public final class HeartbeatDrill {
     return report(settings, trials, before, steady, failures);
   }
 
-  /** Judges what was measured. */
+  /**
+   * Checks the measurements against their limits and builds the report.
+   */
   static DrillReport report(
       Settings settings,
       List<Trial> trials,

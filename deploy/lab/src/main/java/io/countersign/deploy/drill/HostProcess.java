@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The process of a {@link DeviceHost} as the drill handles it. Thread: one. */
+/**
+ * The drill's handle on a {@link DeviceHost} process. Not thread-safe.
+ */
 final class HostProcess implements AutoCloseable {
   private static final String OUT = "host.out";
   private static final int HEAP = 96;
@@ -24,10 +26,10 @@ final class HostProcess implements AutoCloseable {
   private @Nullable Process process;
 
   /**
-   * @param options further options of {@code countersign drill devices}
-   * @param asNode whether Java compiles as in a device's process; else quickly, for many start at
-   *     once on few cores
-   * @param environment further variables
+   * Describes the process without starting it.
+   * @param options additional options for {@code countersign drill devices}
+   * @param asNode true to use a real device's JIT settings; false for the quick compiler only, because many processes start at once on few cores
+   * @param environment additional environment variables
    */
   HostProcess(Path folder, List<String> options, boolean asNode, Map<String, String> environment) {
     this.folder = folder;
@@ -63,17 +65,23 @@ final class HostProcess implements AutoCloseable {
     return running;
   }
 
-  /** Whether all its devices are opened. */
+  /**
+   * Returns true once all its devices are open.
+   */
   boolean isReady() {
     return Files.exists(folder.resolve(DeviceHost.READY));
   }
 
-  /** Lets their guards begin. */
+  /**
+   * Tells the process to start its guards.
+   */
   void go() throws IOException {
     PrivateFiles.create(folder.resolve(DeviceHost.GO), "");
   }
 
-  /** What it printed. */
+  /**
+   * Returns the process's output so far.
+   */
   String said() throws IOException {
     return Files.readString(folder.resolve(OUT)).strip();
   }
@@ -82,17 +90,23 @@ final class HostProcess implements AutoCloseable {
     return running().isAlive();
   }
 
-  /** CPU time so far, in milliseconds. */
+  /**
+   * Returns its CPU time so far, in milliseconds.
+   */
   double cpuMilliseconds() {
     return running().info().totalCpuDuration().map(d -> d.toNanos() / 1e6).orElse(0.0);
   }
 
-  /** SIGSTOP. */
+  /**
+   * Pauses the process with SIGSTOP.
+   */
   void stop() throws IOException, InterruptedException {
     signal("STOP");
   }
 
-  /** SIGCONT. */
+  /**
+   * Resumes the process with SIGCONT.
+   */
   void wake() throws IOException, InterruptedException {
     signal("CONT");
   }
@@ -108,7 +122,9 @@ final class HostProcess implements AutoCloseable {
     }
   }
 
-  /** SIGKILL, and waits until it is gone. */
+  /**
+   * Kills the process with SIGKILL and waits for it to exit.
+   */
   void kill() throws InterruptedException {
     running().destroyForcibly().waitFor();
   }

@@ -7,8 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process of devices, its devices, and what happens to it in a wave. Moments are milliseconds of
- * the boot clock; 0 is never. Thread: one.
+ * A device host process with its devices and the faults scheduled for it. Times are milliseconds of the boot clock; 0 means never. Not thread-safe.
  */
 final class Hosted implements AutoCloseable {
   private final HostProcess process;
@@ -22,7 +21,7 @@ final class Hosted implements AutoCloseable {
   private long running;
 
   /**
-   * @param clock file that its clocks follow
+   * Wraps a process whose clocks follow the offset file {@code clock}.
    */
   Hosted(HostProcess process, Path clock, Script script, List<Subject> subjects) {
     this.process = process;
@@ -43,7 +42,9 @@ final class Hosted implements AutoCloseable {
     return subjects;
   }
 
-  /** Sets its clocks, if it is that kind. */
+  /**
+   * Shifts or restores its clocks, if its kind of trial involves clocks.
+   */
   void setClock(boolean away) throws IOException {
     if (script.kind().isFaked()) {
       FakeTime.set(clock, away ? script.seconds() : 0);
@@ -55,7 +56,9 @@ final class Hosted implements AutoCloseable {
     return firstDone && (secondDone || !two);
   }
 
-  /** Does what is due. */
+  /**
+   * Applies the scheduled faults that are due.
+   */
   void act(long lost, long now) throws IOException, InterruptedException {
     if (!firstDone && now >= lost + script.first()) {
       firstDone = true;
@@ -84,7 +87,9 @@ final class Hosted implements AutoCloseable {
     }
   }
 
-  /** What was seen of its devices. */
+  /**
+   * Returns the trial result of each of its devices.
+   */
   List<Trial> trials(long lost, long gone) {
     List<Trial> trials = new ArrayList<>();
     for (Subject subject : subjects) {

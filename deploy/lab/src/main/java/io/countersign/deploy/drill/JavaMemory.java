@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Memory of another Java process of the same user on this machine. */
+/**
+ * Measures the memory of another Java process of the same user on this machine.
+ */
 final class JavaMemory {
   private static final Pattern USED =
       Pattern.compile("(?:generation|heap)\\s+total \\d+K, used (\\d+)K");
@@ -22,7 +24,9 @@ final class JavaMemory {
     this.process = process;
   }
 
-  /** After a full collection. */
+  /**
+   * Forces a full garbage collection and returns the memory in use afterwards.
+   */
   LoadReport.Memory collected() throws IOException, InterruptedException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     double heap = -1;
@@ -38,7 +42,9 @@ final class JavaMemory {
     return new LoadReport.Memory(heap, resident);
   }
 
-  /** Most resident memory that it ever had, in MiB; 0 where the system does not say. */
+  /**
+   * Returns the peak resident memory in MiB, or 0 if the system does not report it.
+   */
   double peakMebibytes() throws IOException {
     Path status = Path.of("/proc", Long.toString(process.pid()), "status");
     if (!Files.isReadable(status)) {

@@ -1,16 +1,28 @@
 package io.countersign.deploy.drill;
 
-/** What happens to a device while its beats stay away. */
+/**
+ * The additional fault that a device suffers while its heartbeats are missing.
+ */
 public enum Kind {
-  /** Nothing else. */
+  /**
+   * No additional fault.
+   */
   SILENCE("silence", false),
-  /** Its process is stopped before its limit and woken past it, or past the second. */
+  /**
+   * The process is paused before the disarm limit and resumed after it, or after the erase limit.
+   */
   STOP("stop", false),
-  /** Its process is killed and started again. */
+  /**
+   * The process is killed and restarted.
+   */
   RESTART("restart", false),
-  /** Its wall clock jumps by hours, once while beats still come and once while they do not. */
+  /**
+   * The wall clock jumps by hours, once while heartbeats still arrive and once after they stop.
+   */
   CLOCK("clock", true),
-  /** As CLOCK, and the monotonic clock of its process jumps too. */
+  /**
+   * Like {@link #CLOCK}, but the process's monotonic clock jumps too.
+   */
   CLOCKS("clocks", true);
 
   private final String label;
@@ -21,12 +33,16 @@ public enum Kind {
     this.faked = faked;
   }
 
-  /** As the command line names it. */
+  /**
+   * Returns the name used on the command line.
+   */
   public String label() {
     return label;
   }
 
-  /** Whether it needs libfaketime. */
+  /**
+   * Returns true if this kind needs libfaketime.
+   */
   public boolean isFaked() {
     return faked;
   }

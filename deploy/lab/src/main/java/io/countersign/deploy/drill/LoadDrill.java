@@ -36,10 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Hands thousands of requests in while nobody approves, then lets everybody approve at once, and
- * looks whether one was lost and what the coordinator needed for them (issue 5, load). Those who
- * approve are the local ring's agents' nodes: they are ended first and started again later. Thread:
- * one runs it.
+ * Submits thousands of requests while nobody approves, then has them all approved at once, and checks for lost requests and the coordinator's memory use. The approvers are the local ring's agents' nodes, which are killed first and restarted later. Not thread-safe.
  */
 public final class LoadDrill {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -56,7 +53,7 @@ public final class LoadDrill {
   private record Accepted(String id, Octets digest) {}
 
   /**
-   * @param say is told how far it is
+   * Creates the drill; {@code say} receives progress messages.
    */
   public LoadDrill(RingFolder folder, ClientConfig config, NodeKeys keys, Consumer<String> say) {
     this.folder = folder;
@@ -73,10 +70,9 @@ public final class LoadDrill {
   }
 
   /**
-   * Runs it.
-   *
-   * @param coordinator the one that serves; its process is on this machine
-   * @param patience how long the signing of all may take
+   * Runs the drill.
+   * @param coordinator the active coordinator, which must run on this machine
+   * @param patience the timeout for signing all requests
    * @throws IOException if a client failed
    */
   public LoadReport run(
@@ -175,7 +171,9 @@ public final class LoadDrill {
     }
   }
 
-  /** The longest that the coordinator took to say how it is. */
+  /**
+   * Waits until no request is open, and returns the slowest status response time meanwhile.
+   */
   private Duration awaitNoneOpen(Duration patience) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
     int told = Integer.MAX_VALUE;

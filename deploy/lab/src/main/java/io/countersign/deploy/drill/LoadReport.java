@@ -4,19 +4,18 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * What came of a {@link LoadDrill}.
- *
- * @param requests that were accepted
- * @param clients that handed them in, at the same time
- * @param submitSeconds until the last of them was accepted
- * @param signSeconds from the return of the people's machines until all were signed
- * @param slowestStatusSeconds the longest that {@code status} took meanwhile
- * @param lost ids of requests that were accepted and are not signed
- * @param wrong ids of those whose signature does not verify
- * @param before the coordinator's memory before anything was asked
- * @param waiting while all of them waited for people
- * @param after once all were signed
- * @param peakMebibytes most resident memory that it ever had
+ * The result of a {@link LoadDrill}.
+ * @param requests the number of accepted requests
+ * @param clients the number of concurrent clients
+ * @param submitSeconds the time until the last request was accepted
+ * @param signSeconds the time from restarting the agents' nodes until all were signed
+ * @param slowestStatusSeconds the slowest {@code status} response during that time
+ * @param lost the ids of requests that were accepted but not signed
+ * @param wrong the ids of requests whose signature does not verify
+ * @param before the coordinator's memory before the first request
+ * @param waiting its memory while all requests awaited approval
+ * @param after its memory once all were signed
+ * @param peakMebibytes its peak resident memory
  */
 public record LoadReport(
     int requests,
@@ -30,7 +29,9 @@ public record LoadReport(
     Memory waiting,
     Memory after,
     double peakMebibytes) {
-  /** Issue 5: a coordinator stays below. */
+  /**
+   * The limit on the coordinator's peak resident memory.
+   */
   public static final double MOST_MEBIBYTES = 512;
 
   public LoadReport {
@@ -39,12 +40,15 @@ public record LoadReport(
   }
 
   /**
-   * @param heapMebibytes in use after a full collection; -1 where there is no jcmd
-   * @param residentMebibytes of the whole process after it
+   * A process's memory use after a full garbage collection.
+   * @param heapMebibytes the heap in use; -1 if jcmd is not available
+   * @param residentMebibytes the resident memory of the whole process
    */
   public record Memory(double heapMebibytes, double residentMebibytes) {}
 
-  /** Whether nothing was lost and the coordinator stayed below its bound. */
+  /**
+   * Returns true if every request was signed correctly and the coordinator stayed below its memory limit.
+   */
   @JsonProperty("good")
   public boolean isGood() {
     return requests > 0 && lost.isEmpty() && wrong.isEmpty() && peakMebibytes < MOST_MEBIBYTES;

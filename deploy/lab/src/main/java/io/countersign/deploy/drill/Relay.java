@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bad network between sources and devices: it drops each datagram with the same chance. Thread:
- * its own; the counts may be read by others.
+ * A UDP relay between heartbeat sources and devices that drops each datagram with a fixed probability. Runs on its own thread; other threads may read its counters.
  */
 final class Relay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -38,7 +37,9 @@ final class Relay implements AutoCloseable {
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong longest = new AtomicLong();
 
-  /** One device. */
+  /**
+   * The state kept for one device.
+   */
   private static final class Way {
     private final InetSocketAddress device;
     private final Map<SocketAddress, Long> heard = new HashMap<>();
@@ -47,7 +48,9 @@ final class Relay implements AutoCloseable {
       this.device = device;
     }
 
-    /** How long ago the last of the sources that are needed was heard; 0 before that. */
+    /**
+     * Returns the time since {@code need} sources were last heard, or 0 if that many were never heard.
+     */
     private long silence(int need, long now) {
       List<Long> times = heard.values().stream().sorted((a, b) -> Long.compare(b, a)).toList();
       return times.size() < need ? 0 : now - times.get(need - 1);
@@ -55,8 +58,9 @@ final class Relay implements AutoCloseable {
   }
 
   /**
-   * @param loss chance of each datagram, 0 to 1
-   * @param need how many sources a device must hear
+   * Creates the relay.
+   * @param loss the probability of dropping a datagram, 0 to 1
+   * @param need the number of sources a device must hear
    */
   Relay(double loss, int need, RandomGenerator random) throws IOException {
     this.loss = loss;
@@ -66,7 +70,9 @@ final class Relay implements AutoCloseable {
     this.out = DatagramChannel.open();
   }
 
-  /** Opens a way to a device; what is sent there goes on to it. */
+  /**
+   * Opens a port that forwards to a device, and returns its address.
+   */
   Endpoint to(Endpoint device) throws IOException {
     DatagramChannel channel = DatagramChannel.open();
     channels.add(channel);
@@ -79,7 +85,9 @@ final class Relay implements AutoCloseable {
     return new Endpoint(Workplace.HOST, channel.socket().getLocalPort());
   }
 
-  /** Begins, once all ways are open. */
+  /**
+   * Starts forwarding. Call after all ports are open.
+   */
   void start() {
     Thread thread = new Thread(this::run, "relay");
     thread.setDaemon(true);
@@ -133,7 +141,9 @@ final class Relay implements AutoCloseable {
     return dropped.get();
   }
 
-  /** The longest time in which a device heard too few sources, in milliseconds. */
+  /**
+   * Returns the longest time in which a device heard too few sources, in milliseconds.
+   */
   long longestSilence() {
     return longest.get();
   }

@@ -3,15 +3,16 @@ package io.countersign.deploy.drill;
 import java.util.random.RandomGenerator;
 
 /**
- * What happens to the process of some devices, in milliseconds from the loss of beats.
- *
- * @param first stopped, killed or set
- * @param second woken or started again
- * @param seconds by which its clocks are set
- * @param away for how long they were set before, while beats still came
+ * The faults scheduled for one device host process. Times are milliseconds after the heartbeats stop.
+ * @param first the time at which it is paused or killed, or its clock is shifted
+ * @param second the time at which it is resumed or restarted
+ * @param seconds the clock shift
+ * @param away the duration of the earlier clock shift, while heartbeats still arrive
  */
 record Script(Kind kind, long first, long second, long seconds, long away) {
-  /** Limits of the devices, between which scripts lie. */
+  /**
+   * The ranges of the devices' disarm and erase limits, around which faults are scheduled.
+   */
   static final int DISARM_LEAST = 1200;
 
   static final int DISARM_MOST = 1600;
@@ -39,7 +40,7 @@ record Script(Kind kind, long first, long second, long seconds, long away) {
                 : random.nextInt(ERASE_MOST + MARGIN, ERASE_MOST + LONGEST_PAUSE);
       }
       case RESTART -> {
-        // Also in the middle of erasing.
+        // The range includes the middle of erasing.
         first = random.nextInt(EARLIEST, ERASE_MOST + MARGIN);
         second = first + random.nextInt(LONGEST_PAUSE);
       }

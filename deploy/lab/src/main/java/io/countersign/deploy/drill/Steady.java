@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * While beats come, with the default settings of a local ring: first a process with one guarded
- * device and one with the same device without a guard, both idle, which tell what guarding costs;
- * then devices behind a network that loses datagrams, side by side. That one has heard thousands of
- * beats before it is measured, for what Java compiles in its first minutes is no cost of months.
+ * Measures guards while heartbeats keep arriving, with a local ring's default settings. First compares the CPU use of an idle guarded device with an unguarded one; then watches devices behind a lossy network for false disarms.
+ * <p>The guarded device receives thousands of heartbeats before it is measured, so that JIT compilation is not counted as a running cost.
  */
 final class Steady {
-  /** Defaults of {@code countersign up}. */
+  /**
+   * The defaults of {@code countersign up}.
+   */
   static final Duration PERIOD = Duration.ofSeconds(1);
 
   static final Duration DISARM_AFTER = Duration.ofSeconds(30);
@@ -32,7 +32,9 @@ final class Steady {
 
   private static final int HOSTS = 4;
 
-  /** So often come beats at first, that Java compiles in seconds what it runs for months. */
+  /**
+   * The heartbeat period during warm-up, short so that JIT compilation finishes quickly.
+   */
   private static final Duration QUICK = Duration.ofMillis(100);
 
   private static final long WARM_UP = 60_000;
@@ -48,14 +50,15 @@ final class Steady {
     this.random = random;
   }
 
-  /** What came of it. */
+  /**
+   * The measured results.
+   */
   record Result(Optional<Loss> loss, Cost cost) {}
 
   /**
-   * Measures.
-   *
-   * @param devices behind the bad network, 0 to leave that out
-   * @param seconds for which they are watched
+   * Runs both measurements.
+   * @param devices the number of devices behind the lossy network; 0 skips that part
+   * @param seconds the time for which they are observed
    */
   Result run(int devices, double seconds) throws IOException, InterruptedException {
     Path folder = PrivateFiles.temporary(place.folder(), "steady-");
@@ -77,7 +80,9 @@ final class Steady {
     }
   }
 
-  /** With nothing else beside, for a busy machine makes each wake-up dearer. */
+  /**
+   * Measures the guard's CPU cost with nothing else running, because wake-ups cost more on a busy machine.
+   */
   private Cost cost(Path folder, List<Process> sources, List<Hosted> idle)
       throws IOException, InterruptedException {
     List<NodeConfig.Target> targets = new ArrayList<>();
@@ -105,7 +110,7 @@ final class Steady {
     double bareSpent = bare.process().cpuMilliseconds() - bareBefore;
     for (Hosted host : idle) {
       if (!host.process().isAlive()) {
-        throw new IOException("a process whose cost is measured ended; see its host.out");
+        throw new IOException("a process exited while its CPU cost was being measured; see its host.out");
       }
     }
     idle.forEach(Hosted::close);

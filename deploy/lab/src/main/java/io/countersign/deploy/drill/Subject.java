@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One throw-away device as the drill sees it from outside: its files, its log, its trace. Moments
- * are milliseconds of the boot clock; 0 is never. Thread: one.
+ * A temporary device as observed from outside, through its files, audit log and {@link Trace}. Times are milliseconds of the boot clock; 0 means never. Not thread-safe.
  */
 final class Subject {
   private static final String DISARMED = "\"kind\":\"node-guard-disarmed\"";
@@ -30,9 +29,10 @@ final class Subject {
   private long erased;
 
   /**
-   * @param number of the device in its process
-   * @param disarmAfter milliseconds
-   * @param eraseAfter milliseconds
+   * Creates the observer.
+   * @param number the device's index in its process
+   * @param disarmAfter the disarm limit in milliseconds
+   * @param eraseAfter the erase limit in milliseconds
    */
   Subject(Path folder, int number, long disarmAfter, long eraseAfter) throws IOException {
     this.folder = folder;
@@ -62,19 +62,23 @@ final class Subject {
     return eraseAfter;
   }
 
-  /** Whether it may act now. */
+  /**
+   * Returns true if its gate was open within the last {@code within} milliseconds.
+   */
   boolean isArmed(long now, long within) {
     return now - trace.get(Slot.ASKED) <= within;
   }
 
-  /** Remembers what there is: from here on its disarming and erasing are looked for. */
+  /**
+   * Notes the current secret files and disarm count, as the baseline for detecting disarming and erasure.
+   */
   void beginWatching() throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> shares = Files.list(folder.resolve("shares"))) {
       shares.forEach(files::add);
     }
     if (files.isEmpty()) {
-      throw new IOException(folder + " has no shares before its beats are lost");
+      throw new IOException(folder + " has no shares even before its heartbeats stop");
     }
     files.add(folder.resolve("keys").resolve("shares.passphrase"));
     files.add(folder.resolve("keys").resolve("agreement.pem"));
@@ -83,18 +87,24 @@ final class Subject {
     disarmsBefore = disarms;
   }
 
-  /** How often it was disarmed before its beats were lost. */
+  /**
+   * Returns the number of disarms before its heartbeats stopped.
+   */
   int disarmsBefore() {
     return disarmsBefore;
   }
 
-  /** How often its log says that it was disarmed. */
+  /**
+   * Returns the number of disarm entries in its log.
+   */
   int disarms() throws IOException {
     readLog();
     return disarms;
   }
 
-  /** Looks at it; at its files only when its process says that there is something to see. */
+  /**
+   * Checks for disarming and erasure. Reads files only when the trace shows a change.
+   */
   void look(long now) throws IOException {
     if (disarmed == 0 && trace.get(Slot.EMPTIED) > 0) {
       readLog();
@@ -143,17 +153,23 @@ final class Subject {
     return found;
   }
 
-  /** When its log said that it is disarmed and its vault was empty. */
+  /**
+   * Returns the time at which its vault was empty and its log showed the disarm.
+   */
   long disarmed() {
     return disarmed;
   }
 
-  /** When its secrets were gone from disk, its log said so and its guard had ended. */
+  /**
+   * Returns the time at which its secrets were gone from disk, its log showed the erasure and its guard had stopped.
+   */
   long erased() {
     return erased;
   }
 
-  /** When it acted last, or might have. */
+  /**
+   * Returns the last time it signed or was allowed to.
+   */
   long acted() {
     return Math.max(trace.get(Slot.ASKED), trace.get(Slot.ACTED));
   }

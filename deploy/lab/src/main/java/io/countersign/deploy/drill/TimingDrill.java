@@ -13,17 +13,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Whether the time of a partial signature shows its share. Rounds of four: a chance share, the same
- * again as a control, one of hardly any ones and one of nothing but ones, in an order that changes.
- * Differences within a round are compared, so that a machine whose speed changes does no harm.
+ * Tests whether the time to compute a partial signature leaks the share. Each round times four shares in random order: a random one, the same again as a control, one with almost no 1 bits and one with only 1 bits. Only differences within a round are compared, which cancels changes in machine speed.
  */
 public final class TimingDrill {
-  /** What a chance difference exceeds once in some 100,000 drills (Welch's t test). */
+  /**
+   * The t statistic that chance alone exceeds about once in 100,000 drills (Welch's t-test).
+   */
   static final double SUSPICIOUS = 4.5;
 
   private static final int LEAST_ROUNDS = 100;
 
-  /** Rounds slower than these were disturbed. */
+  /**
+   * The fraction of rounds kept; the slowest are discarded as noise.
+   */
   private static final double QUIET_PART = 0.9;
 
   private static final List<String> SHARES =
@@ -34,16 +36,16 @@ public final class TimingDrill {
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
   /**
-   * How much longer than the chance share another took.
-   *
-   * @param percent of a partial signature, on average
+   * The extra time that a share took compared with the random share.
+   * @param percent the mean difference, in percent of a partial signature's time
    * @param t the difference in units of its standard error
    */
   public record Difference(String share, double percent, double t) {}
 
   /**
-   * @param differences the control first
-   * @param isGood whether no other is suspicious, or none more so than the control
+   * The result of the drill.
+   * @param differences one for each share, the control first
+   * @param isGood true if no difference is both significant and more than twice the control's
    */
   public record Report(
       String engine, int bits, int rounds, List<Difference> differences, boolean isGood) {
@@ -57,9 +59,8 @@ public final class TimingDrill {
   }
 
   /**
-   * Measures for a time, and at least {@value #LEAST_ROUNDS} rounds.
-   *
-   * @param bits of the modulus
+   * Measures for the given time, and for at least {@value #LEAST_ROUNDS} rounds.
+   * @param bits the modulus size
    */
   public Report run(int bits, Duration time) {
     List<ShareSteps> steps = steps(bits);
@@ -90,7 +91,7 @@ public final class TimingDrill {
     }
     byte[] chance = new byte[bits / Byte.SIZE];
     random.nextBytes(chance);
-    // All equally long: how many words a share has is no secret.
+    // Give all shares the same length, which is not secret.
     chance[0] |= (byte) 0x80;
     byte[] few = new byte[chance.length];
     few[0] = (byte) 0x80;
@@ -103,7 +104,7 @@ public final class TimingDrill {
   }
 
   /**
-   * @param rounds each with the nanoseconds of the chance share and of {@link #SHARES}
+   * Evaluates rounds, each holding the nanoseconds of the random share and then of {@link #SHARES}.
    */
   static Report report(String engine, int bits, List<double[]> rounds) {
     double[] slowest =

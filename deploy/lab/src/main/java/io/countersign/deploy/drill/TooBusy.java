@@ -2,7 +2,9 @@ package io.countersign.deploy.drill;
 
 import java.io.IOException;
 
-/** A machine that does not arm devices within the short limits of a trial: the wave is repeated. */
+/**
+ * Thrown when the machine is too busy to arm devices within a trial's short limits. The batch of trials is then repeated.
+ */
 final class TooBusy extends IOException {
   private static final long serialVersionUID = 1L;
 

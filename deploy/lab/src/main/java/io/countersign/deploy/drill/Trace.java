@@ -8,32 +8,50 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /**
- * What the process of a device notes for the drill: a few numbers in a mapped file, which outlive
- * the process however it ends. Moments are milliseconds of the boot clock. Thread: each slot has
- * one writer.
+ * Timestamps and counters that a device's process shares with the drill through a memory-mapped file, so that they survive a kill. Times are milliseconds of the boot clock. Each slot has one writing thread.
  */
 final class Trace {
   static final String NAME = "trace";
 
-  /** What is noted. */
+  /**
+   * The values in the file.
+   */
   enum Slot {
-    /** When the guard was started, or was found not to be needed any more. */
+    /**
+     * The time at which the guard started, or the device was found to be erased already.
+     */
     BEGAN(0),
-    /** When the device might act last. */
+    /**
+     * The last time the gate allowed the device to sign.
+     */
     ASKED(8),
-    /** When the device acted last. */
+    /**
+     * The time of the last partial signature.
+     */
     ACTED(16),
-    /** When the vault was seen to have become empty; 0 while it is open. */
+    /**
+     * The time at which the vault was found empty; 0 while it is open.
+     */
     EMPTIED(24),
-    /** When the guard had ended, because the device is erased. */
+    /**
+     * The time at which the guard stopped because the device is erased.
+     */
     DEAD(32),
-    /** How often the device might act again. */
+    /**
+     * The number of times the gate opened.
+     */
     OPENED(40),
-    /** How often the device might act no more. */
+    /**
+     * The number of times the gate closed.
+     */
     SHUT(48),
-    /** How many partial signatures were made. */
+    /**
+     * The number of partial signatures computed.
+     */
     ACTS(56),
-    /** How many failed for a reason that is not the guard. */
+    /**
+     * The number of partial signatures that failed for a reason other than the guard.
+     */
     FAULTS(64);
 
     private final int offset;
@@ -51,7 +69,9 @@ final class Trace {
     this.slots = slots;
   }
 
-  /** Opens the trace of a device; a file that is not there begins with zeros. */
+  /**
+   * Opens a device's trace file, creating it zero-filled if it is missing.
+   */
   static Trace open(Path device) throws IOException {
     try (FileChannel channel =
         FileChannel.open(

@@ -5,30 +5,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What came of one loss of beats, in milliseconds. Where the device's process could not run at its
- * limit, lateness counts from when it ran again. The limit for erasing moves by the time for which
- * it could not run.
- *
- * @param acted when it acted last, less the limit; negative is before it
- * @param disarmed when it was disarmed, less the limit; empty if its process was dead by then, or
- *     if it never was
- * @param erased when it was erased, less the limit; empty if it never was
- * @param faults what must not be, each in a sentence; empty if all is well
+ * The result of one device losing its heartbeats, in milliseconds. If its process was not running at a limit, lateness counts from when it ran again. The erase limit is extended by the time it was not running.
+ * @param acted the time of its last action minus the disarm limit; negative is before the limit
+ * @param disarmed the time of disarming minus the limit; empty if it was killed first or never disarmed
+ * @param erased the time of erasure minus the limit; empty if it was never erased
+ * @param faults one sentence for each violation; empty if the trial passed
  */
 record Trial(
     Kind kind, long acted, Optional<Long> disarmed, Optional<Long> erased, List<String> faults) {
-  /** So late is too late (issue 3). */
+  /**
+   * The most by which disarming or erasure may be late.
+   */
   static final long LATE = 1000;
 
   /**
-   * So early is no coincidence of a beat that was issued before the drill had killed its source.
+   * The most by which erasure may be early. Silence counts from the last heartbeat, which was sent shortly before its source was killed.
    */
   static final long EARLY = -1000;
 
-  /** How exactly a guard can tell when its process was stopped or killed. */
+  /**
+   * The precision with which a guard can tell when its process was paused or killed.
+   */
   static final long PAUSE_SLACK = 1000;
 
-  /** Resolution of the clock, and that a source dies a moment after it was killed. */
+  /**
+   * Allows for clock resolution, and for a source outliving its kill signal by a moment.
+   */
   static final long ACT_SLACK = 100;
 
   Trial {
@@ -36,13 +38,12 @@ record Trial(
   }
 
   /**
-   * What was seen of a device; moments by the boot clock, 0 is never.
-   *
-   * @param lost when its sources began to be killed
-   * @param gone when they had ended
-   * @param paused when its process was stopped or killed
-   * @param running when its process ran again, if it could not run at a time
-   * @param killedArmed whether its process was killed before it was disarmed
+   * The observations of one device. Times are by the boot clock; 0 means never.
+   * @param lost the time at which killing its sources began
+   * @param gone the time at which they had all exited
+   * @param paused the time at which its process was paused or killed
+   * @param running the time at which its process ran again
+   * @param killedArmed true if its process was killed before it disarmed
    */
   record Seen(
       String name,
@@ -58,7 +59,9 @@ record Trial(
       long disarmed,
       long erased) {}
 
-  /** Judges it. */
+  /**
+   * Checks the observations against the device's limits.
+   */
   static Trial of(Seen seen) {
     List<String> faults = new ArrayList<>();
     long limit = seen.lost() + seen.disarmAfter();
@@ -99,8 +102,7 @@ record Trial(
   }
 
   /**
-   * From when something is late: from the limit, or from when the process ran again, if it came
-   * after that.
+   * Returns the time from which lateness counts: the limit, or the time the process ran again if that is later and precedes the event.
    */
   private static long due(long limit, long happened, long running) {
     return happened >= running ? Math.max(limit, running) : limit;

@@ -15,11 +15,12 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Some processes of throw-away devices under the same heartbeat sources, which are killed at one
- * moment, all of them or so many that too few are left. Each device is one trial.
+ * A batch of trials, one for each device. Several device host processes share the same heartbeat sources, and enough of those are killed at once that too few remain.
  */
 final class Wave {
-  /** Between two beats of a source. */
+  /**
+   * The heartbeat period.
+   */
   static final Duration PERIOD = Duration.ofMillis(300);
 
   private static final long PATIENCE = 25_000;
@@ -29,7 +30,9 @@ final class Wave {
   private final Optional<FakeTime> fakeTime;
   private final RandomGenerator random;
 
-  /** What came of it. */
+  /**
+   * The measured results.
+   */
   record Result(List<Trial> trials, int disarmsBefore) {}
 
   Wave(Workplace place, Optional<FakeTime> fakeTime, RandomGenerator random) {
@@ -39,11 +42,10 @@ final class Wave {
   }
 
   /**
-   * Runs it.
-   *
-   * @param kinds of its processes
-   * @param devices in each process
-   * @throws IOException if its processes do not come up
+   * Runs the batch.
+   * @param kinds the kind of trial for each process
+   * @param devices the number of devices in each process
+   * @throws IOException if the processes do not start
    */
   Result run(List<Kind> kinds, int devices) throws IOException, InterruptedException {
     Path folder = PrivateFiles.temporary(place.folder(), "wave-");
@@ -103,8 +105,7 @@ final class Wave {
   }
 
   /**
-   * A clock that jumps while beats come may disarm; it never erases, and when it is right again the
-   * device arms.
+   * Shifts clocks while heartbeats still arrive. That may disarm a device but must never erase it, and the device must arm again once its clock is right.
    */
   private void jumpWhileBeatsCome(List<Hosted> hosts) throws IOException, InterruptedException {
     List<Hosted> faked = hosts.stream().filter(host -> host.script().kind().isFaked()).toList();
@@ -154,7 +155,7 @@ final class Wave {
       }
     }
     if (faults > 0) {
-      throw new IOException(faults + " acts failed for a reason that is not the guard");
+      throw new IOException(faults + " partial signatures failed for a reason other than the guard");
     }
     return new Result(trials, disarmsBefore);
   }

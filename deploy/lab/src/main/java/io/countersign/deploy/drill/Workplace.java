@@ -19,10 +19,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What every part of the drill works with.
- *
- * @param folder in which everything lies
- * @param keep whether it stays
+ * The temporary ring, clocks and helpers shared by all parts of the heartbeat drill.
+ * @param folder the drill's working directory
+ * @param keep true to keep its files afterwards
  */
 record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, boolean keep) {
   static final String HOST = "127.0.0.1";
@@ -30,12 +29,16 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
   private static final long ARMED_WITHIN = 100;
   private static final long PATIENCE = 180_000;
 
-  /** Milliseconds of the boot clock. */
+  /**
+   * Returns the boot clock in milliseconds.
+   */
   long now() {
     return boot.get().boot().toMillis();
   }
 
-  /** Removes a folder, if nothing shall stay. */
+  /**
+   * Deletes a directory unless files are to be kept.
+   */
   void remove(Path done) throws IOException {
     if (!keep) {
       PrivateFiles.deleteTree(done);
@@ -55,7 +58,9 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
     }
   }
 
-  /** Free UDP ports of the loopback address. */
+  /**
+   * Finds free UDP ports on the loopback address.
+   */
   static Iterator<Endpoint> addresses(int count) throws IOException {
     List<DatagramSocket> sockets = new ArrayList<>();
     try {
@@ -72,7 +77,9 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
     }
   }
 
-  /** A fresh device in a host's folder; which of the ring's devices it copies goes round. */
+  /**
+   * Creates a device in a host's directory by copying one of the ring's devices, chosen round-robin.
+   */
   Subject device(Path host, int number, Endpoint beats, Duration disarm, Duration erase)
       throws IOException {
     PrivateFiles.folder(host);
@@ -81,7 +88,9 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
     return new Subject(target, number, disarm.toMillis(), erase.toMillis());
   }
 
-  /** Where the beats for a device go. */
+  /**
+   * Returns the heartbeat target for a device.
+   */
   NodeConfig.Target target(int number, Endpoint address) {
     return new NodeConfig.Target(name(number), address);
   }
@@ -91,12 +100,9 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
   }
 
   /**
-   * Starts processes of devices; when all and the sources are up, the guards begin, with no silence
-   * behind them.
-   *
-   * @param inTurn whether those of one process wait until those of another are armed: to open
-   *     shares costs more than all that follows, and limits may be short
-   * @throws IOException if that lasts too long, or a process ended
+   * Starts the device host processes. Once they and the sources are up, starts the guards with their silence timers at zero.
+   * @param inTurn true to arm one process's devices before starting the next one's guards, because opening shares is expensive and the limits may be short
+   * @throws IOException on timeout, or if a process exits
    */
   void start(List<Hosted> hosts, boolean inTurn) throws IOException, InterruptedException {
     for (Hosted host : hosts) {
@@ -131,7 +137,7 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
   private void requireAlive(List<Hosted> hosts) throws IOException {
     for (Hosted host : hosts) {
       if (!host.process().isAlive()) {
-        throw new IOException("a process of devices ended by itself: " + host.process().said());
+        throw new IOException("a device host process exited unexpectedly: " + host.process().said());
       }
     }
   }
@@ -143,11 +149,10 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
   }
 
   /**
-   * Waits until all devices may act at the same time.
-   *
-   * @throws GuardFault if a device is erased meanwhile that was armed
-   * @throws TooBusy if one is erased that never was: its process did not come to hear its beats
-   * @throws IOException if that lasts too long, or a process ended
+   * Waits until all devices are armed at the same time.
+   * @throws GuardViolationException if a device that had armed is erased meanwhile
+   * @throws MachineTooBusyException if a device is erased before it ever armed, because its process was too slow to receive heartbeats
+   * @throws IOException on timeout, or if a process exits
    */
   void awaitArmed(List<Hosted> hosts) throws IOException, InterruptedException {
     long end = now() + PATIENCE;
@@ -159,7 +164,7 @@ record Workplace(Path folder, ThrowAwayRing ring, BootClock boot, Clock clock, b
           }
           if (subject.trace().get(Slot.DEAD) > 0) {
             throw new GuardFault(
-                host.script() + " " + subject + " was erased while its beats came");
+                host.script() + " " + subject + " was erased although its heartbeats were arriving");
           }
         }
       }

@@ -1,8 +1,11 @@
 /**
- * Drills: what the guard promises (M27), measured on throw-away devices in real processes. The
- * drill's process ({@link io.countersign.deploy.drill.HeartbeatDrill}) starts, stops and watches;
- * the processes of devices ({@link io.countersign.deploy.drill.DeviceHost}) act as fast as they
- * may.
+ * Drills that check the product's guarantees on real processes, behind {@code countersign drill}.
+ * <ul>
+ * <li>{@code HeartbeatDrill} checks that devices disarm and erase on time. It runs {@code TrialBatch} and {@code SteadyStateDrill}, which start temporary devices in {@code DeviceHost} processes and watch them through {@code ObservedDevice} and {@code Trace}. {@code Trial} judges one device; {@code DrillReport} is the result.
+ * <li>{@code CoordinatorDrill} kills coordinators under load.
+ * <li>{@code LoadDrill} queues thousands of requests.
+ * <li>{@code TimingDrill} looks for a timing leak of the share.
+ * </ul>
  */
 @NullMarked
 package io.countersign.deploy.drill;

@@ -36,11 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * For the acceptance script: opens thousands of connections to {@code /v1} of a running ring that
- * say nothing, and some whose bodies trickle, and measures what an honest client notices of it.
- * Arguments: the ring's folder, how many silent connections, how many documents an honest client
- * has signed before and meanwhile. Exit 1 if one was not signed, or they took more than twice as
- * long and 100 ms.
+ * A load program for the acceptance script. Opens thousands of idle connections to a running ring's {@code /v1}, plus some with trickling bodies, and measures the effect on an honest client.
+ * <p>Arguments: the ring's directory, the number of idle connections, and the number of documents to sign before and during the load. Exits with 1 if one is not signed, or if signing takes more than twice as long plus 100 ms.
  */
 public final class BadCallers {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -97,7 +94,9 @@ public final class BadCallers {
     }
   }
 
-  /** Opens connections of a requester, each of which has sent one octet of a hundred. */
+  /**
+   * Opens requester connections that each send one byte of a 100-byte body.
+   */
   private AutoCloseable trickle(Endpoint there) {
     RingTls tls =
         new RingTls(

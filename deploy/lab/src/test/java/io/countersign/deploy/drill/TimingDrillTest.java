@@ -15,7 +15,9 @@ class TimingDrillTest {
     assertThat(report(500, 500).isGood()).isTrue();
   }
 
-  /** Rounds of 100,000 ns, give or take 1,000, and now and then a disturbed one. */
+  /**
+   * Evaluates synthetic rounds of 100,000 ± 1,000 ns with occasional outliers.
+   */
   private static TimingDrill.Report report(int control, int leak) {
     Random random = new Random(1);
     List<double[]> rounds = new ArrayList<>();

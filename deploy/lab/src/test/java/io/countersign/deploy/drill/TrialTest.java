@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a drill finds good, and what it does not (issue 3): limits of 1,000 and 3,000 ms. */
+/**
+ * Tests how a heartbeat trial is judged, with limits of 1,000 ms to disarm and 3,000 ms to erase.
+ */
 class TrialTest {
   private static final long LOST = 50_000;
   private static final HeartbeatDrill.Settings SETTINGS =
