@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One request as its client saw it. Times are milliseconds since 1970, 0 for never. */
+/**
+ * One request as its client and approvers saw it. Times are epoch milliseconds; 0 means never.
+ */
 final class Asked {
   final String id;
   final String mode;
@@ -16,16 +18,24 @@ final class Asked {
   long accepted;
   long answered;
 
-  /** SHA-256 of each signature that came, hex; each is a file. */
+  /**
+   * The hex SHA-256 of each signature received, which is also the name of its file.
+   */
   final List<String> answers = new ArrayList<>();
 
-  /** What the coordinator said in the end, with the ring whole. */
+  /**
+   * The final state reported by the coordinator after the ring recovered.
+   */
   String state = "";
 
-  /** Agent to what he did last, as far as he was told that it counts. */
+  /**
+   * Each agent's last decision that the ring acknowledged.
+   */
   final Map<String, String> decisions = new HashMap<>();
 
-  /** Agents who did not hear whether what they did counts. */
+  /**
+   * Agents whose last decision was neither acknowledged nor rejected.
+   */
   final Set<String> unsure = new HashSet<>();
 
   Asked(String id, String mode, String algorithm, long at) {

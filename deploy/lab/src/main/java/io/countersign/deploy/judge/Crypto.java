@@ -11,7 +11,9 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** What the JDK verifies here. */
+/**
+ * Hashing and signature verification using only the JDK.
+ */
 final class Crypto {
   private static final int SERIAL_DIGITS = 32;
 
@@ -26,8 +28,9 @@ final class Crypto {
   }
 
   /**
+   * Parses a public key.
    * @param type {@code RSA} or {@code EC}
-   * @param spki SubjectPublicKeyInfo, DER in hex
+   * @param spki the DER SubjectPublicKeyInfo in hex
    */
   static PublicKey key(String type, String spki) {
     try {
@@ -38,17 +41,23 @@ final class Crypto {
     }
   }
 
-  /** First 16 octets of the hash of a key's SubjectPublicKeyInfo, hex. */
+  /**
+   * Returns a key's serial: the first 16 bytes of the hash of its SubjectPublicKeyInfo, in hex.
+   */
   static String serial(PublicKey key) {
     return sha256(key.getEncoded()).substring(0, SERIAL_DIGITS);
   }
 
-  /** Whether a P-256 key signed it, 64 octets r and s. */
+  /**
+   * Verifies an ECDSA P-256 signature given as 64 bytes, r then s.
+   */
   static boolean isSigned(PublicKey key, byte[] message, byte[] signature) {
     return verify("SHA256withECDSAinP1363Format", key, message, signature);
   }
 
-  /** Whether an RSA key signed a compact JWS with RS256. */
+  /**
+   * Verifies the RS256 signature of a compact JWS.
+   */
   static boolean isSigned(PublicKey key, String jws) {
     int end = jws.lastIndexOf('.');
     return end > 0
@@ -66,7 +75,7 @@ final class Crypto {
       verifier.update(message);
       return verifier.verify(signature);
     } catch (SignatureException e) {
-      return false; // Of another length or form.
+      return false; // The signature is malformed.
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has " + how, e);
     }

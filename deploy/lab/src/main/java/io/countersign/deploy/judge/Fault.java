@@ -3,9 +3,8 @@ package io.countersign.deploy.judge;
 import java.util.List;
 
 /**
- * Something that was done to the ring.
- *
- * @param begin milliseconds since 1970
- * @param end the same
+ * A fault that was injected into the ring.
+ * @param begin its start in epoch milliseconds
+ * @param end its end in epoch milliseconds
  */
 record Fault(long number, String kind, List<String> victims, String detail, long begin, long end) {}

@@ -5,13 +5,17 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** The fields of a JSON object, by name; what is missing or of another type is refused. */
+/**
+ * Typed access to the fields of a JSON object. A missing or mistyped field throws {@link IllegalArgumentException}.
+ */
 record Fields(Map<String, Object> all) {
   static Fields of(String json) {
     return new Fields(JsonText.object(json));
   }
 
-  /** The payload of a compact JWS, whose signature is not verified here. */
+  /**
+   * Parses the payload of a compact JWS without verifying its signature.
+   */
   static Fields ofJws(String jws) {
     return of(new String(payload(jws), StandardCharsets.UTF_8));
   }
@@ -32,7 +36,9 @@ record Fields(Map<String, Object> all) {
     return get(name, String.class);
   }
 
-  /** The text, or an empty one where there is none. */
+  /**
+   * Returns a string field, or an empty string if it is missing.
+   */
   String textOr(String name) {
     return has(name) ? text(name) : "";
   }
@@ -41,7 +47,7 @@ record Fields(Map<String, Object> all) {
     return get(name, Long.class);
   }
 
-  @SuppressWarnings("unchecked") // JSON has no other keys.
+  @SuppressWarnings("unchecked") // JSON object keys are always strings.
   Fields object(String name) {
     return new Fields((Map<String, Object>) get(name, Map.class));
   }
@@ -50,7 +56,7 @@ record Fields(Map<String, Object> all) {
     return ((List<?>) get(name, List.class)).stream().map(String.class::cast).toList();
   }
 
-  @SuppressWarnings("unchecked") // JSON has no other keys.
+  @SuppressWarnings("unchecked") // JSON object keys are always strings.
   List<Fields> objects(String name) {
     return ((List<?>) get(name, List.class))
         .stream().map(one -> new Fields((Map<String, Object>) one)).toList();

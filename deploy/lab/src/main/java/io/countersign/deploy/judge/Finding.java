@@ -1,26 +1,41 @@
 package io.countersign.deploy.judge;
 
 /**
- * Something that must not be.
- *
- * @param request id of the request concerned, or empty
+ * A violation found by the judge.
+ * @param request the id of the affected request, or empty
  */
 public record Finding(Kind kind, String request, String detail) {
-  /** What is wrong. */
+  /**
+   * The kinds of violation.
+   */
   public enum Kind {
-    /** A request that was accepted and had its people and devices was never signed. */
+    /**
+     * An accepted request with enough approvals and devices was never signed.
+     */
     LOST,
-    /** One request got two signatures, or a device promised two things for one attempt. */
+    /**
+     * One request got two signatures, or a device voted for two different headers in one attempt.
+     */
     DUPLICATE,
-    /** A client got two answers to one request. */
+    /**
+     * A client got two different answers to one request.
+     */
     DIFFERING,
-    /** A signature without the people that its devices need. */
+    /**
+     * A signature was made without the required quorums of approvals.
+     */
     UNQUORATE,
-    /** Not a signature of the document. */
+    /**
+     * A signature does not verify against its document.
+     */
     UNVERIFIED,
-    /** A log has not what its node had signed that it has. */
+    /**
+     * A node's log lacks a log head that the node had signed.
+     */
     FORGOTTEN,
-    /** A log that is damaged, or an act that is not in it. */
+    /**
+     * A log is damaged, or an action is missing from it.
+     */
     UNRECORDED
   }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What clients, people and the nemesis wrote down, one JSON object a line (deploy/docs/chaos.md).
+ * The parsed history of a chaos drill: the actions of clients, approvers and the nemesis. The format is described in docs/chaos-testing.md.
  */
 final class History {
   final Map<String, Asked> requests = new LinkedHashMap<>();
@@ -19,17 +19,23 @@ final class History {
   String title = "";
   String key = "";
 
-  /** Agents whose cards approve by themselves. */
+  /**
+   * Agents whose cards approve automatically.
+   */
   List<String> machines = List.of();
 
   long begin;
 
-  /** When the last fault was over. */
+  /**
+   * The time at which the last fault ended.
+   */
   long healed;
 
   private final Map<Long, Fault> faults = new TreeMap<>();
 
-  /** What the supervisor of the nodes said, and when. */
+  /**
+   * A timestamped message from the nodes' supervisor.
+   */
   record Said(long at, String what) {}
 
   private History() {}
@@ -40,7 +46,7 @@ final class History {
       history.add(Fields.of(line));
     }
     if (history.key.isEmpty()) {
-      throw new IllegalArgumentException(file + " does not say how the drill began");
+      throw new IllegalArgumentException(file + " has no begin event, so it is not the history of a drill");
     }
     history.faults.replaceAll(
         (number, f) ->

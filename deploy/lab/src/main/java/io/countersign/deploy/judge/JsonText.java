@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads one JSON value: objects as maps, arrays as lists, texts, whole numbers as {@code Long},
- * flags. Other numbers and {@code null} do not occur in what is read here and are refused.
+ * A minimal JSON parser. Objects become maps, arrays lists, and integers {@code Long}. Fractions and {@code null} do not occur in the judge's input and are rejected.
  */
 final class JsonText {
   private static final int HEX = 16;
@@ -20,7 +19,8 @@ final class JsonText {
   }
 
   /**
-   * @throws IllegalArgumentException if it is not one object and nothing else
+   * Parses a JSON object.
+   * @throws IllegalArgumentException if the text is not exactly one object
    */
   static Map<String, Object> object(String text) {
     JsonText reader = new JsonText(text);
@@ -51,7 +51,7 @@ final class JsonText {
     while (at < text.length() && "-0123456789".indexOf(text.charAt(at)) >= 0) {
       at++;
     }
-    return Long.valueOf(text.substring(begin, at)); // NumberFormatException is what is promised.
+    return Long.valueOf(text.substring(begin, at)); // A NumberFormatException is an IllegalArgumentException, as documented.
   }
 
   private Map<String, Object> object() {
@@ -64,7 +64,7 @@ final class JsonText {
       space();
       String name = string();
       expect(':');
-      require(fields.put(name, value()) == null, "no field twice");
+      require(fields.put(name, value()) == null, "unique field names");
     } while (take(','));
     expect('}');
     return fields;
@@ -87,7 +87,7 @@ final class JsonText {
     expect('"');
     StringBuilder out = new StringBuilder();
     while (true) {
-      require(at < text.length(), "the end of a text");
+      require(at < text.length(), "the end of a string");
       char next = text.charAt(at++);
       if (next == '"') {
         return out.toString();
@@ -135,7 +135,7 @@ final class JsonText {
 
   private void require(boolean holds, String what) {
     if (!holds) {
-      throw new IllegalArgumentException("not JSON: want " + what + " at character " + at);
+      throw new IllegalArgumentException("invalid JSON: expected " + what + " at character " + at);
     }
   }
 }

@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads the folder of a chaos drill and says what was lost, doubled or signed without its people.
+ * Checks a chaos drill's output directory for requests that were lost, signed twice or signed without their approvals.
  */
 public final class Judge {
-  /** What clients and nemesis wrote. */
+  /**
+   * The name of the history file.
+   */
   public static final String HISTORY = "history.jsonl";
 
   private final Path folder;
@@ -31,7 +33,9 @@ public final class Judge {
     this.people = new People(ring, history, logs);
   }
 
-  /** Usable without the rest of the program: {@code java -cp JAR ...judge.Judge FOLDER}. */
+  /**
+   * Runs the judge without the rest of the program: {@code java -cp JAR ...judge.Judge FOLDER}.
+   */
   public static void main(String[] args) throws IOException, InterruptedException {
     Verdict verdict = judge(Path.of(args[0]));
     verdict.lines().forEach(System.out::println);
@@ -39,9 +43,8 @@ public final class Judge {
   }
 
   /**
-   * Judges, and writes the page {@code report.html} into the folder.
-   *
-   * @throws IllegalArgumentException if the folder is not a drill's
+   * Judges a drill and writes {@code report.html} into its directory.
+   * @throws IllegalArgumentException if the directory is not a drill's output
    */
   public static Verdict judge(Path folder) throws IOException, InterruptedException {
     History history = History.read(folder.resolve(HISTORY));
@@ -54,7 +57,7 @@ public final class Judge {
     for (String request : judge.logs.requests("signature-released")) {
       if (!history.requests.containsKey(request)) {
         judge.findings.add(
-            new Finding(Kind.UNRECORDED, request, "a signature left, and no client had asked"));
+            new Finding(Kind.UNRECORDED, request, "a signature was released that no client had requested"));
       }
     }
     Verdict verdict = Verdict.of(history, judge.people, judge.findings);
@@ -64,13 +67,13 @@ public final class Judge {
 
   private void check(Asked asked) throws IOException, InterruptedException {
     if (asked.accepted > 0 && logs.about(asked.id, "request-accepted").isEmpty()) {
-      add(Kind.UNRECORDED, asked, "a client was told that it is accepted, and no log has it");
+      add(Kind.UNRECORDED, asked, "a client was told that it was accepted, but no log records that");
     }
     if (asked.accepted > 0 && !asked.isSigned() && people.haveAgreed(asked)) {
-      add(Kind.LOST, asked, "accepted, its people agreed, and in the end: " + asked.state);
+      add(Kind.LOST, asked, "accepted and approved, but its final state is: " + asked.state);
     }
     if (asked.isSigned() && !people.mayHaveAgreed(asked)) {
-      add(Kind.UNQUORATE, asked, "signed, though too few people agreed: " + asked.decisions);
+      add(Kind.UNQUORATE, asked, "signed with too few approvals: " + asked.decisions);
     }
     if (new HashSet<>(asked.answers).size() > 1) {
       add(Kind.DIFFERING, asked, "signatures " + new HashSet<>(asked.answers));
@@ -99,12 +102,14 @@ public final class Judge {
     }
     for (String answer : new HashSet<>(asked.answers)) {
       if (!released.contains(answer)) {
-        add(Kind.UNRECORDED, asked, "signature " + answer + " was given out and no log has it");
+        add(Kind.UNRECORDED, asked, "signature " + answer + " was returned, but no log records it");
       }
     }
   }
 
-  /** A device promises one thing for an attempt, whatever happened to it meanwhile. */
+  /**
+   * Checks that each device voted for only one header in each attempt, despite any faults.
+   */
   private void checkPromises(Asked asked) {
     Map<String, String> promised = new HashMap<>();
     for (LogLine vote : logs.about(asked.id, "vote")) {

@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * One copy of a node's log, with every link and seal verified (deploy/docs/node-log.md, format 1).
- * What follows the last seal was never acknowledged and does not count.
+ * One copy of a node's audit log, with its hash chain and seals verified (format 1 in docs/reference/audit-log.md). Entries after the last seal were never acknowledged and are ignored.
  */
 final class LogCopy {
   private static final String NOTHING_BEFORE = "0".repeat(64);
@@ -36,8 +35,9 @@ final class LogCopy {
   }
 
   /**
-   * @param folder with the files of the log
-   * @throws IllegalArgumentException if the log is not what its node wrote
+   * Reads and verifies a log.
+   * @param folder the directory of the log's segments
+   * @throws IllegalArgumentException if the log is damaged or was altered
    */
   static LogCopy read(Path folder, String node, PublicKey key) throws IOException {
     LogCopy copy = new LogCopy(node, key);
@@ -67,7 +67,7 @@ final class LogCopy {
       fields = Fields.of(text);
     } catch (IllegalArgumentException e) {
       if (mayBeTorn) {
-        return; // A write that a crash interrupted.
+        return; // A torn write left by a crash.
       }
       throw e;
     }
@@ -87,7 +87,7 @@ final class LogCopy {
     }
     byte[] seal = Base64.getUrlDecoder().decode(body.text("seal"));
     if (!Crypto.isSigned(key, message("countersign/log", key, n, previous, at), seal)) {
-      throw new IllegalArgumentException("the seal of line " + n + " is not the node's");
+      throw new IllegalArgumentException("the seal in line " + n + " was not signed by the node");
     }
     heads.put(n, before);
     lines.addAll(unsealed);
@@ -103,7 +103,9 @@ final class LogCopy {
         octets(at));
   }
 
-  /** Whether a node signed that its log has this head. */
+  /**
+   * Verifies a node's signature on a log head.
+   */
   static boolean isHead(PublicKey key, long n, String hash, String signature) {
     byte[] message =
         enc(
@@ -134,12 +136,16 @@ final class LogCopy {
     return node;
   }
 
-  /** The sealed lines, seals apart. */
+  /**
+   * Returns the sealed entries, without the seals themselves.
+   */
   List<LogLine> lines() {
     return lines;
   }
 
-  /** Whether the seal of that number has that hash. */
+  /**
+   * Returns true if line {@code n} is a seal with this hash.
+   */
   boolean hasHead(long n, String hash) {
     return hash.equals(heads.get(n));
   }

@@ -1,10 +1,9 @@
 package io.countersign.deploy.judge;
 
 /**
- * One sealed line of a node's log.
- *
- * @param at the node's wall clock, milliseconds since 1970, which a drill makes jump
- * @param request id, or empty
+ * One sealed entry of a node's audit log.
+ * @param at the node's wall clock in epoch milliseconds, which a drill may have shifted
+ * @param request the request id, or empty
  */
 record LogLine(String node, long n, long at, String kind, String request, Fields body) {
   boolean isAbout(String id, long attempt) {

@@ -12,9 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * All logs of a ring. A node may have several copies, {@code NODE} and {@code NODE~1}: what it
- * wrote while it ran with an old disk is not in the log with which it went on, and counts all the
- * same.
+ * The audit logs of all nodes. A node may have several copies, such as {@code NODE} and {@code NODE~1}: entries written while it ran from an outdated disk are missing from its final log, but still count.
  */
 final class Logs {
   private final List<LogCopy> copies = new ArrayList<>();
@@ -33,7 +31,7 @@ final class Logs {
         PublicKey key = ring.parties().get(node);
         try {
           if (key == null) {
-            throw new IllegalArgumentException("the ring's record has no such node");
+            throw new IllegalArgumentException("the configuration record has no such node");
           }
           logs.copies.add(LogCopy.read(copy, node, key));
         } catch (IllegalArgumentException e) {
@@ -49,19 +47,25 @@ final class Logs {
     return logs;
   }
 
-  /** Requests about which there is a line of some kind. */
+  /**
+   * Returns the ids of requests that have an entry of this kind.
+   */
   List<String> requests(String kind) {
     return byRequest.keySet().stream().filter(id -> !about(id, kind).isEmpty()).sorted().toList();
   }
 
-  /** Lines of one kind about a request, of all nodes. */
+  /**
+   * Returns all nodes' entries of one kind about a request.
+   */
   List<LogLine> about(String request, String kind) {
     return byRequest.getOrDefault(request, List.of()).stream()
         .filter(line -> line.kind().equals(kind))
         .toList();
   }
 
-  /** Every head that a node signed and another recorded has to be in that node's log. */
+  /**
+   * Checks that every signed log head recorded by a peer is still in its node's log.
+   */
   void compareHeads(List<Finding> findings) {
     for (LogLine line : byRequest.getOrDefault("", List.of())) {
       if (!line.kind().equals("witness")) {
@@ -78,7 +82,7 @@ final class Logs {
             new Finding(
                 Kind.FORGOTTEN,
                 "",
-                "%s signed that its log has line %d, as %s recorded, and it has not"
+                "%s signed a log head at line %d, which %s recorded, but its log no longer has it"
                     .formatted(node, n, line.node())));
       }
     }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Verifies signatures as any outsider would. */
+/**
+ * Verifies signatures with the {@code openssl} command, as a third party would.
+ */
 final class OpenSsl {
   private static final long SECONDS = 30;
 
@@ -18,10 +20,9 @@ final class OpenSsl {
   }
 
   /**
-   * Whether it is a signature of the document.
-   *
-   * @param algorithm such as {@code RSASSA-PSS-SHA256}
-   * @throws IOException if there is no openssl
+   * Returns true if the signature is valid for the document.
+   * @param algorithm a name such as {@code RSASSA-PSS-SHA256}
+   * @throws IOException if openssl is missing or times out
    */
   boolean verifies(String algorithm, Path document, Path signature)
       throws IOException, InterruptedException {

@@ -7,8 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * One HTML page, without anything from elsewhere: faults and requests over time, and the figures. A
- * bar is a fault at a node, a dot a request, where it was asked and how long it took.
+ * The judge's report as one self-contained HTML page: a timeline and summary figures. On the timeline a bar is a fault at a node, and a dot is a request, placed by submission time and latency.
  */
 final class Page {
   private static final int LEFT = 150;
@@ -64,7 +63,7 @@ final class Page {
         verdict.inTime(),
         verdict.longestSilence() / 1e3);
     if (!verdict.findings().isEmpty()) {
-      add("<h2>What must not be</h2><table>");
+      add("<h2>Violations</h2><table>");
       verdict
           .findings()
           .forEach(
@@ -113,7 +112,7 @@ final class Page {
     add(
         "</svg><p class=key><span style='background:#2563a8'></span>parallel<span style='background:#d2691e'></span>serial");
     add(
-        "<span style='background:#9aa0a8'></span>not signed. Hold the pointer on a bar or dot to read what it is.</p>");
+        "<span style='background:#9aa0a8'></span>not signed. Hover over a bar or dot for details.</p>");
   }
 
   private void axes(int top) {
@@ -160,7 +159,7 @@ final class Page {
             (kind, times) -> row("from " + kind + " to the signature of a later request", times));
     add("</table>");
     if (!verdict.skipped().isEmpty()) {
-      add("<h2>Not made on this machine</h2><ul>");
+      add("<h2>Faults skipped on this machine</h2><ul>");
       verdict.skipped().forEach(one -> add("<li>%s", escaped(one)));
       add("</ul>");
     }
@@ -174,7 +173,7 @@ final class Page {
           escaped(String.join(", ", fault.victims())),
           escaped(fault.detail()));
     }
-    add("</table><h2>What the supervisor of the nodes said</h2><table>");
+    add("</table><h2>Supervisor messages</h2><table>");
     for (History.Said said : history.supervised) {
       add("<tr><td class=n>%.1f s<td>%s", (said.at() - history.begin) / 1e3, escaped(said.what()));
     }
@@ -202,7 +201,9 @@ final class Page {
     return LEFT + (double) WIDTH * (at - history.begin) / (end - history.begin);
   }
 
-  /** Logarithmic, from 0.05 s. */
+  /**
+   * Maps a latency to a logarithmic axis that starts at 0.05 s.
+   */
   private static double y(double seconds, int top) {
     double least = 0.05;
     double part = Math.log(Math.max(seconds, least) / least) / Math.log(LONGEST / least);

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whose yes a request has: as they told their clients, and as the devices that signed have it in
- * their logs.
+ * Checks a request's approvals, both as the approvers recorded them in the history and as the signing devices logged them.
  */
 final class People {
   private final RingFacts ring;
@@ -20,12 +19,16 @@ final class People {
     this.logs = logs;
   }
 
-  /** Whether the quorums of t devices said yes, so that it has to be signed. */
+  /**
+   * Returns true if the quorums of t devices approved, so the request must be signed.
+   */
   boolean haveAgreed(Asked asked) {
     return devices(asked, false) >= ring.threshold();
   }
 
-  /** Whether they may have: some did not hear whether what they did counts. */
+  /**
+   * Returns true if they may have approved, counting unacknowledged decisions as approvals.
+   */
   boolean mayHaveAgreed(Asked asked) {
     return devices(asked, true) >= ring.threshold();
   }
@@ -46,7 +49,9 @@ final class People {
     return history.machines.contains(agent) || "approve".equals(asked.decisions.get(agent));
   }
 
-  /** The devices of a release have to show the signed approvals of their quorums. */
+  /**
+   * Checks that each device behind a released signature logged valid approvals from its quorum.
+   */
   void check(Asked asked, LogLine release, List<Finding> findings) {
     long attempt = release.body().number("attempt");
     List<String> devices = release.body().texts("devices");
@@ -94,7 +99,7 @@ final class People {
             new Finding(
                 Kind.UNQUORATE,
                 asked.id,
-                "%s signed with the yes of %s, who did %s it".formatted(vote.node(), name, last)));
+                "%s signed with the approval of %s, whose last decision was to %s".formatted(vote.node(), name, last)));
       }
     }
     if (agreed.size() < ring.quorum(vote.node())) {
@@ -102,7 +107,7 @@ final class People {
           new Finding(
               Kind.UNQUORATE,
               asked.id,
-              "%s signed with the yes of %s, and needs %d"
+              "%s signed with the approvals of %s, but needs %d"
                   .formatted(vote.node(), agreed, ring.quorum(vote.node()))));
     }
   }

@@ -7,12 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the ring's record says: who its parties and people are, and what its key for documents asks.
- *
- * @param pin SHA-256 of the record's payload, hex
- * @param parties name to identity key
- * @param threshold devices needed for a signature
- * @param quorums device to agents needed there
+ * The parts of the configuration record that the judge needs: parties, agents and the rules of the document key.
+ * @param pin the hex SHA-256 of the record's payload
+ * @param parties each party's identity key, by name
+ * @param threshold the number of devices needed for a signature
+ * @param quorums the number of approvals that each device needs
  */
 record RingFacts(
     String pin,
@@ -20,12 +19,15 @@ record RingFacts(
     Map<String, Agent> agents,
     int threshold,
     Map<String, Integer> quorums) {
-  /** Somebody with a card, registered at one device. */
+  /**
+   * A card holder registered at one device.
+   */
   record Agent(String name, String device, PublicKey card) {}
 
   /**
+   * Parses a configuration record.
    * @param record a compact JWS
-   * @param key name of the key for documents
+   * @param key the name of the document key
    */
   static RingFacts of(String record, String key) {
     Fields payload = Fields.ofJws(record);
@@ -44,7 +46,7 @@ record RingFacts(
             .map(entry -> Fields.ofJws(entry.text("record")))
             .filter(found -> found.text("name").equals(key))
             .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException("the record has no key " + key));
+            .orElseThrow(() -> new IllegalArgumentException("the configuration record has no key " + key));
     Map<String, Integer> quorums = new LinkedHashMap<>();
     Fields needed = rules.object("quorums");
     needed.all().keySet().forEach(one -> quorums.put(one, (int) needed.number(one)));
@@ -64,7 +66,9 @@ record RingFacts(
     return quorums.getOrDefault(device, Integer.MAX_VALUE);
   }
 
-  /** Names of the agents of a device. */
+  /**
+   * Returns the names of a device's agents.
+   */
   List<String> agentsOf(String device) {
     return agents.values().stream()
         .filter(one -> one.device().equals(device))

@@ -4,7 +4,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** Measured times in milliseconds; all 0 where there are none. */
+/**
+ * Percentiles of durations in milliseconds; all 0 if there are no samples.
+ */
 public record Times(int n, long median, long p90, long p99, long most) {
   static Times of(Collection<Long> values) {
     List<Long> sorted = values.stream().sorted().toList();
@@ -19,7 +21,9 @@ public record Times(int n, long median, long p90, long p99, long most) {
         sorted.get(sorted.size() - 1));
   }
 
-  /** The smallest value that at least so many of a hundred do not exceed. */
+  /**
+   * Returns a percentile by the nearest-rank method.
+   */
   private static long rank(List<Long> sorted, int percent) {
     return sorted.get((sorted.size() * percent + 99) / 100 - 1);
   }

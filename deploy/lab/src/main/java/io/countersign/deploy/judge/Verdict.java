@@ -9,18 +9,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the judge found.
- *
- * @param accepted requests that a client was told are accepted
- * @param signed requests with a signature, each verified by openssl
- * @param unagreed requests that are rightly not signed: too few people agreed
- * @param faults kind to how often it was made
- * @param skipped kinds of faults that this machine could not make, and why
- * @param findings what must not be; empty if all is well
- * @param inTime of a hundred requests whose people agreed, how many were answered within 30 s
- * @param latency from asking to the signature, by mode
- * @param recovery from a fault's begin until a request that was asked after it is signed, by kind
- * @param longestSilence longest time in which no signature came, milliseconds
+ * The judge's result.
+ * @param accepted the number of requests acknowledged to a client
+ * @param signed the number of requests with a signature, each verified by openssl
+ * @param unagreed the number of requests correctly left unsigned for lack of approvals
+ * @param faults the number of faults of each kind
+ * @param skipped the fault kinds that this machine does not support, with reasons
+ * @param findings the violations; empty if there were none
+ * @param inTime the percentage of approved requests answered within 30 s
+ * @param latency the time from request to signature, by mode
+ * @param recovery the time from the start of a fault until a later request is signed, by kind
+ * @param longestSilence the longest time without any signature, in milliseconds
  */
 public record Verdict(
     int accepted,
@@ -34,7 +33,9 @@ public record Verdict(
     Map<String, Times> latency,
     Map<String, Times> recovery,
     long longestSilence) {
-  /** Later than this is late (issue 7). */
+  /**
+   * A request that takes more milliseconds than this counts as late.
+   */
   static final long LIMIT = 30_000;
 
   static Verdict of(History history, People people, List<Finding> findings) {
@@ -102,17 +103,23 @@ public record Verdict(
     return Math.max(longest, history.healed - before);
   }
 
-  /** Whether nothing was lost, doubled, differing, unquorate or unrecorded. */
+  /**
+   * Returns true if at least one request was signed and there are no findings.
+   */
   public boolean isGood() {
     return signed > 0 && findings.isEmpty();
   }
 
-  /** How many findings there are of a kind. */
+  /**
+   * Returns the number of findings of a kind.
+   */
   long count(Finding.Kind kind) {
     return findings.stream().filter(finding -> finding.kind() == kind).count();
   }
 
-  /** For people. */
+  /**
+   * Returns a human-readable summary.
+   */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -120,7 +127,7 @@ public record Verdict(
             .formatted(accepted, signed, unagreed));
     int made = faults.values().stream().mapToInt(Integer::intValue).sum();
     lines.add("%d faults of %d kinds: %s".formatted(made, faults.size(), faults));
-    skipped.forEach(one -> lines.add("not made here: " + one));
+    skipped.forEach(one -> lines.add("skipped on this machine: " + one));
     Map<Finding.Kind, Long> counts = new EnumMap<>(Finding.Kind.class);
     for (Finding.Kind kind : Finding.Kind.values()) {
       counts.put(kind, count(kind));

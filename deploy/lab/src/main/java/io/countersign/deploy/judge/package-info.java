@@ -1,9 +1,10 @@
 /**
- * Judges what a chaos drill left behind: the clients' history, every node's log, every signature.
- * It shares no code with the product and reads the formats as their pages describe them
- * (deploy/docs/node-log.md, chaos.md), with nothing but the JDK and {@code openssl}; an
- * architecture test holds that. So a fault that the product has on both sides of a comparison shows
- * here.
+ * An independent checker of a chaos drill's output: the history, every node's audit log and every signature. It shares no code with the product (an architecture test enforces that), so a bug cannot hide on both sides of a comparison. It uses only the JDK and {@code openssl}, and reads the formats as docs/reference/audit-log.md and docs/chaos-testing.md describe them.
+ * <ul>
+ * <li>{@code Judge} is the entry point; it returns a {@code Verdict} with {@code Finding}s and writes an {@code HtmlReport}.
+ * <li>{@code History}, {@code Logs} and {@code RingFacts} parse the input, using {@code JsonText} and {@code Fields}.
+ * <li>{@code QuorumChecker} checks approvals; {@code Crypto} and {@code OpenSsl} verify signatures.
+ * </ul>
  */
 @NullMarked
 package io.countersign.deploy.judge;

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One thing is wrong each time, and the judge has to say which. */
+/**
+ * Plants one defect at a time in a drill's output and checks that the judge names it.
+ */
 class JudgeTest {
   @TempDir private Path folder = Path.of("");
   private SmallDrill drill;

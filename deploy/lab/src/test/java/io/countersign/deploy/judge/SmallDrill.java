@@ -30,9 +30,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a drill with one request leaves, written by the product's own classes for logs and evidence:
- * a ring of 2-of-3 with two agents at each device, where amber and basalt signed. Tests change one
- * thing before it is judged.
+ * The output of a one-request drill, written with the product's own log and evidence classes: a 2-of-3 ring with two agents per device, in which amber and basalt signed. Tests alter one thing before judging it.
  */
 final class SmallDrill {
   static final String ID = "5f".repeat(32);
@@ -84,7 +82,9 @@ final class SmallDrill {
     return Map.of("attempt", 1, "devices", List.of("amber", "basalt"), "signature", signature);
   }
 
-  /** Writes a signature that some client was given, and names it. */
+  /**
+   * Writes a signature received by a client and returns its file name.
+   */
   String answer(byte[] signature) throws IOException {
     String hash = Crypto.sha256(signature);
     Files.write(folder.resolve("signatures").resolve(hash), signature);
@@ -106,7 +106,9 @@ final class SmallDrill {
     logs.computeIfAbsent(node, name -> new ArrayList<>()).add(LogEntry.of(kind, ID, body));
   }
 
-  /** A vote with the approvals of these agents. */
+  /**
+   * Returns a vote entry with these agents' approvals.
+   */
   static Map<String, Object> vote(String device, String... agents) {
     List<String> approvals = new ArrayList<>();
     for (String agent : agents) {
@@ -122,7 +124,9 @@ final class SmallDrill {
     return Map.of("attempt", 1, "header", "h1", "signed", asked, "approvals", approvals);
   }
 
-  /** The head of a node's log as it is now, as another would record it. */
+  /**
+   * Returns the entry with which a peer would record a node's log head.
+   */
   static Map<String, Object> witness(String node, LogHead head) {
     NodeIdentity identity = new NodeIdentity(node, Crypto.serial(key(node).getPublic()));
     HeadStatement said = HeadStatement.sign(identity, head, octets -> identity(node, octets));
@@ -137,7 +141,9 @@ final class SmallDrill {
         said.signature().hex());
   }
 
-  /** Writes a node's log, in the place of one that is there. */
+  /**
+   * Writes a node's log, replacing any existing one.
+   */
   LogHead write(String node) throws IOException {
     Path log = Files.createDirectories(folder.resolve("logs")).resolve(node);
     LogOwner owner =
