@@ -17,10 +17,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what nodes do against what they were given and what they had written down: no vote without
- * a quorum of different people of that device, no result without the votes of all signers, no hop
- * after values that no device gave (I2); nothing before its record is durable (I7); nothing said in
- * two ways (I6). It knows only what was really said, and shares no check with the nodes.
+ * Checks each node's outgoing messages against what it has received and logged. It relies only on observed traffic and shares no validation code with the nodes.
+ * <ul>
+ * <li>A vote needs a quorum of the device's distinct agents, a result needs all signers' votes, and a serial hop needs genuine earlier hops (I2).
+ * <li>No action precedes its durable log entry (I7).
+ * <li>No node gives two different answers to the same question (I6).
+ * </ul>
  */
 final class ActWitness {
   private static final Set<String> ACTS =
@@ -37,31 +39,41 @@ final class ActWitness {
   private final Ring ring;
   private final String coordinator;
 
-  /** {@code node kind request attempt-or-agent} of each durable record. */
+  /**
+   * One key {@code node kind request attempt-or-agent} for each durable log entry.
+   */
   private final Set<String> recorded = new HashSet<>();
 
   private final Map<String, String> said = new HashMap<>();
 
-  /** {@code request device agent} of each approval that a card gave. */
+  /**
+   * Maps each approval issued by a card to {@code request device agent}.
+   */
   private final Map<String, String> approvals = new HashMap<>();
 
-  /** The document of each request that somebody made. */
+  /**
+   * The document of each request, by request id.
+   */
   private final Map<Octets, Octets> documents = new HashMap<>();
 
-  /** {@code node request agent}: who was shown the document itself. */
+  /**
+   * One key {@code node request agent} for each agent that was sent the genuine document.
+   */
   private final Set<String> shown = new HashSet<>();
 
   private final Map<String, Map<Integer, Octets>> votes = new HashMap<>();
   private final Map<String, Map<Integer, Octets>> hops = new HashMap<>();
 
-  /** By {@code device header}: the signers of the plan under which it may vote. */
+  /**
+   * Maps {@code device header} to the signer set of a plan that the device may vote for.
+   */
   private final Map<String, List<Integer>> agreed = new HashMap<>();
 
   private final Set<String> mayRelease = new HashSet<>();
   private final Set<String> mayHop = new HashSet<>();
 
   /**
-   * @param coordinator the honest one
+   * Creates the checker; {@code coordinator} names the honest coordinator.
    */
   ActWitness(Trace trace, Ring ring, String coordinator) {
     this.trace = trace;
@@ -69,12 +81,16 @@ final class ActWitness {
     this.coordinator = coordinator;
   }
 
-  /** A client asks for a signature. */
+  /**
+   * Notes the document of a client's request.
+   */
   void asks(Octets request, Octets document) {
     documents.put(request, document);
   }
 
-  /** A restored node has lost its answers, so it cannot be held to them. */
+  /**
+   * Forgets a node's earlier answers, which it lost when it was restored from a backup.
+   */
   void forget(String node) {
     said.keySet().removeIf(key -> key.startsWith(node + " "));
   }
@@ -129,7 +145,9 @@ final class ActWitness {
     }
   }
 
-  /** None is enough for a key or an epoch that the device does not have. */
+  /**
+   * Returns the device's quorum for the plan's key, or an unreachable number if it lacks that key or epoch.
+   */
   private int quorum(String device, DeviceProtocol.Plan plan) {
     return ring.keysOf(device).stream()
         .filter(
@@ -197,8 +215,8 @@ final class ActWitness {
 
   private void requireAgreed(String device, Octets header, Set<String> shown) {
     String own = device + " " + header.hex();
-    require(agreed.containsKey(own), device, "lets a result go", "its quorum");
-    require(shown.contains(own), device, "lets a result go", "what all signers said before");
+    require(agreed.containsKey(own), device, "releases a result", "its quorum");
+    require(shown.contains(own), device, "releases a result", "the genuine votes and hops of all signers");
   }
 
   private void require(boolean holds, String node, String does, String without) {
@@ -209,14 +227,14 @@ final class ActWitness {
 
   private void requireRecord(String node, String kind, Octets request, String which) {
     if (!recorded.contains(String.join(" ", node, kind, request.hex(), which).strip())) {
-      trace.broken("I7", node, "acts before its record '" + kind + "' is durable");
+      trace.broken("I7", node, "acts before its log entry '" + kind + "' is durable");
     }
   }
 
   private void say(String node, Octets request, String what, String value) {
     String before = said.putIfAbsent(node + " " + request.hex() + " " + what, value);
     if (before != null && !before.equals(value)) {
-      trace.broken("I6", node, "says two things: " + what);
+      trace.broken("I6", node, "gives two different answers: " + what);
     }
   }
 }

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A node that hosts the cards of one device's agents. */
+/**
+ * A simulated agents' node that hosts the cards of one device's agents.
+ */
 final class AgentsNode extends Node {
   private static final long RESIDENT = 4096;
 

@@ -31,8 +31,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wants one document signed: sends the request until it is accepted, asks until it is signed, and
- * whenever the line breaks begins anew. What it was told once has to stay so (I4, I6).
+ * A simulated client that wants one document signed. It submits the request until it is accepted, polls until it is signed, and retries after every failure. Checks that the signature verifies and that no answer ever changes (I4, I6).
  */
 final class Client {
   static final String KEY = "main";
@@ -56,10 +55,14 @@ final class Client {
   private final ActorRef<Reply> line;
   private int questions;
 
-  /** Which life of the coordinator was asked last; 0 if that has answered. */
+  /**
+   * The coordinator incarnation that owes a reply; 0 once it has replied.
+   */
   private int asked;
 
-  /** The content of a request: what is to be signed, with which key, and how. */
+  /**
+   * The content of a request: the document, the key and the signing options.
+   */
   private record Order(
       String key,
       String purpose,
@@ -69,9 +72,8 @@ final class Client {
       Octets document) {}
 
   /**
-   * A client with a document of its own.
-   *
-   * @param lied whether a device did, so that it may be blamed
+   * Creates a client with a generated document.
+   * @param lied true for devices that misbehaved and may therefore be blamed
    */
   static Client ofDocument(
       World world, CoordinatorNode coordinator, Predicate<String> lied, int number) {
@@ -86,7 +88,9 @@ final class Client {
     return new Client(world, coordinator, lied, name, order);
   }
 
-  /** An administrator who has the ring's next record signed with the admin key. */
+  /**
+   * Creates an administrator client that has the next configuration record signed with the admin key.
+   */
   static Client ofRecord(
       World world, CoordinatorNode coordinator, Predicate<String> lied, RingRecord next) {
     Ring ring = world.known().ring();
@@ -155,7 +159,9 @@ final class Client {
     }
   }
 
-  /** Id of its request. */
+  /**
+   * Returns the id of its request.
+   */
   Octets request() {
     return request.id();
   }
@@ -164,17 +170,23 @@ final class Client {
     return Octets.of(document);
   }
 
-  /** Whether it has the answer to its last question. */
+  /**
+   * Returns true once its request has reached a final state.
+   */
   boolean isDone() {
     return settled;
   }
 
-  /** All cards have expired, so its request has to be refused. */
+  /**
+   * Expects the request to be refused, because all cards have expired.
+   */
   void expectRefusal() {
     cardsExpired = true;
   }
 
-  /** Asks once more for what it has; the answer must be the same. */
+  /**
+   * Fetches the result again, which must not have changed.
+   */
   void askAgain() {
     settled = false;
     begin();
@@ -184,7 +196,9 @@ final class Client {
     return name;
   }
 
-  /** Sends the request, or asks how it is. */
+  /**
+   * Submits the request, or polls its state once it is accepted.
+   */
   void begin() {
     if (accepted) {
       ask(replyTo -> new CoordinatorCommand.Show(request.id(), NAME, WAIT, replyTo));
@@ -211,7 +225,9 @@ final class Client {
     }
   }
 
-  /** What a coordinator says that has ended meanwhile is not heard. */
+  /**
+   * Handles a reply, unless the coordinator incarnation that sent it has ended.
+   */
   private void heard(Reply reply) {
     if (asked == coordinator.life() && coordinator.isUp()) {
       questions++;
@@ -270,7 +286,9 @@ final class Client {
     settled = true;
   }
 
-  /** By Java's own verifier. */
+  /**
+   * Verifies the signature with the JDK.
+   */
   private boolean verifies(Octets given) {
     return JavaVerifier.verifies(
         world.known().ring().key(request.request().key()).orElseThrow().publicKey(),

@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The coordinator. Its limits are the usual ones, with pauses that end while a run lasts. */
+/**
+ * The simulated coordinator. It has the usual limits, with pauses short enough to end within a run.
+ */
 final class CoordinatorNode extends Node {
   private static final CoordinatorLimits LIMITS =
       new CoordinatorLimits(
@@ -94,7 +96,9 @@ final class CoordinatorNode extends Node {
         });
   }
 
-  /** Whom clients ask, if he is there. */
+  /**
+   * Returns the actor that clients talk to, if the coordinator is up.
+   */
   Optional<ActorRef<CoordinatorCommand>> api() {
     return isUp() ? Optional.ofNullable(coordinator) : Optional.empty();
   }

@@ -30,7 +30,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A signing device under its guard. */
+/**
+ * A simulated signing device with its guard.
+ */
 final class DeviceNode extends Node {
   private static final int PREPARING_ONE_IN = 10;
 
@@ -116,7 +118,9 @@ final class DeviceNode extends Node {
         }
       };
 
-  /** Few prepare proofs: most of these are never asked for, and took a seventh of a run's time. */
+  /**
+   * Enables proof precomputation on only a few devices: most proofs are never requested, and precomputing them all costs a seventh of a run's time.
+   */
   private DeviceLimits limits() {
     boolean prepares = world().random("proofs of " + name()).nextInt(PREPARING_ONE_IN) == 0;
     return prepares ? DeviceLimits.DEFAULT : DeviceLimits.DEFAULT.unprepared();
@@ -180,22 +184,22 @@ final class DeviceNode extends Node {
   }
 
   /**
-   * Its guard gets neither time nor beats for a while, and the device goes on: the gate alone stops
-   * it (I5).
+   * Withholds ticks and heartbeats from the guard for a while as the device keeps running, so that only the gate can stop it from signing (I5).
    */
   void stallGuard(Duration lasts) {
     stalledUntil = world().timeline().now().plus(lasts);
   }
 
-  /** Whether its guard runs. */
+  /**
+   * Returns true if the device is up and its guard is not stalled.
+   */
   boolean isGuarded() {
     return isUp() && world().timeline().now().compareTo(stalledUntil) >= 0;
   }
 
   /**
-   * A datagram of a heartbeat source arrives.
-   *
-   * @return whether anybody listened
+   * Delivers a heartbeat datagram.
+   * @return true if the guard was listening
    */
   boolean beat(byte[] datagram) {
     if (beats == null || !isGuarded()) {

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads every message as its recipient would, for it has everybody's keys, and sees whether a nonce
- * is used twice.
+ * Decrypts every message for the invariant checks, using all parties' keys, and detects nonce reuse.
  */
 final class Eavesdropper implements AutoCloseable {
   private static final Set<Role> SPEAKERS = Set.of(Role.COORDINATOR, Role.DEVICE, Role.AGENTS);
@@ -26,7 +25,9 @@ final class Eavesdropper implements AutoCloseable {
     this.known = known;
   }
 
-  /** What a node says, in the order in which it says it. */
+  /**
+   * Decrypts a node's message. Call in the order of sending.
+   */
   WireMessage hear(Node from, String to, SealedEnvelope envelope) {
     if (!nonces.add(envelope.sequence() + " " + envelope.opening().sha256())) {
       trace.broken("I1", from.name(), "seals two messages under one nonce");

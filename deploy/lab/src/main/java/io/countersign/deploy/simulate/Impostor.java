@@ -29,9 +29,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * A second coordinator of the ring, which is dishonest and sits in the middle of the network: in
- * the place of what the honest one tells devices it now and then tells something else, made of all
- * that it has heard, under its own name. Devices have to see through it (I2).
+ * A second, malicious coordinator that intercepts the network. It occasionally replaces the honest coordinator's messages with forgeries built from overheard traffic and sent under its own name. Devices must reject them (I2).
  */
 final class Impostor implements Network.Interceptor, AutoCloseable {
   static final String NAME = "impostor";
@@ -46,13 +44,17 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
   private final double boldness;
   private final List<Prepare> prepares = new ArrayList<>();
 
-  /** The latest that each device was asked. */
+  /**
+   * The latest {@code Prepare} sent to each device.
+   */
   private final Map<String, Prepare> asked = new HashMap<>();
 
   private final List<Hop> hops = new ArrayList<>();
   private final Optional<Traitor> traitor;
 
-  /** By how much the epoch of its own plans is wrong. */
+  /**
+   * The error added to the epoch of its own plans.
+   */
   private final int epochOff;
 
   private boolean rests;
@@ -79,12 +81,16 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
             random);
   }
 
-  /** It does nothing any more. */
+  /**
+   * Stops all interference.
+   */
   void rest() {
     rests = true;
   }
 
-  /** Whether a device may have been found out, and is not to be counted on. */
+  /**
+   * Returns true if the device has sent a wrong partial signature, so the coordinator may have excluded it.
+   */
   boolean isSuspect(String device) {
     return traitor.filter(t -> t.name().equals(device) && t.hasLied()).isPresent();
   }
@@ -170,13 +176,15 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
                   real.approvals()));
       default -> {
         replan(to, real);
-        return false; // The device hears both.
+        return false; // The device receives both the genuine plan and the forged one.
       }
     }
     return true;
   }
 
-  /** Who has just started may have forgotten what it voted for. */
+  /**
+   * Sends a conflicting plan to a restarted device, which might have forgotten its vote.
+   */
   @Override
   public void starts(String node) {
     Prepare before = asked.get(node);
@@ -201,8 +209,7 @@ final class Impostor implements Network.Interceptor, AutoCloseable {
   }
 
   /**
-   * The same attempt with another signer beside this device, right in itself but for {@link
-   * #epochOff}.
+   * Returns the same attempt with one of the other signers replaced. The plan is valid in itself, except for {@link #epochOff}.
    */
   private Prepare replanned(String device, Prepare real) {
     Ring ring = world.known().ring();

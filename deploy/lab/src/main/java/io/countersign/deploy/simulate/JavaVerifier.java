@@ -8,7 +8,9 @@ import java.security.Signature;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 
-/** Whether Java itself takes a signature for good. */
+/**
+ * Verifies RSA signatures with the JDK, independently of the product's code.
+ */
 final class JavaVerifier {
   private JavaVerifier() {}
 
@@ -28,7 +30,7 @@ final class JavaVerifier {
       verifier.update(document);
       return verifier.verify(signature.toByteArray());
     } catch (GeneralSecurityException e) {
-      return false; // It is not even of the right length.
+      return false; // For example, the signature has the wrong length.
     }
   }
 }

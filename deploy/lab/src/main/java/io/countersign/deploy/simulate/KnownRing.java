@@ -29,9 +29,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ring that is simulated, 3 of 4 devices: always the same, because its keys are names, and
- * names decide orders. All its secrets are in the program for everybody to read. Thread: safe for
- * concurrent use.
+ * The fixed 3-of-4 ring that every simulation uses. Its keys never change, because identifiers derive from them and affect ordering. All its secrets ship in a resource file and are public. Thread-safe.
  */
 final class KnownRing {
   private static final String FILE = "known-ring.json";
@@ -43,7 +41,9 @@ final class KnownRing {
   private final Map<String, KeyPair> cards = new HashMap<>();
   private final Map<String, Map<String, List<String>>> shares;
 
-  /** The file's form. */
+  /**
+   * The structure of the JSON resource.
+   */
   private record Content(
       String record,
       Map<String, String> identities,
@@ -64,7 +64,9 @@ final class KnownRing {
     private static final KnownRing ONE = read();
   }
 
-  /** Read once. */
+  /**
+   * Returns the shared instance, loading it on first use.
+   */
   static KnownRing get() {
     return Holder.ONE;
   }
@@ -72,7 +74,7 @@ final class KnownRing {
   private static KnownRing read() {
     try (InputStream file = KnownRing.class.getResourceAsStream(FILE)) {
       if (file == null) {
-        throw new IllegalStateException(FILE + " is not in the program");
+        throw new IllegalStateException(FILE + " is missing from the class path");
       }
       return new KnownRing(new ObjectMapper().readValue(file, Content.class));
     } catch (IOException e) {
@@ -100,12 +102,16 @@ final class KnownRing {
     return Ring.pinned(record, Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
   }
 
-  /** Record 0, shared by all runs: nobody may apply a later record to it. */
+  /**
+   * Returns the ring at configuration record 0. All runs share it, so never apply a later record to it.
+   */
   Ring ring() {
     return ring;
   }
 
-  /** A ring of the caller's own with these later records applied. Slow. */
+  /**
+   * Returns a private copy of the ring with the given later records applied. Slow.
+   */
   Ring ownRing(Collection<String> later) {
     Ring own = pinned(record);
     later.forEach(text -> own.take(own.next(text)));
@@ -124,12 +130,16 @@ final class KnownRing {
     return of(agreements, party);
   }
 
-  /** The card of an agent, unlocked. */
+  /**
+   * Returns an agent's unlocked card.
+   */
   Card card(String agent) {
     return Card.of(agent, of(cards, agent));
   }
 
-  /** The shares of a device, opened. */
+  /**
+   * Returns an open vault with a device's shares.
+   */
   ShareVault vault(String device) {
     return ShareVault.dealt(ring, device, record -> share(device, record), Engines.best());
   }

@@ -7,7 +7,9 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.SeekableByteChannel;
 import java.util.Arrays;
 
-/** Octets on a simulated disk, of which those at the end may not be durable yet. */
+/**
+ * An append-only file on a simulated disk, whose tail may not be durable yet.
+ */
 final class Medium {
   private static final int FIRST = 4096;
 
@@ -35,13 +37,17 @@ final class Medium {
     durable = length;
   }
 
-  /** Cuts it to a length, durably. */
+  /**
+   * Truncates the file durably.
+   */
   void cut(long to) {
     length = Math.toIntExact(to);
     durable = length;
   }
 
-  /** Another medium with what is durable on this one. */
+  /**
+   * Returns a copy of the durable part.
+   */
   Medium durableCopy() {
     Medium copy = new Medium();
     copy.append(copy(0, durable));

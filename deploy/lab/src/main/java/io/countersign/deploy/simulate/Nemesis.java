@@ -6,14 +6,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Does to the ring what the seed says, and mends it after a while. */
+/**
+ * Injects faults chosen by the seed, and repairs each after a while.
+ */
 final class Nemesis {
   private static final int WRONG_CLOCK_SECONDS = 8;
 
-  /** Longer than a device may act without its heartbeat. */
+  /**
+   * Longer than a device may keep signing without heartbeats.
+   */
   private static final Duration LEAST_STALL = Duration.ofSeconds(8);
 
-  /** Long enough for the coordinator to notice that the node is away, even in a storm. */
+  /**
+   * Long enough for the coordinator to notice that the node is down, even on a lossy network.
+   */
   private static final Duration RESTORING = Duration.ofSeconds(14);
 
   private static final Duration POWERING_UP = Duration.ofSeconds(5);
@@ -52,7 +58,9 @@ final class Nemesis {
     this.random = world.random("nemesis");
   }
 
-  /** Plans so many faults between two times. */
+  /**
+   * Schedules the given number of faults at random times in an interval.
+   */
   void plan(int faults, Duration from, Duration to) {
     world.timeline().after(from, this::backUp);
     for (int i = 0; i < faults; i++) {
@@ -60,7 +68,9 @@ final class Nemesis {
     }
   }
 
-  /** Not the coordinator: its journal has the only copy of the requests that it accepted. */
+  /**
+   * Backs up every node except the coordinator, whose journal is the only copy of its accepted requests.
+   */
   private void backUp() {
     nodes.stream()
         .filter(node -> !(node instanceof CoordinatorNode))
@@ -156,14 +166,16 @@ final class Nemesis {
     world.trace().say("nemesis", what);
   }
 
-  /** Switches every machine off for so long; then they come back within a few seconds. */
+  /**
+   * Powers off every machine for the given time, then restarts them all within a few seconds.
+   */
   void outage(Duration lasts) {
     say("the whole site is off for " + lasts.toDays() + " days");
     nodes.forEach(node -> node.kill(true));
     pulses.forEach(PulseNode::stop);
     Timeline timeline = world.timeline();
     while (timeline.step(timeline.now())) {
-      // The processes end.
+      // Let the processes stop.
     }
     timeline.skip(lasts);
     for (Node node : nodes) {
@@ -173,7 +185,9 @@ final class Nemesis {
     pulses.forEach(pulse -> then(part(POWERING_UP), pulse::start));
   }
 
-  /** From now on nothing is broken but what was erased. */
+  /**
+   * Repairs all faults. Erased devices stay erased.
+   */
   void rest() {
     say("rests");
     network.heal();

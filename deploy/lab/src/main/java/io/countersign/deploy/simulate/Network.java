@@ -13,8 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Between the nodes: what is sent arrives later, once, twice or not at all, and what was sent first
- * need not arrive first. Links are cut one way or both.
+ * The simulated network. It delays, drops, duplicates and reorders messages, and its links can be cut in one direction or both.
  */
 final class Network {
   private static final Set<Class<? extends WireMessage>> SMALL_TALK =
@@ -28,17 +27,20 @@ final class Network {
           AgentProtocol.AgentHeads.class,
           AgentProtocol.AgentHeadTold.class);
 
-  /** Sits between the nodes. */
+  /**
+   * A man in the middle that sees every message.
+   */
   @FunctionalInterface
   interface Interceptor {
     /**
-     * Hears what a node says.
-     *
-     * @return whether it does not arrive
+     * Inspects a message in transit.
+     * @return true to suppress its delivery
      */
     boolean takes(String from, String to, WireMessage message);
 
-    /** Sees that a node begins, or begins again. */
+    /**
+     * Called when a node starts or restarts.
+     */
     default void starts(String node) {}
   }
 
@@ -57,7 +59,9 @@ final class Network {
   private boolean ordered = true;
   private Interceptor interceptor = (from, to, message) -> false;
 
-  /** When the last message of each link arrives. */
+  /**
+   * The arrival time of the last message on each link.
+   */
   private final Map<String, Long> latest = new HashMap<>();
 
   Network(Timeline timeline, Trace trace, Random random, Eavesdropper ears, Witness witness) {
@@ -72,23 +76,26 @@ final class Network {
     nodes.put(node.name(), node);
   }
 
-  /** Lets somebody hear everything, and keep it. */
+  /**
+   * Routes all messages through an interceptor.
+   */
   void pass(Interceptor through) {
     interceptor = through;
   }
 
-  /** What was sent first arrives first, soon and once, unless its link is cut. */
+  /**
+   * Makes delivery fast, ordered and exactly once, except on cut links.
+   */
   void calm() {
     weather(0, 0, CALM);
     ordered = true;
   }
 
   /**
-   * From now on, and in no order.
-   *
-   * @param loss part of the messages that never arrive
-   * @param doubles part of them that arrive twice
-   * @param slowest no message takes longer
+   * Makes delivery unreliable and unordered.
+   * @param loss the fraction of messages dropped
+   * @param doubles the fraction of messages duplicated
+   * @param slowest the maximum delay
    */
   void weather(double loss, double doubles, Duration slowest) {
     lost = loss;
@@ -97,27 +104,37 @@ final class Network {
     ordered = false;
   }
 
-  /** Nothing gets from the one to the other any more. */
+  /**
+   * Cuts a link in one direction.
+   */
   void cut(String from, String to) {
     cut.add(from + ">" + to);
   }
 
-  /** That link is there again. */
+  /**
+   * Restores a link in one direction.
+   */
   void mend(String from, String to) {
     cut.remove(from + ">" + to);
   }
 
-  /** All links are there again. */
+  /**
+   * Restores all links.
+   */
   void heal() {
     cut.clear();
   }
 
-  /** A node's process begins. */
+  /**
+   * Tells the interceptor that a node has started.
+   */
   void starts(Node node) {
     interceptor.starts(node.name());
   }
 
-  /** A node sends. */
+  /**
+   * Sends a node's message, after showing it to the invariant checker and the interceptor.
+   */
   void send(Node from, String to, SealedEnvelope envelope) {
     WireMessage message = ears.hear(from, to, envelope);
     witness.left(from.name(), to, message);
@@ -126,7 +143,9 @@ final class Network {
     }
   }
 
-  /** Carries a message whoever sent it. */
+  /**
+   * Schedules a message's delivery, bypassing the interceptor and the checks on the sender.
+   */
   void carry(String from, String to, WireMessage message, SealedEnvelope envelope) {
     int copies = copies(from, to);
     if (!SMALL_TALK.contains(message.getClass())) {
@@ -169,7 +188,9 @@ final class Network {
     }
   }
 
-  /** A heartbeat source sends. */
+  /**
+   * Sends a heartbeat datagram.
+   */
   void beat(String from, String to, byte[] datagram) {
     Duration issued = timeline.now();
     for (int i = copies(from, to); i > 0; i--) {

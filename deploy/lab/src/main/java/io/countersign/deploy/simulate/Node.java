@@ -19,8 +19,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine of the ring with its node: the clocks, the disk, and the process that a supervisor
- * starts again as the real one does. What a process that was ended still does reaches nobody.
+ * One simulated machine: its clocks, its disk, and a node process that is restarted as the real supervisor would restart it. Once a process is killed, its remaining sends and writes have no effect.
  */
 abstract class Node {
   private static final Duration SUPERVISOR = Duration.ofSeconds(1);
@@ -52,14 +51,15 @@ abstract class Node {
   }
 
   /**
-   * The node itself, as its process makes it.
-   *
-   * @throws IOException if its disk does not let it begin
+   * Creates the node's behavior for a new process.
+   * @throws IOException if its disk prevents it from starting
    */
   abstract Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox)
       throws IOException;
 
-  /** Writes what is there before a node's first start. */
+  /**
+   * Writes the files that a node needs before its first start.
+   */
   void install() {
     try {
       NodeLog.create(new SimulatedLog(name, disk.mount()), owner(), clock, LogLimits.SEGMENT_OCTETS)
@@ -69,7 +69,9 @@ abstract class Node {
     }
   }
 
-  /** Small, so that many starts read what was remembered at the beginning of a segment. */
+  /**
+   * Returns a small log segment size, so that many restarts recover from the state saved at the start of a segment.
+   */
   final long segmentOctets() {
     return SHORT_SEGMENT << world.random("segments of " + name).nextInt(4);
   }
@@ -78,12 +80,16 @@ abstract class Node {
     return LogOwners.of(name, world.known().identity(name));
   }
 
-  /** The ring as a process that starts now reads it. */
+  /**
+   * Returns the ring configuration that a process starting now would load.
+   */
   final Ring ring(SimulatedDisk.Mount files) {
     return takesRecords ? world.known().ownRing(files.records().values()) : world.known().ring();
   }
 
-  /** From its next start on it can apply ring records, which makes a start slow. */
+  /**
+   * Lets the node apply configuration records from its next start on, which makes starts slow.
+   */
   final void takeRecords() {
     takesRecords = true;
   }
@@ -104,7 +110,9 @@ abstract class Node {
     return disk;
   }
 
-  /** Which process it is, from 1. */
+  /**
+   * Returns the number of the current incarnation, counted from 1.
+   */
   final int life() {
     return life;
   }
@@ -121,7 +129,9 @@ abstract class Node {
     return new SeededRandom(world.random(name + life).nextLong());
   }
 
-  /** Starts its process, unless one runs. */
+  /**
+   * Starts the process, unless it is running, erased or being restored.
+   */
   final void start() {
     if (isUp() || erased || held) {
       return;
@@ -153,7 +163,9 @@ abstract class Node {
     }
   }
 
-  /** It ended by itself. */
+  /**
+   * Handles a process that exited on its own, as the supervisor or an operator would.
+   */
   private void ended(SimulatedDisk.Mount files, Throwable cause) {
     if (files.isEnded()) {
       return;
@@ -189,7 +201,9 @@ abstract class Node {
     start();
   }
 
-  /** Switches the machine off, replaces its folder by a copy, and starts it after a while. */
+  /**
+   * Powers off the machine, restores its disk from a backup, and starts it after a delay.
+   */
   final void restore(SimulatedDisk.Backup backup, Duration takes) {
     kill(true);
     world.trace().say(name, "is restored from a copy with " + backup.entries() + " entries");
@@ -206,15 +220,16 @@ abstract class Node {
             });
   }
 
-  /** True while its folder is being restored. */
+  /**
+   * Returns true while its disk is being restored.
+   */
   final boolean isHeld() {
     return held;
   }
 
   /**
-   * Ends its process at once, if one runs.
-   *
-   * @param power whether the whole machine goes off
+   * Kills the process, if it is running.
+   * @param power true to cut the machine's power too
    */
   final void kill(boolean power) {
     if (mount != null) {
@@ -231,7 +246,9 @@ abstract class Node {
     world.trace().say(name, power ? "loses power" : "is killed");
   }
 
-  /** Ends its process with one of the next things that it does with its disk. */
+  /**
+   * Kills the process at the given number of disk operations from now, and restarts it later.
+   */
   final void killAtDisk(int steps, boolean power, Duration backAfter) {
     if (mount != null) {
       mount.endAt(
@@ -243,7 +260,9 @@ abstract class Node {
     }
   }
 
-  /** An envelope arrives. */
+  /**
+   * Delivers an envelope if the process is running.
+   */
   final void deliver(SealedEnvelope envelope) {
     if (process != null && isUp()) {
       process.tell(envelope);

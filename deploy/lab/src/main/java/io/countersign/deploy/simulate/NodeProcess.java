@@ -8,9 +8,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.function.Consumer;
 
-/** The process of a node: hands over what arrives, and ends with its node. */
+/**
+ * The actor that stands for a node's process: it forwards envelopes to the node and stops when the node does.
+ */
 final class NodeProcess {
-  /** The supervisor, or a fault, ends it. */
+  /**
+   * The kill signal, sent by the supervisor or a fault.
+   */
   enum Signal {
     END
   }
@@ -18,7 +22,7 @@ final class NodeProcess {
   private NodeProcess() {}
 
   /**
-   * @param failed is told what the node ended by, if it ended by itself
+   * Wraps a node; {@code failed} receives the cause if the node fails on its own.
    */
   static Behavior<Object> of(Behavior<SealedEnvelope> node, Consumer<Throwable> failed) {
     return Behaviors.setup(

@@ -3,14 +3,15 @@ package io.countersign.deploy.simulate;
 import java.util.Optional;
 
 /**
- * What came of one seed.
- *
- * @param digest equal runs have the same
- * @param signed documents that were signed
- * @param broken what did not hold, if anything
+ * The result of simulating one seed.
+ * @param digest a hash of the trace; identical runs have the same digest
+ * @param signed the number of documents signed
+ * @param broken the first invariant violation, if any
  */
 public record Outcome(long seed, String digest, int signed, Optional<String> broken) {
-  /** For people, with the command that shows more. */
+  /**
+   * Returns a human-readable summary with the command that prints the full trace.
+   */
   public String shown() {
     return "seed %d: %s%n  countersign drill simulate --trace --from %d"
         .formatted(seed, broken.orElse("everything held"), seed);

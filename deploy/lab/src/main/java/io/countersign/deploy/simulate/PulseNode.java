@@ -9,9 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A heartbeat source: seals a beat for every device in each period. */
+/**
+ * A simulated heartbeat source that sends each device a sealed heartbeat once per period.
+ */
 final class PulseNode {
-  /** What all devices run, as far as sources know. */
+  /**
+   * The software hash that the sources expect of every device.
+   */
   static final Octets SOFTWARE = Octets.of(new byte[32]);
 
   private static final Duration PERIOD = Duration.ofSeconds(2);

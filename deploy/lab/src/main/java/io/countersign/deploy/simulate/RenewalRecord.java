@@ -20,7 +20,9 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.operator.ContentSigner;
 
-/** The ring record that extends all cards and certificates of the simulated ring. */
+/**
+ * Builds the configuration record that extends all cards and certificates of the simulated ring.
+ */
 final class RenewalRecord {
   private static final Duration VALIDITY = Duration.ofDays(825);
 
@@ -37,8 +39,10 @@ final class RenewalRecord {
     return change.record(now);
   }
 
-  /** The simulator has no TLS, so the old signature is kept: a new one would differ in each run. */
-  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder takes nothing else.
+  /**
+   * Extends a certificate but keeps its old signature. A new one would differ in each run, and the simulator has no TLS to check it.
+   */
+  @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder requires Date.
   private static X509Certificate extended(Ring.Party party, Instant until) {
     try {
       X509CertificateHolder old = new JcaX509CertificateHolder(party.tls());

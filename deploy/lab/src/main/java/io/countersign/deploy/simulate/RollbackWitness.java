@@ -13,24 +13,30 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The checks for restored folders. A node that lost entries which the honest coordinator had
- * recorded does nothing for that coordinator and halts (I6). The halt lasts until an operator
- * accepts the loss (I7). No other node halts, whatever happens to its power or its disk (I9).
+ * Checks nodes that are restored from a backup. A node that lost log entries which the honest coordinator had witnessed must do nothing for that coordinator and must halt (I6). The halt lasts until an operator accepts the loss (I7). No other node may halt, whatever happens to its power or its disk (I9).
  */
 final class RollbackWitness {
   private final Trace trace;
   private final String coordinator;
 
-  /** The greatest head of each node in the coordinator's durable log. */
+  /**
+   * Each node's highest log head in the coordinator's durable log.
+   */
   private final Map<String, Long> witnessed = new HashMap<>();
 
-  /** Nodes with a restored folder whose loss nobody has accepted. */
+  /**
+   * Restored nodes whose rollback has not been accepted.
+   */
   private final Set<String> restored = new HashSet<>();
 
-  /** Those of them whose loss the coordinator can show. */
+  /**
+   * Restored nodes whose rollback the coordinator can prove.
+   */
   private final Set<String> mustHalt = new TreeSet<>();
 
-  /** Those of them whose log records the halt. */
+  /**
+   * Restored nodes whose log records the halt.
+   */
   private final Set<String> halted = new HashSet<>();
 
   RollbackWitness(Trace trace, String coordinator) {
@@ -38,7 +44,9 @@ final class RollbackWitness {
     this.coordinator = coordinator;
   }
 
-  /** A line of a node's log is durable. */
+  /**
+   * Called when an entry of a node's log becomes durable.
+   */
   void logged(String node, String line) {
     if (node.equals(coordinator) && isOfKind(line, HeadWitness.WITNESS)) {
       LogRecord record = LogRecord.ofLine(line);
@@ -56,7 +64,9 @@ final class RollbackWitness {
     return line.contains("\"kind\":\"" + kind + "\"");
   }
 
-  /** A node's folder is replaced by a copy whose log has this many entries. */
+  /**
+   * Called when a node is restored from a backup whose log has this many entries.
+   */
   void restored(String node, long entries) {
     restored.add(node);
     if (witnessed.getOrDefault(node, 0L) > entries) {
@@ -65,21 +75,27 @@ final class RollbackWitness {
     }
   }
 
-  /** A node has opened its log and runs. */
+  /**
+   * Called when a node has opened its log and is running.
+   */
   void started(String node) {
     if (halted.contains(node)) {
       trace.broken("I7", node, "starts although its rollback was not accepted");
     }
   }
 
-  /** A node has ended with the exit code for a log that cannot be trusted. */
+  /**
+   * Called when a node exits with the integrity failure code.
+   */
   void halts(String node) {
     if (!restored.contains(node)) {
       trace.broken("I9", node, "halts although it was not rolled back");
     }
   }
 
-  /** A message leaves a node. */
+  /**
+   * Called when a node sends a message.
+   */
   void left(String node, String to, WireMessage message) {
     boolean act =
         message instanceof DeviceProtocol.Act || message instanceof AgentProtocol.Approved;
@@ -88,19 +104,25 @@ final class RollbackWitness {
     }
   }
 
-  /** True while a node has yet to halt, or to have its loss accepted. */
+  /**
+   * Returns true while some node has yet to halt or to have its rollback accepted.
+   */
   boolean isPending() {
     return !mustHalt.isEmpty() || !halted.isEmpty();
   }
 
-  /** A device has erased itself, and will never hear of its rollback. */
+  /**
+   * Called when a device has erased itself, and so will never learn of its rollback.
+   */
   void erased(String device) {
     mustHalt.remove(device);
     halted.remove(device);
   }
 
-  /** The faults have been over for long enough. */
+  /**
+   * Reports any rollback that is still unresolved. Call well after the last fault.
+   */
   void requireSettled() {
-    mustHalt.forEach(node -> trace.broken("I6", node, "has not got over its rollback"));
+    mustHalt.forEach(node -> trace.broken("I6", node, "has not recovered from its rollback"));
   }
 }

@@ -12,13 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * What came of many seeds.
- *
- * @param from the first
- * @param seeds how many were run
- * @param signed documents that were signed in all of them
- * @param broken those in which something did not hold, by seed
- * @param millis how long it took
+ * The result of simulating a range of seeds.
+ * @param from the first seed
+ * @param seeds the number of seeds run
+ * @param signed the total number of documents signed
+ * @param broken the runs that violated an invariant, sorted by seed
+ * @param millis the elapsed time
  */
 public record Runs(long from, long seeds, long signed, List<Outcome> broken, long millis) {
   /** Copies the list. */
@@ -27,11 +26,9 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
   }
 
   /**
-   * Runs seeds one after the other on each thread, until the last, or the time is over, or many
-   * broke.
-   *
-   * @param mostBroken after so many broken ones it begins no other
-   * @param done told how many are done, from any thread
+   * Runs seeds on several threads until all are done, the time is up, or too many have failed.
+   * @param mostBroken the number of failed seeds after which no more are started
+   * @param done receives the number of finished seeds, from any thread
    */
   public static Runs of(
       long from, long seeds, int threads, Duration most, int mostBroken, LongConsumer done)
@@ -66,7 +63,7 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
         one.get();
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a simulation failed by itself", e.getCause());
+      throw new IllegalStateException("the simulator itself failed", e.getCause());
     } finally {
       workers.shutdownNow();
     }

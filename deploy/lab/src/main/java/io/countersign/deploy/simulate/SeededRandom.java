@@ -4,7 +4,9 @@ import java.security.SecureRandom;
 import java.security.SecureRandomSpi;
 import java.util.Random;
 
-/** Gives a node numbers that the seed decides: nothing that it protects is worth anything. */
+/**
+ * A deterministic {@link SecureRandom} for simulated nodes. It provides no security.
+ */
 final class SeededRandom extends SecureRandom {
   private static final long serialVersionUID = 1L;
 

@@ -13,15 +13,17 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check of I5 against the true time. A device does not act after {@code disarm-after} without
- * enough heartbeat sources. It is erased when it has run for {@code erase-after} without them, and
- * not before: time during which it was down or stalled does not count.
+ * Checks the heartbeat guarantee (I5) against true time. A device must not act after {@code disarm-after} without enough heartbeat sources. It must erase once it has run for {@code erase-after} without them, and not before; time spent down or stalled does not count.
  */
 final class SilenceWitness {
-  /** What clocks and delays may hide, and the pause between two looks of a guard. */
+  /**
+   * The tolerance for clock error, message delay and the guard's polling interval.
+   */
   private static final Duration SLACK = Duration.ofSeconds(4);
 
-  /** A wall clock that is ahead by so much makes beats look older by as much. */
+  /**
+   * The most by which a wall clock can be ahead, which makes heartbeats look that much older.
+   */
   private static final Duration WRONG_CLOCK = Duration.ofSeconds(8);
 
   private static final BinaryOperator<Duration> LONGER =
@@ -34,19 +36,29 @@ final class SilenceWitness {
 
   /** The observations of one device. */
   private static final class Observed {
-    /** When each source issued the last beat that reached any process of the device. */
+    /**
+     * The send time of each source's last heartbeat that reached any incarnation of the device.
+     */
     private final Map<String, Duration> heard = new HashMap<>();
 
-    /** The same for the current process alone. */
+    /**
+     * Like {@link #heard}, but for the current incarnation only.
+     */
     private final Map<String, Duration> heardByProcess = new HashMap<>();
 
-    /** Recent values of {@link #running} by time: a beat may come too late to be taken. */
+    /**
+     * Recent values of {@link #running} by time, because a heartbeat may arrive too late to prevent erasure.
+     */
     private final NavigableMap<Duration, Duration> recent = new TreeMap<>();
 
-    /** Silence while the guard ran. */
+    /**
+     * The time for which the guard has run without enough heartbeats.
+     */
     private Duration running = Duration.ZERO;
 
-    /** The time of the last look, if the guard ran then. */
+    /**
+     * The time of the last sample, if the guard was running then.
+     */
     private @Nullable Duration ranAt;
 
     private @Nullable DeviceNode node;
@@ -73,7 +85,9 @@ final class SilenceWitness {
     }
   }
 
-  /** A device's process begins. It goes on from the mark that reached its disk. */
+  /**
+   * Called when a device starts. Its silence continues from the mark saved on its disk.
+   */
   void begins(String device) {
     Optional<Mark> mark =
         Optional.ofNullable(observed(device).node).flatMap(node -> node.disk().mount().mark());
@@ -87,7 +101,9 @@ final class SilenceWitness {
     seen.running = marked;
   }
 
-  /** A device opens its shares. */
+  /**
+   * Checks that a device opening its shares has heard enough sources.
+   */
   void arms(String device) {
     if (observed(device).heardByProcess.size() < policy(device).need()) {
       trace.broken("I5", device, "opens its shares before it has heard enough sources");
@@ -108,7 +124,9 @@ final class SilenceWitness {
     return timeline.now().minus(last);
   }
 
-  /** A device lets something go that it made with its share or vouches for. */
+  /**
+   * Checks that a device sending a vote or a result has had heartbeats recently enough.
+   */
   void acts(String device) {
     Duration silence = silence(device, observed(device).heard);
     if (silence.compareTo(policy(device).disarmAfter().plus(SLACK)) > 0) {
@@ -116,7 +134,9 @@ final class SilenceWitness {
     }
   }
 
-  /** A device destroys its shares. Only the first time is judged: it may repeat that. */
+  /**
+   * Checks that a device does not destroy its shares too early. Only the first time is checked, because erasure may be repeated.
+   */
   void destroys(String device) {
     Observed seen = observed(device);
     if (seen.destroyed) {
@@ -131,12 +151,16 @@ final class SilenceWitness {
     }
   }
 
-  /** A device has ended as erased, possibly before it was seen to destroy anything. */
+  /**
+   * Called when a device has exited as erased, possibly without having been seen to destroy its shares.
+   */
   void erased(String device) {
     destroys(device);
   }
 
-  /** To be called every second or so. */
+  /**
+   * Samples a device's state. Call about once a second.
+   */
   void look(DeviceNode device) {
     observed(device.name()).node = device;
     if (device.isErased()) {

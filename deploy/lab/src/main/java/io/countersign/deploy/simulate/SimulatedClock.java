@@ -7,11 +7,15 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** The clocks of one simulated machine: the wall clock may be set, the others go on evenly. */
+/**
+ * The clocks of one simulated machine. The wall clock can be shifted; the others advance steadily.
+ */
 final class SimulatedClock extends NodeClock {
   private static final Instant BEGIN = Instant.parse("2026-06-01T08:00:00Z");
 
-  /** A machine has run for a while when the simulation begins. */
+  /**
+   * Each machine's uptime when the simulation starts.
+   */
   private static final Duration UPTIME = Duration.ofHours(3);
 
   private final Timeline timeline;
@@ -23,22 +27,30 @@ final class SimulatedClock extends NodeClock {
     this.timeline = timeline;
   }
 
-  /** The time that all clocks would show if none were wrong. */
+  /**
+   * Returns the true wall-clock time at a point on the timeline.
+   */
   static Instant rightAt(Duration now) {
     return BEGIN.plus(now);
   }
 
-  /** Sets the wall clock so far from the right time. */
+  /**
+   * Sets the wall clock's offset from the true time.
+   */
   void set(Duration wrongBy) {
     off = wrongBy;
   }
 
-  /** The machine was switched off and on. */
+  /**
+   * Simulates a reboot.
+   */
   void boot() {
     moveToHost(Duration.ZERO);
   }
 
-  /** From now on these are the clocks of another machine, which has been up for so long. */
+  /**
+   * Switches to the clocks of another machine with the given uptime.
+   */
   void moveToHost(Duration uptime) {
     booted = timeline.now().minus(uptime);
     boots++;

@@ -14,9 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one simulated machine: the segments of its log, its journal, its guard's mark. What
- * was not synced may be lost when the power fails; what was written is seen after {@code kill -9}.
- * It can be full, slow, and the last thing that a process did.
+ * The disk of one simulated machine, holding log segments, the journal and the guard's mark. Unsynced writes survive {@code kill -9} but may be lost in a power cut. The disk can be full or slow, and can kill a process at a chosen operation.
  */
 final class SimulatedDisk {
   private static final int SLOW_ONE_IN = 200;
@@ -33,10 +31,14 @@ final class SimulatedDisk {
   private @Nullable Mark mark;
   private boolean full;
 
-  /** Lines of the log that are durable. */
+  /**
+   * The number of durable log entries.
+   */
   private long entries;
 
-  /** A copy of the log and of the guard's mark; it can be restored once. */
+  /**
+   * A copy of the log and the guard's mark. It can be restored only once.
+   */
   record Backup(
       Map<Integer, Medium> segments,
       Map<Integer, Integer> told,
@@ -44,7 +46,7 @@ final class SimulatedDisk {
       @Nullable Mark mark) {}
 
   /**
-   * @param recorded is told each line of the log once it is durable
+   * Creates an empty disk; {@code recorded} receives each log line once it is durable.
    */
   SimulatedDisk(Timeline timeline, Random random, Consumer<String> recorded) {
     this.timeline = timeline;
@@ -52,13 +54,17 @@ final class SimulatedDisk {
     this.recorded = recorded;
   }
 
-  /** What one process has open; nothing comes of it once the process has ended. */
+  /**
+   * One process's access to the disk. Its operations fail once the process has ended.
+   */
   final class Mount {
     private int stepsLeft = -1;
     private @Nullable Runnable end;
     private boolean ended;
 
-    /** The process ends with one of its next writes or syncs, before or after it. */
+    /**
+     * Ends the process at the given number of disk steps from now, just before or after a write or sync.
+     */
     void endAt(int steps, Runnable then) {
       stepsLeft = steps;
       end = then;
@@ -80,12 +86,16 @@ final class SimulatedDisk {
       return journal;
     }
 
-    /** The ring records after number 0, by their sequence. */
+    /**
+     * Returns the configuration records after record 0, by sequence number.
+     */
     Map<Long, String> records() {
       return records;
     }
 
-    /** Before each thing that a process does with its disk. */
+    /**
+     * Counts one disk step, and throws if the process has ended or a write meets a full disk.
+     */
     void require(boolean writes) throws IOException {
       step();
       if (ended) {
@@ -103,7 +113,9 @@ final class SimulatedDisk {
       }
     }
 
-    /** After a sync of a segment. */
+    /**
+     * Called after a log segment is synced.
+     */
     void synced(int segment) {
       tell(segment);
     }
@@ -117,7 +129,9 @@ final class SimulatedDisk {
       mark = next;
     }
 
-    /** Does what writes, after as long as disks take. */
+    /**
+     * Returns an executor that runs write tasks after a simulated disk delay.
+     */
     Executor writer() {
       return task -> {
         if (ended) {
@@ -130,7 +144,9 @@ final class SimulatedDisk {
     }
   }
 
-  /** Tells the lines that have become durable. */
+  /**
+   * Reports the log lines that have become durable.
+   */
   private void tell(int segment) {
     Medium medium = segments.get(segment);
     if (medium == null) {
@@ -157,7 +173,9 @@ final class SimulatedDisk {
     return new Backup(copies, Map.copyOf(told), entries, mark);
   }
 
-  /** Puts a copy in the place of what is there; no process may be running. */
+  /**
+   * Replaces the log and the mark with a backup. No process may be running.
+   */
   void restore(Backup backup) {
     segments.clear();
     segments.putAll(backup.segments());
@@ -167,12 +185,16 @@ final class SimulatedDisk {
     mark = backup.mark();
   }
 
-  /** Whether it takes nothing more. */
+  /**
+   * Sets whether the disk is full.
+   */
   void fill(boolean isFull) {
     full = isFull;
   }
 
-  /** The power failed: of what was not synced any part of the beginning is left. */
+  /**
+   * Simulates a power cut: only a random prefix of each file's unsynced tail survives.
+   */
   void loseUnsynced() {
     segments.values().forEach(this::lose);
     lose(journal);

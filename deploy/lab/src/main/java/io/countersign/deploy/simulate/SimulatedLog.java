@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** A node's log on its simulated disk. */
+/**
+ * A node's audit log on its simulated disk.
+ */
 final class SimulatedLog implements LogStore {
   private final String node;
   private final SimulatedDisk.Mount disk;

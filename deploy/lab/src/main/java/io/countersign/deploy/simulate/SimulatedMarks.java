@@ -5,7 +5,9 @@ import io.countersign.protocol.guard.Mark;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 
-/** The mark of a device's guard on its simulated disk. */
+/**
+ * Stores a guard's mark (its persisted heartbeat state) on the simulated disk.
+ */
 final class SimulatedMarks implements MarkStore {
   private final String device;
   private final SimulatedDisk.Mount disk;

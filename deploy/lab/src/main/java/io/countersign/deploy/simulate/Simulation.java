@@ -11,9 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a whole ring under one seed: clients ask while the {@link Nemesis} breaks things; then
- * every fault ends, and whatever was accepted has to be signed soon (I6). Some runs go on with an
- * outage of the whole site, after which the ring has to sign again (I9).
+ * One deterministic run of a whole ring. Clients request signatures while the {@link Nemesis} injects faults; then all faults end, and every accepted request must be signed soon (I6). Some runs continue with a site-wide outage, after which the ring must sign again (I9).
  */
 public final class Simulation {
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -80,9 +78,8 @@ public final class Simulation {
   }
 
   /**
-   * Runs a seed.
-   *
-   * @param reader is given the trace line by line, if anybody reads
+   * Runs one seed.
+   * @param reader receives the trace line by line; may be null
    */
   public static Outcome run(long seed, @Nullable Consumer<String> reader) {
     Simulation simulation = new Simulation(seed, reader);
@@ -153,7 +150,9 @@ public final class Simulation {
     }
   }
 
-  /** Expired cards approve their own renewal, and nothing else. */
+  /**
+   * Checks that expired cards can approve their own renewal and nothing else.
+   */
   private void renew() {
     begin(MOST_CLIENTS + 2).expectRefusal();
     runFor(RECOVERY, true);
@@ -196,7 +195,7 @@ public final class Simulation {
 
   private void until(Duration end, boolean orDone) {
     while (isSound() && !(orDone && isDone()) && world.timeline().step(end)) {
-      // Everything happens in the steps.
+      // Each step runs one task.
     }
   }
 
@@ -223,7 +222,7 @@ public final class Simulation {
               client ->
                   world
                       .trace()
-                      .broken("I6", client.name(), "has no signature though nothing is broken"));
+                      .broken("I6", client.name(), "has no signature although all faults are over"));
     }
   }
 
@@ -232,13 +231,15 @@ public final class Simulation {
     return new Outcome(world.seed(), world.trace().digest(), signed, world.trace().broken());
   }
 
-  /** What nodes hold outside of the heap is erased as they stop. */
+  /**
+   * Stops all nodes, which wipes their off-heap memory.
+   */
   private void end() {
     Duration now = world.timeline().now();
     nodes.forEach(node -> node.kill(false));
     pulses.forEach(PulseNode::stop);
     while (world.timeline().step(now)) {
-      // They stop.
+      // Let the processes stop.
     }
     impostor.close();
     ears.close();

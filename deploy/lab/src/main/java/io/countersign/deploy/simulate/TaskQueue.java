@@ -5,7 +5,9 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** An executor without threads: hands each task to somebody who does it later. */
+/**
+ * An executor without threads that hands each task to a consumer, which runs it later.
+ */
 final class TaskQueue extends AbstractExecutorService {
   private final Consumer<Runnable> doer;
   private boolean shut;

@@ -20,14 +20,18 @@ import java.util.concurrent.ThreadFactory;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
-/** An actor system without threads: its dispatchers and its timers are those of a timeline. */
+/**
+ * Creates an actor system without threads, whose dispatchers and scheduler run on a {@link Timeline}.
+ */
 final class Threadless {
   private static final Config CONFIG =
       ConfigFactory.parseResources(Threadless.class, "threadless.conf")
           .withFallback(ConfigFactory.load())
           .resolve();
 
-  /** The scheduler is made by a system that is being made, and is told nothing of whose it is. */
+  /**
+   * Passes the timeline to the scheduler, which Akka constructs during start-up without access to the system's setup.
+   */
   private static final ThreadLocal<Timeline> STARTING = new ThreadLocal<>();
 
   private Threadless() {}
@@ -40,7 +44,9 @@ final class Threadless {
     }
   }
 
-  /** A system whose journal begins with this store. */
+  /**
+   * Starts an actor system on the timeline, with the given initial journal store.
+   */
   static ActorSystem<Void> start(Timeline timeline, JournalStore journal) {
     STARTING.set(timeline);
     try {
@@ -56,7 +62,9 @@ final class Threadless {
     }
   }
 
-  /** Named in the configuration as the executor of every dispatcher. */
+  /**
+   * The executor of every dispatcher, named in threadless.conf.
+   */
   public static final class Queue extends ExecutorServiceConfigurator {
     private final Timeline timeline;
 
@@ -72,7 +80,9 @@ final class Threadless {
       return () -> new TaskQueue(this::take);
     }
 
-    /** Who makes a system waits for its first actors, which nobody else could run. */
+    /**
+     * Runs tasks inline during start-up, when the creating thread blocks on the first actors and no other thread could run them.
+     */
     private void take(Runnable task) {
       if (STARTING.get() == timeline) {
         task.run();
@@ -82,7 +92,9 @@ final class Threadless {
     }
   }
 
-  /** Named in the configuration as the scheduler. */
+  /**
+   * The scheduler, named in threadless.conf.
+   */
   public static final class Timers extends AbstractScheduler {
     private static final double PER_SECOND = 1e9;
 

@@ -8,9 +8,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time and everything that waits for it. What is ready runs one by one in the order that
- * the seed draws, as threads of a busy machine might; time goes on only when nothing is ready.
- * Thread: one.
+ * Virtual time and its task queue. Ready tasks run one at a time in an order drawn from the seed, like threads on a busy machine. Time advances only when no task is ready. Not thread-safe.
  */
 final class Timeline {
   private final Random order;
@@ -19,7 +17,9 @@ final class Timeline {
   private long now;
   private long number;
 
-  /** Something that is done at its time unless it is cancelled before. */
+  /**
+   * A task that runs at its scheduled time unless it is cancelled first.
+   */
   static final class Later implements Comparable<Later> {
     private final long at;
     private final long number;
@@ -32,7 +32,7 @@ final class Timeline {
     }
 
     /**
-     * @return false if it was done or cancelled before
+     * Cancels the task. Returns false if it has already run or been cancelled.
      */
     boolean cancel() {
       boolean waits = task != null;
@@ -54,7 +54,9 @@ final class Timeline {
     this.order = order;
   }
 
-  /** Nanoseconds since the beginning. */
+  /**
+   * Returns the nanoseconds since the simulation started.
+   */
   long nanos() {
     return now;
   }
@@ -63,7 +65,9 @@ final class Timeline {
     return Duration.ofNanos(now);
   }
 
-  /** Does it as soon as may be. */
+  /**
+   * Queues a task to run at the current virtual time.
+   */
   void ready(Runnable task) {
     ready.add(task);
   }
@@ -78,16 +82,17 @@ final class Timeline {
     return entry;
   }
 
-  /** Lets a long time pass in one step. Whatever was due in it is done late, and once. */
+  /**
+   * Jumps ahead in one step. Tasks that were due meanwhile run late, and only once.
+   */
   void skip(Duration time) {
     now += time.toNanos();
   }
 
   /**
-   * Does the next thing.
-   *
-   * @param end nothing later than that, by {@link #now}
-   * @return false if there is nothing until then; it is that time now
+   * Runs the next task.
+   * @param end the latest time, on the scale of {@link #now}, at which a task may be due
+   * @return false if no task is due by then; time has then advanced to {@code end}
    */
   boolean step(Duration end) {
     if (!ready.isEmpty()) {

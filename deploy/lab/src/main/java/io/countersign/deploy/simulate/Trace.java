@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What happened in one run: a digest that two equal runs share, and lines for a reader. */
+/**
+ * The event trace of one run: readable lines, and a digest that identical runs share.
+ */
 final class Trace {
   private static final long PRIME = 0x100000001b3L;
 
@@ -16,14 +18,16 @@ final class Trace {
   private @Nullable String broken;
 
   /**
-   * @param reader is given each line, if anybody reads
+   * Creates a trace; {@code reader}, if not null, receives each line.
    */
   Trace(Timeline timeline, @Nullable Consumer<String> reader) {
     this.timeline = timeline;
     this.reader = reader;
   }
 
-  /** Something happened that a reader of the trace wants to know. */
+  /**
+   * Adds an event to the readable trace and the digest.
+   */
   void say(String who, String what) {
     mix(who.hashCode());
     mix(what.hashCode());
@@ -33,13 +37,17 @@ final class Trace {
     }
   }
 
-  /** Something happened that only two runs are compared by. */
+  /**
+   * Adds an event to the digest only.
+   */
   void mix(long what) {
     digest = (digest ^ what ^ timeline.nanos()) * PRIME;
     digest ^= digest >>> 29;
   }
 
-  /** Something does not hold that always has to; the first such thing ends the run. */
+  /**
+   * Reports an invariant violation. The first one ends the run.
+   */
   void broken(String invariant, String who, String what) {
     if (broken == null) {
       broken = invariant + ": " + who + " " + what;

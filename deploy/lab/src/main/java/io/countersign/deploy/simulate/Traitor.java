@@ -12,9 +12,7 @@ import io.countersign.protocol.wire.EnvelopeSealer;
 import java.math.BigInteger;
 
 /**
- * What one corrupt device says in the place of its partial signatures: another number, signed by
- * its own identity key. It has to be found out, it alone, and nothing wrong may leave the
- * coordinator (I4).
+ * A corrupt device that replaces its partial signatures with wrong values, validly signed with its identity key. The coordinator must blame this device and no other, and must never release a wrong signature (I4).
  */
 final class Traitor implements AutoCloseable {
   private final KnownRing known;
@@ -43,7 +41,9 @@ final class Traitor implements AutoCloseable {
     return lied;
   }
 
-  /** Sends a wrong partial signature: the square of the right one. */
+  /**
+   * Sends a wrong partial signature: the square of the correct one.
+   */
   void lie(Network network, String to, PartiallySigned real) {
     Ring.KeySet key = known.ring().key(Client.KEY).orElseThrow();
     PublicRecord record = key.sharing(SigningMode.PARALLEL).orElseThrow();

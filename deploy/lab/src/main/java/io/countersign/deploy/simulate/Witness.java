@@ -5,7 +5,9 @@ import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Duration;
 
-/** Sees everything that nodes say and write, and holds it against the invariants (DESIGN.md). */
+/**
+ * Observes every message and log entry, and passes them to the checkers of the invariants in docs/architecture.md.
+ */
 final class Witness {
   private final ActWitness acts;
   private final SilenceWitness silence;
@@ -17,12 +19,16 @@ final class Witness {
     this.silence = silence;
   }
 
-  /** A client asks for a signature. */
+  /**
+   * Notes the document of a client's request.
+   */
   void asks(Octets request, Octets document) {
     acts.asks(request, document);
   }
 
-  /** A line of a node's log is durable. */
+  /**
+   * Called when an entry of a node's log becomes durable.
+   */
   void logged(String node, String line) {
     acts.logged(node, line);
     rollbacks.logged(node, line);
@@ -32,28 +38,38 @@ final class Witness {
     return rollbacks;
   }
 
-  /** A node's folder is replaced by a copy whose log has this many entries. */
+  /**
+   * Called when a node is restored from a backup whose log has this many entries.
+   */
   void restored(String node, long entries) {
     acts.forget(node);
     rollbacks.restored(node, entries);
   }
 
-  /** A device's process begins. */
+  /**
+   * Called when a device's process starts.
+   */
   void begins(String device) {
     silence.begins(device);
   }
 
-  /** A device's guard opens its shares. */
+  /**
+   * Called when a device's guard opens its shares.
+   */
   void arms(String device) {
     silence.arms(device);
   }
 
-  /** A device's guard destroys its shares. */
+  /**
+   * Called when a device's guard destroys its shares.
+   */
   void destroys(String device) {
     silence.destroys(device);
   }
 
-  /** A message leaves a node. */
+  /**
+   * Called when a node sends a message.
+   */
   void left(String node, String to, WireMessage message) {
     rollbacks.left(node, to, message);
     if (message instanceof DeviceProtocol.Act) {
@@ -62,15 +78,16 @@ final class Witness {
     acts.left(node, message);
   }
 
-  /** A message arrives at a node that runs. */
+  /**
+   * Called when a message reaches a running node.
+   */
   void arrives(String node, String from, WireMessage message) {
     acts.arrives(node, message);
   }
 
   /**
-   * A beat arrives at a device that listens.
-   *
-   * @param issued when its source sent it
+   * Called when a heartbeat reaches a listening device.
+   * @param issued the time at which its source sent it
    */
   void beats(String device, String source, Duration issued) {
     silence.beats(device, source, issued);

@@ -9,7 +9,9 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each of the simulator's checks for restored folders can fail. */
+/**
+ * Shows that each of the simulator's rollback checks can fail.
+ */
 class RollbackWitnessTest {
   private static final DeviceProtocol VOTE =
       new DeviceProtocol.Voted(Octets.EMPTY, 1, Octets.EMPTY, 1, Octets.EMPTY);
@@ -40,7 +42,7 @@ class RollbackWitnessTest {
     witness.restored("amber", 8);
     witness.requireSettled();
 
-    assertThat(trace.broken().orElseThrow()).contains("has not got over");
+    assertThat(trace.broken().orElseThrow()).contains("has not recovered from");
   }
 
   @Test

@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * The judge of I5 itself: two of three sources are needed, and sixteen seconds of silence erase.
+ * Tests the simulator's heartbeat check (I5), with a policy that needs two of three sources and erases after sixteen seconds of silence.
  */
 class SilenceWitnessTest {
   private static final String DEVICE = "amber";
