@@ -13,9 +13,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Issue 7, item 3: requests in rings some of whose devices lie, in both modes, until so many wrong
- * values came. Arguments: seed, number of wrong values, number of them at real sizes, most seconds
- * for the first of them.
+ * Runs requests in both modes on rings with lying devices until a given number of wrong values have been sent. Arguments: the seed, the number of wrong values, how many of them use real key sizes, and the time limit in seconds for the first part.
  */
 public final class ByzantineRun {
   private static final int THREADS = 2;
@@ -33,7 +31,9 @@ public final class ByzantineRun {
   private long requests;
   private long signed;
 
-  /** Of one way. */
+  /**
+   * The counts for one kind of misbehaviour.
+   */
   private static final class Tally {
     private long lies;
     private long requests;
@@ -42,8 +42,7 @@ public final class ByzantineRun {
   }
 
   /**
-   * @param followed one of so many requests is followed from its beginning to its end, the others
-   *     from the votes on until an attempt ends
+   * Creates a run in which one in {@code followed} requests runs from start to end; the others run from the votes until an attempt ends.
    */
   ByzantineRun(List<Stage> stages, boolean parallelOnly, int followed, long seed) {
     this.followed = followed;
@@ -73,7 +72,7 @@ public final class ByzantineRun {
   }
 
   /**
-   * Tries until so many wrong values came or time is over, with two threads; prints what happened.
+   * Runs trials on two threads until enough wrong values were sent or time is up, and prints the results.
    */
   boolean run(String what, long wanted, long mostSeconds) throws InterruptedException {
     long start = System.nanoTime();
@@ -122,7 +121,9 @@ public final class ByzantineRun {
   /** A trial and its liars. */
   record Played(Trial.Outcome outcome, Map<String, Liar> liars) {}
 
-  /** The trial of a seed: the same each time. */
+  /**
+   * Runs the trial for a seed, deterministically.
+   */
   Played one(long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     Stage stage = stages.get(random.nextInt(stages.size()));
@@ -143,7 +144,9 @@ public final class ByzantineRun {
     return new Played(trial.run(), liars);
   }
 
-  /** All votes are given; one to all of the signers give wrong values. */
+  /**
+   * Runs one attempt after all votes are in, with at least one signer sending wrong values.
+   */
   private static Played attempt(Opening opening, Stage stage, Random random) {
     List<String> signers = List.copyOf(opening.votes().keySet());
     int bad = 1 + random.nextInt(signers.size());

@@ -20,7 +20,9 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Some hundred seeds of what {@link ByzantineRun} does with as many as one likes. */
+/**
+ * Runs a few hundred seeds of {@link ByzantineRun}.
+ */
 class ByzantineTest {
   private static final Threshold THRESHOLD = new Threshold(2, 4);
   private static final Stage STAGE = Stage.small(TestRing.of(2, 4, 3, 2), THRESHOLD);
@@ -40,7 +42,9 @@ class ByzantineTest {
     assertThat(seen).containsExactlyInAnyOrder(Way.values());
   }
 
-  /** Or the test above could not fail: here a liar is taken for honest. */
+  /**
+   * Shows that the test above can fail, by declaring a liar honest.
+   */
   @Test
   void whoeverSuffersIsSeen() {
     Opening opening = STAGE.voted("parallel", 0);
@@ -58,7 +62,9 @@ class ByzantineTest {
     assertThat(trial.run(1).faults()).anyMatch(fault -> fault.startsWith("HONEST BLAMED"));
   }
 
-  /** A device votes only where two of its people really approve, whatever else it is shown. */
+  /**
+   * A device votes only if two of its agents really approve, whatever else it is shown.
+   */
   @Test
   void whatAgentsInventCountsNowhere() {
     Random random = new Random(7);
@@ -83,7 +89,9 @@ class ByzantineTest {
     assertThat(refused).isPositive();
   }
 
-  /** A dishonest coordinator shows the device whatever its agents gave out. */
+  /**
+   * Returns true if the device votes when a dishonest coordinator shows it everything its agents issued.
+   */
   private static boolean votes(
       SignedRequest request, String name, Prepare right, HostileAgents agents) {
     DeviceOnBench device = STAGE.device(name);
@@ -105,7 +113,9 @@ class ByzantineTest {
     return voted;
   }
 
-  /** None to three of the three people of each device. */
+  /**
+   * Picks zero to three cheaters among each device's three agents.
+   */
   private static Map<String, HostileAgents.Way> cheats(Random random) {
     HostileAgents.Way[] all = HostileAgents.Way.values();
     Map<String, HostileAgents.Way> ways = new HashMap<>();

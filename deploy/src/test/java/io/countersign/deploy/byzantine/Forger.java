@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Signs whatever value a device wants to pass off as its part, the way an honest one signs. */
+/**
+ * Signs arbitrary values with a device's identity key, as the honest device signs its results.
+ */
 final class Forger {
   final Ring ring;
   final String name;
@@ -34,7 +36,9 @@ final class Forger {
 
   /** An attempt that the device was asked to vote for. */
   record Session(SessionHeader header, PublicRecord record, int index, SessionHeader next) {
-    /** What the devices raise to their shares. */
+    /**
+     * Returns the base that devices raise to their shares.
+     */
     BigInteger u() {
       return record.base(record.encode(header));
     }
@@ -75,7 +79,9 @@ final class Forger {
         .header(key, request.request(), request.id());
   }
 
-  /** Of a header that the device voted for. */
+  /**
+   * Returns the session of a header that the device voted for.
+   */
   Session session(Octets header) {
     Session session = sessions.get(header);
     if (session == null) {
@@ -85,7 +91,7 @@ final class Forger {
   }
 
   /**
-   * @param named the attempt that the signature is for
+   * Signs a partial signature value as belonging to the attempt {@code named}.
    */
   PartiallySigned partial(SignPartially asked, Octets y, SessionHeader named) {
     Session session = session(asked.header());
@@ -99,7 +105,9 @@ final class Forger {
         asked.request(), asked.attempt(), asked.header(), session.index(), y, sign(signed));
   }
 
-  /** The input of the hop that is asked for. */
+  /**
+   * Returns the input of the requested hop.
+   */
   BigInteger input(SignHop asked) {
     Session session = session(asked.header());
     List<DeviceProtocol.Hop> earlier = asked.earlier();
@@ -109,8 +117,9 @@ final class Forger {
   }
 
   /**
-   * @param proof empty where none is due
-   * @param named the attempt that the signature is for
+   * Signs a hop value.
+   * @param proof empty if none is required
+   * @param named the attempt that the signature refers to
    */
   HopSigned hop(SignHop asked, Octets y, Octets proof, SessionHeader named) {
     Session session = session(asked.header());

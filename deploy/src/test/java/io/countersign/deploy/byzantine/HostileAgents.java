@@ -17,22 +17,36 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Agents' nodes of one request, where some of the people or their machines cheat. */
+/**
+ * The agents' nodes for one request, in which some agents cheat.
+ */
 final class HostileAgents {
-  /** How an agent misbehaves. */
+  /**
+   * The ways in which an agent misbehaves.
+   */
   enum Way {
-    /** His own approval, signed by a card that is not his. */
+    /**
+     * Sends its own approval signed with a card that is not its own.
+     */
     INVENTED,
     OTHER_DEVICE,
     OTHER_DIGEST,
     OTHER_REQUEST,
-    /** Approves once more in a colleague's name. */
+    /**
+     * Approves a second time in a colleague's name.
+     */
     TWICE,
-    /** Says yes and, for good, no. */
+    /**
+     * Both approves and finally refuses.
+     */
     CONTRADICTION,
-    /** Approves for this second only. */
+    /**
+     * Sends an approval that expires within the second.
+     */
     FLEETING,
-    /** Dates his approval as far ahead as clocks may differ. */
+    /**
+     * Dates its approval as far ahead as the allowed clock skew.
+     */
     AHEAD
   }
 
@@ -44,8 +58,9 @@ final class HostileAgents {
   private final Map<String, List<String>> told = new HashMap<>();
 
   /**
-   * @param another request of the same ring
-   * @param ways by agent; the others are honest
+   * Creates the nodes.
+   * @param another a different request of the same ring
+   * @param ways the misbehaviour of each cheating agent; the others are honest
    */
   HostileAgents(
       Stage stage,
@@ -60,12 +75,16 @@ final class HostileAgents {
     this.random = random;
   }
 
-  /** How many people of a device really approve this request there. */
+  /**
+   * Returns the number of a device's agents that really approve this request.
+   */
   long willing(String device) {
     return lasting(device) + count(device, way -> way == Way.FLEETING);
   }
 
-  /** Those of them whose approval outlives the second. */
+  /**
+   * Returns the number of those whose approval does not expire at once.
+   */
   long lasting(String device) {
     Set<Way> honestly = Set.of(Way.TWICE, Way.CONTRADICTION, Way.AHEAD);
     return count(device, way -> way == null || honestly.contains(way));
@@ -77,7 +96,9 @@ final class HostileAgents {
         .count();
   }
 
-  /** Everything that agents of a device gave out as approvals. */
+  /**
+   * Returns everything that a device's agents issued as approvals.
+   */
   List<String> told(String device) {
     return told.getOrDefault(device, List.of());
   }

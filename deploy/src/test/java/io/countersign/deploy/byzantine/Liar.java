@@ -27,8 +27,7 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * What one device sends that misbehaves in one {@link Way}: it hears what the product's device
- * would answer and sends something else. It stays with its way for the whole request.
+ * Replaces an honest device's answers with those of one {@link Way} of misbehaving, for a whole request.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // Cases leave the switch early.
 final class Liar {
@@ -40,16 +39,22 @@ final class Liar {
   private final Loot loot;
   private final Random random;
 
-  /** The question from which on it is silent: votes, values or proofs. */
+  /**
+   * The phase from which it stays silent: votes, values or proofs.
+   */
   private final int silentFrom;
 
-  /** Whether it says nothing when it is asked for the proof of what it made up. */
+  /**
+   * True if it ignores requests for the proof of a forged value.
+   */
   private final boolean hidesProof;
 
   private final Map<Octets, Octets> proofs = new HashMap<>();
   private int lies;
 
-  /** A message and how long it takes until it is sent. */
+  /**
+   * A message and the delay before it is sent.
+   */
   record Said(Duration after, DeviceProtocol message) {}
 
   Liar(Way way, Forger forger, Loot loot, Random random) {
@@ -61,7 +66,9 @@ final class Liar {
     this.hidesProof = random.nextInt(8) == 0;
   }
 
-  /** It was asked for its vote, and gave it. */
+  /**
+   * Notes that the device has voted for this plan.
+   */
   void voted(Prepare prepare) {
     forger.prepared(prepare);
   }
@@ -70,13 +77,15 @@ final class Liar {
     return way;
   }
 
-  /** How many wrong values it gave; a flood counts once. */
+  /**
+   * Returns the number of wrong values sent; a flood counts once.
+   */
   int lies() {
     return lies;
   }
 
   /**
-   * @param honest what the product's device answers to the question
+   * Returns its answers to a question, given the honest device's answers.
    */
   List<Said> answers(DeviceProtocol question, List<DeviceProtocol> honest) {
     if (question instanceof Prepare prepare) {
@@ -136,7 +145,9 @@ final class Liar {
     return new Voted(m.request(), m.attempt(), m.header(), m.device(), octets(64));
   }
 
-  /** The proof that it gave with the value, if it made one up. */
+  /**
+   * Substitutes the proof forged along with the value, if there is one.
+   */
   private Proved proofOf(Proved m) {
     Octets made = proofs.getOrDefault(m.header(), m.proof());
     return new Proved(m.request(), m.attempt(), m.header(), m.device(), made);
@@ -184,7 +195,9 @@ final class Liar {
     };
   }
 
-  /** The answer with another value in it, or another signature, and signed as it should be. */
+  /**
+   * Returns the answer with a wrong value or for the wrong attempt, validly signed.
+   */
   private DeviceProtocol lie(DeviceProtocol question, DeviceProtocol answer, Way how) {
     if (question instanceof SignPartially asked && answer instanceof PartiallySigned right) {
       Session session = forger.session(asked.header());
@@ -198,7 +211,7 @@ final class Liar {
     int position = asked.earlier().size() + 1;
     Made made = made(session, how, forger.input(asked), position, right.y(), asked.earlier());
     if (right.proof().length() == 0 && made.proof().length() > 0 && random.nextBoolean()) {
-      proofs.put(asked.header(), made.proof()); // For when it is asked.
+      proofs.put(asked.header(), made.proof()); // Keep the proof until it is requested.
       return forger.hop(asked, made.y(), Octets.EMPTY, named(session, how));
     }
     Octets proof = made.proof().length() == 0 ? right.proof() : made.proof();
@@ -210,7 +223,7 @@ final class Liar {
   }
 
   /**
-   * @param proof empty if it made none up
+   * A forged value and its proof, which is empty if none was forged.
    */
   private record Made(Octets y, Octets proof) {
     static Made of(Octets y) {
@@ -264,7 +277,9 @@ final class Liar {
     return new Made(session.encoded(value.y()), value.proof().encode(record));
   }
 
-  /** A square, or N minus one: an element of either kind of group. */
+  /**
+   * Returns a square or N minus a square, which is an element of either kind of group.
+   */
   private BigInteger anyElement(PublicRecord record) {
     BigInteger n = record.modulus();
     BigInteger square = new BigInteger(n.bitLength() - 1, random).pow(2).mod(n);

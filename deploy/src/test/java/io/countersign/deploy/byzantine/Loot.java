@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What liars know that no device should: every share of the key, those of another dealing of it,
- * and a factor of its N. Thread: safe for concurrent use.
+ * Secrets that the liars know and no real device would: every share of the key, the shares of another dealing of it, and a factor of N. Thread-safe.
  */
 final class Loot {
   final SecretArithmetic engine = Engines.best();
@@ -21,7 +20,9 @@ final class Loot {
   private final Dealing former;
   private final Map<String, KeyShare> loaded = new ConcurrentHashMap<>();
 
-  /** A share and the record that it belongs to. */
+  /**
+   * A share and the public sharing data it belongs to.
+   */
   record Share(PublicRecord record, KeyShare share) {}
 
   Loot(Dealing shares, Dealing former, BigInteger factor) {
@@ -34,7 +35,9 @@ final class Loot {
     return new Share(shares.record(family), load("now", shares, family, device));
   }
 
-  /** The same device's share of the other dealing. */
+  /**
+   * Returns the same device's share from the other dealing.
+   */
   Share formerShare(Family family, int device) {
     return new Share(former.record(family), load("former", former, family, device));
   }

@@ -35,9 +35,7 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * The party of a device that lies: same node, same keys, same shares, same transport, same
- * envelopes as the product's. Each request that it is asked to sign meets the next {@link Way};
- * which one stands in {@code run/lies.txt}, a line for each: request, way.
+ * A lying device with the product's own node, keys, shares, transport and envelopes. Each request meets the next {@link Way}, and {@code run/lies.txt} gets a line with the request and the way.
  */
 @SuppressWarnings("EnumOrdinal") // The order of the constants is part of the test.
 public final class LyingDevice {
@@ -54,7 +52,9 @@ public final class LyingDevice {
   private final Map<Octets, Liar> liars = new HashMap<>();
   private int next;
 
-  /** What it sends later. */
+  /**
+   * A message to be sent after a delay.
+   */
   private record Later(String to, DeviceProtocol message) {}
 
   private LyingDevice(
@@ -83,7 +83,7 @@ public final class LyingDevice {
   }
 
   /**
-   * @param first number of the way that the first request meets
+   * Creates the device; {@code first} is the index of the way used for the first request.
    */
   public static Behavior<SealedEnvelope> create(
       String name,
@@ -106,7 +106,9 @@ public final class LyingDevice {
         });
   }
 
-  /** Nobody has all shares of a ring of processes: those of another dealing stand in. */
+  /**
+   * Uses the shares of another dealing, because no process of a real ring has all shares.
+   */
   private static Loot loot(Threshold threshold) {
     Dealing other =
         new Dealer(Engines.best(), new SecureRandom())
@@ -145,7 +147,9 @@ public final class LyingDevice {
         .build();
   }
 
-  /** Actors for what is late run beside this one. */
+  /**
+   * Sends a message. Synchronized because delayed messages are sent from other actors.
+   */
   private synchronized void send(Later later) {
     outbox.send(later.to(), sealer.seal(later.to(), later.message()));
   }

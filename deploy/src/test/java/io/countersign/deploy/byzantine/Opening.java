@@ -20,10 +20,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A request at the moment where somebody begins to lie. Trials go on from copies of it.
- *
- * @param votes what the devices that have voted were asked
- * @param sent what the coordinator sent last
+ * A snapshot of a request at the point where lying begins. Trials continue from copies of it.
+ * @param votes the questions put to the devices that have voted
+ * @param sent the coordinator's latest messages
  */
 record Opening(
     RequestOnBench coordinator,
@@ -31,7 +30,9 @@ record Opening(
     Map<String, Prepare> votes,
     List<Sent> sent) {
 
-  /** Nobody was asked yet. */
+  /**
+   * Returns a request that has just been submitted.
+   */
   static Opening submitted(Stage stage, SignedRequest request) {
     RequestOnBench coordinator = new RequestOnBench(stage.ring());
     Map<String, DeviceOnBench> devices = new HashMap<>();
@@ -49,7 +50,9 @@ record Opening(
     return new Opening(coordinator, devices, Map.of(), sent);
   }
 
-  /** People agreed, t devices voted, and are asked for their values. */
+  /**
+   * Returns a request that is approved and voted for by t devices, which are being asked for their values.
+   */
   static Opening voted(Stage stage, SignedRequest request) {
     Opening begun = submitted(stage, request);
     Map<String, Prepare> votes = new TreeMap<>();

@@ -35,16 +35,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * A ring in memory that many trials share, with its requests and its people's approvals, which take
- * longer to make than all the rest. Thread: safe for concurrent use.
+ * An in-memory ring shared by many trials. It caches requests and approvals, which take longer to create than everything else. Thread-safe.
  */
 final class Stage {
-  /** Time stands here when a trial begins. */
+  /**
+   * The time at which each trial starts.
+   */
   static final Instant START = Instant.parse("2026-12-01T00:00:00Z");
 
   static final Octets DOCUMENT = Octets.of("Pay the bearer.".getBytes(StandardCharsets.UTF_8));
 
-  /** Different requests of a mode, so that different devices and rows are chosen. */
+  /**
+   * The number of distinct requests per mode, so that different devices and rows are chosen.
+   */
   static final int REQUESTS = 48;
 
   final TestRing people;
@@ -61,17 +64,23 @@ final class Stage {
     this.loot = loot;
   }
 
-  /** A key of 512 bits, so that much can be tried. */
+  /**
+   * Uses a 512-bit key, so that many trials are affordable.
+   */
   static Stage small(TestRing ring, Threshold threshold) {
     return dealt(ring, threshold, InsecureTestPrimes::small);
   }
 
-  /** A key of 2048 bits. */
+  /**
+   * Uses a 2048-bit key.
+   */
   static Stage real(TestRing ring, Threshold threshold) {
     return dealt(ring, threshold, InsecureTestPrimes::third);
   }
 
-  /** An imported key of 2048 bits whose values may be any unit (CRYPTO.md A22). */
+  /**
+   * Uses an imported 2048-bit key, for which values may be any unit modulo N.
+   */
   static Stage plain(TestRing ring, Threshold threshold) {
     Supplier<Dealing> deal =
         () ->
@@ -105,7 +114,9 @@ final class Stage {
         .toList();
   }
 
-  /** The product's device, with nothing in its memory. */
+  /**
+   * Returns a real device with empty state.
+   */
   DeviceOnBench device(String name) {
     int index = ring().key(TestRing.MAIN).orElseThrow().indexOf(name).orElseThrow();
     ShareVault vault = vaults.computeIfAbsent(name, n -> DealtVault.of(people, index));
@@ -113,7 +124,7 @@ final class Stage {
   }
 
   /**
-   * @param number 0 to {@link #REQUESTS} - 1; the same request every time
+   * Returns a cached request; {@code number} is from 0 to {@link #REQUESTS} - 1.
    */
   SignedRequest request(String mode, int number) {
     return requests.computeIfAbsent(
@@ -127,20 +138,26 @@ final class Stage {
                 new byte[] {(byte) number, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}));
   }
 
-  /** A request of which all votes are given; the same every time. */
+  /**
+   * Returns a cached request for which all votes are in.
+   */
   Opening voted(String mode, int number) {
     return openings.computeIfAbsent(
         mode + number, name -> Opening.voted(this, request(mode, number)));
   }
 
-  /** An agents' node whose people say yes. */
+  /**
+   * Returns the replies of an agents' node that approves.
+   */
   List<AgentProtocol> honest(SignedRequest request, AgentProtocol.AskApproval ask) {
     return List.of(
         new AgentProtocol.Approved(
             ask.request(), ask.agent(), ask.device(), approval(request, ask.agent())));
   }
 
-  /** The agent's honest approval at his own device; the same text every time. */
+  /**
+   * Returns the agent's cached honest approval for its own device.
+   */
   String approval(SignedRequest request, String agent) {
     return approvals.computeIfAbsent(
         agent + request.id(),
@@ -148,7 +165,9 @@ final class Stage {
             signed(agent, approval(request, agent, ring().agent(agent).orElseThrow().device())));
   }
 
-  /** What an agent would sign for a device. */
+  /**
+   * Returns the approval that an agent would sign for a device.
+   */
   Approval approval(SignedRequest request, String agent, String device) {
     SigningRequest asked = request.request();
     return new Approval(
@@ -164,13 +183,17 @@ final class Stage {
         asked.notAfter());
   }
 
-  /** An approval under an agent's card, whatever it says. */
+  /**
+   * Signs an arbitrary approval with an agent's card.
+   */
   String signed(String card, Approval approval) {
     Ring.Agent agent = ring().agent(card).orElseThrow();
     return SignedApproval.sign(approval, agent.serial(), people.cardSigner(card)).jws().text();
   }
 
-  /** Whether an ordinary verifier takes it for the document's signature. */
+  /**
+   * Returns true if a standard verifier accepts the signature for the document.
+   */
   boolean verifies(Octets signature) {
     try {
       PublicKey key = ring().key(TestRing.MAIN).orElseThrow().publicKey();

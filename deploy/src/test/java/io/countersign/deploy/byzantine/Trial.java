@@ -24,8 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * One request from its acceptance to its end, on virtual time: the product's request and devices,
- * some of which lie. What must never happen is looked for after every attempt and at the end.
+ * Runs one request from acceptance to its end on virtual time, with the real request and device state machines and some lying devices. Invariants are checked after every attempt and at the end.
  */
 class Trial {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -47,17 +46,17 @@ class Trial {
   private record Event(Instant at, long order, Runnable what) {}
 
   /**
-   * What came of it.
-   *
-   * @param took virtual time until it ended
-   * @param faults what must never happen and did, one sentence each
+   * The result of a trial.
+   * @param took the virtual time until it ended
+   * @param faults one sentence for each violation
    */
   record Outcome(boolean signed, Duration took, int attempts, List<String> faults) {}
 
   /**
-   * @param opening from where the request goes on
-   * @param liars by device
-   * @param agents what the agents' nodes answer
+   * Creates the trial.
+   * @param opening the state from which the request continues
+   * @param liars the lying devices by name
+   * @param agents supplies the replies of the agents' nodes
    */
   Trial(
       Stage stage,
@@ -79,12 +78,16 @@ class Trial {
     send(opening.sent());
   }
 
-  /** Goes on to the request's end. */
+  /**
+   * Runs the request to its end.
+   */
   Outcome run() {
     return run(Integer.MAX_VALUE);
   }
 
-  /** Goes on until the request ends or so many attempts came to nothing. */
+  /**
+   * Runs until the request ends or this many attempts have failed.
+   */
   Outcome run(int mostFailures) {
     Instant end = now.plus(PATIENCE);
     while (coordinator.isOpen()
@@ -105,7 +108,9 @@ class Trial {
     return new Outcome(signed, Duration.between(Stage.START, now), coordinator.attempts(), faults);
   }
 
-  /** The next thing that happens: something arrives or is computed, or the request is woken. */
+  /**
+   * Processes the next event: a message, a finished computation or a timer.
+   */
   private void next() {
     Event event = events.peek();
     Optional<Instant> wake = coordinator.wake().map(w -> w.isAfter(now) ? w : now.plusMillis(1));
@@ -160,7 +165,9 @@ class Trial {
     }
   }
 
-  /** Clocks of devices go a second before or after the coordinator's. */
+  /**
+   * Returns a device's time, which is a second ahead of or behind the coordinator's.
+   */
   private Instant clock(String device) {
     return now.plusSeconds(device.hashCode() % 2 == 0 ? 1 : -1);
   }
@@ -177,12 +184,16 @@ class Trial {
     after(delay.plus(transit()), () -> send(coordinator.hear(from, message, now)));
   }
 
-  /** Whether it may be blamed. */
+  /**
+   * Returns true if the device lies and may therefore be blamed.
+   */
   boolean isLiar(String name) {
     return liars.containsKey(name);
   }
 
-  /** Nobody honest suffers, and whoever made an attempt fail is named. */
+  /**
+   * Checks that a failed attempt is blamed on the device that caused it, and on no honest one.
+   */
   private void judge(Failure failure) {
     Set<String> suffer = new TreeSet<>(failure.accused());
     suffer.addAll(failure.leftOut());

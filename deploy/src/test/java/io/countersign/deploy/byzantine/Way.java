@@ -1,42 +1,66 @@
 package io.countersign.deploy.byzantine;
 
-/** How a device misbehaves: the sixteen of issue 7, item 3, and four that cost a lie less. */
+/**
+ * The ways in which a device misbehaves.
+ */
 public enum Way {
   /** Any other number of the right group. */
   WRONG,
-  /** What another signer owes, as its own. */
+  /**
+   * Another signer's value, presented as its own.
+   */
   ANOTHERS,
   ZERO,
   ONE,
   N_MINUS_ONE,
-  /** N itself, which is 0 to whoever reduces it. */
+  /**
+   * N itself, which reduces to 0.
+   */
   N,
   /** A multiple of a factor of N. */
   NO_UNIT,
   /** N minus the right value. */
   NEGATED,
-  /** All bits 1, or far more octets than N has. */
+  /**
+   * All bits set, or far more bytes than N has.
+   */
   HUGE,
   /** The right value, signed for another attempt. */
   OTHER_ATTEMPT,
-  /** Made with a share of another dealing of the same key, and proved. */
+  /**
+   * A value computed and proved with a share from another dealing of the same key.
+   */
   OTHER_EPOCH,
   /** Two values for one attempt. */
   EQUIVOCATION,
-  /** No answer, from some question on. */
+  /**
+   * No answers from some phase on.
+   */
   SILENCE,
-  /** The right answer, when nobody waits for it any more or nearly so. */
+  /**
+   * The right answer, close to or after the timeout.
+   */
   LATE,
-  /** A number with a valid proof of something that nobody asked. */
+  /**
+   * A value with a valid proof of a different statement.
+   */
   FALSE_STATEMENT,
-  /** Answers of all kinds without end, the right one somewhere among them. */
+  /**
+   * A flood of answers of all kinds, with the right one among them.
+   */
   FLOOD,
   /** A vote that its key did not sign. */
   FALSE_VOTE,
-  /** Always busy. */
+  /**
+   * Always answers that it is busy.
+   */
   BUSY,
-  /** Always says that the attempt's number is used. */
+  /**
+   * Always answers that the attempt number is already used.
+   */
   USED,
-  /** Says that the others are wrong. */
+  /**
+   * Accuses the other devices.
+   */
   ACCUSATION
 }

@@ -16,9 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Issue 7, item 3, over the real wire: a 2-of-3 ring one of whose devices is the lying test build.
- * Every request is signed, and the coordinator names nobody else. Arguments: folder for the ring,
- * number of requests, number of the way to begin with.
+ * Runs a 2-of-3 ring of real processes in which one device is the Byzantine test build. Checks that every request is signed and that the coordinator blames no other device.
+ * <p>Arguments: the ring's directory, the number of requests, and the index of the first misbehaviour.
  */
 public final class ByzantineRing {
   private static final Duration WAIT = Duration.ofSeconds(60);
@@ -61,7 +60,9 @@ public final class ByzantineRing {
     System.exit(good ? 0 : 1);
   }
 
-  /** Device and way, of those that were asked for this request. */
+  /**
+   * Returns the device and its misbehaviour, if the lying device took part in this request.
+   */
   private static List<String> lies(TestRingProcesses ring, String request) throws IOException {
     List<String> lies = new ArrayList<>();
     for (String liar : LIARS) {

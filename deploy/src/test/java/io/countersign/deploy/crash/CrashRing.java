@@ -20,13 +20,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Issue 2, item 5: kill -9 of a device at every record of its log and of the coordinator at every
- * event of a request, in both modes, before the write, after it, and after its sync. Afterwards
- * every request is signed, all with the one right signature, and no device's log shows two
- * different answers for one attempt.
- *
- * <p>Arguments: folder for the ring, seed, number of cases or {@code all}. A ring of 3-of-3, so
- * that nobody can stand in for the dead.
+ * Crash test: kills a device at every log entry and the coordinator at every event of a request, in both modes, before the write, after it, and after its fsync. Checks that every request ends with its one correct signature and that no device logged two different answers for one attempt. The ring is 3-of-3, so no other device can replace the killed one.
+ * <p>Arguments: the ring's directory, the seed, and the number of cases or {@code all}.
  */
 public final class CrashRing {
   private static final List<String> POINTS = List.of("before-write", "after-write", "after-sync");
@@ -60,7 +55,7 @@ public final class CrashRing {
       ring.awaitAll();
       CrashRing crash = new CrashRing(ring);
       good = true;
-      // A case beyond the last write kills nobody: another one is drawn for it.
+      // A case past the last write kills nothing, so another is drawn in its place.
       Iterator<Case> drawn = cases.iterator();
       while (drawn.hasNext() && crash.killed < wanted) {
         good &= crash.run(drawn.next());
@@ -119,7 +114,9 @@ public final class CrashRing {
     return signed;
   }
 
-  /** Per device and (request, attempt): one H, and one hop answer. */
+  /**
+   * Returns true if each device logged only one header and one hop answer per attempt.
+   */
   private boolean logsAreSingleMinded() throws IOException {
     int records = 0;
     for (String device : List.of("amber", "basalt", "cobalt")) {

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Issue 2, item 4: a 3-of-5 ring whose coordinator is the hostile test build; prints its report.
- * Argument: folder for the ring.
+ * Runs a 3-of-5 ring whose coordinator is the hostile test build, and prints its report. Argument: the ring's directory.
  */
 public final class HostileRing {
   private static final long PATIENCE_SECONDS = 280;
@@ -23,7 +22,7 @@ public final class HostileRing {
             Path.of(args[0]),
             new Threshold(3, 5),
             Map.of("coordinator", "hostile"),
-            // Each attack must be refused by the check that is there for it.
+            // Disable lock-out, so that each attack is refused by the check meant for it.
             "  lock-out { failures = 0 }\n")) {
       Path file = ring.folder().node("coordinator").run().resolve("hostile.txt");
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Issue 3, item 6, over the real wire: a 2-of-3 ring of processes whose coordinator sends again
- * what it sent and heard; prints its report. Arguments: folder for the ring, how many tries, the
- * seed.
+ * Runs a 2-of-3 ring of real processes whose coordinator replays messages that it sent and received, and prints its report. Arguments: the ring's directory, the number of tries, and the seed.
  */
 public final class ReplayRing {
   private static final long PATIENCE_SECONDS = 390;
@@ -25,7 +23,7 @@ public final class ReplayRing {
             Path.of(args[0]),
             new Threshold(2, 3),
             Map.of("coordinator", "replay " + args[1] + " " + args[2]),
-            // Nothing is to be refused because something else was.
+            // Disable lock-out, so that one refusal does not cause others.
             "  lock-out { failures = 0 }\n")) {
       Path run = ring.folder().node("coordinator").run();
       Path file = run.resolve("replay.txt");

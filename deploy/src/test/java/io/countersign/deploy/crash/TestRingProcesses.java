@@ -32,11 +32,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A ring over insecure 2048-bit test primes, each node a process of its own, some of them test
- * builds. Ends what it starts.
+ * A ring built on insecure 2048-bit test primes, with one process per node, some of them test builds. Closing it stops all its processes.
  */
 final class TestRingProcesses implements AutoCloseable {
-  /** With -Dcountersign.split=on the same tests run on the other shape of a device (M8). */
+  /**
+   * True with -Dcountersign.split=on, which runs each device behind a separate message server.
+   */
   static final boolean SPLIT = System.getProperty("countersign.split", "off").equals("on");
 
   private static final Duration START = Duration.ofSeconds(120);
@@ -49,8 +50,7 @@ final class TestRingProcesses implements AutoCloseable {
   private final Clock clock = Clock.systemUTC();
 
   /**
-   * @param builds node name to the first argument of {@code TestBuild}; other nodes are the
-   *     product's
+   * Creates the ring. {@code builds} maps node names to the first argument of {@code TestBuild}; other nodes run the product.
    */
   TestRingProcesses(Path home, Threshold threshold, Map<String, String> builds)
       throws IOException, InterruptedException {
@@ -58,7 +58,7 @@ final class TestRingProcesses implements AutoCloseable {
   }
 
   /**
-   * @param deviceConf what the devices' configuration has besides
+   * Creates the ring with {@code deviceConf} added to each device's configuration.
    */
   TestRingProcesses(Path home, Threshold threshold, Map<String, String> builds, String deviceConf)
       throws IOException, InterruptedException {
@@ -124,7 +124,9 @@ final class TestRingProcesses implements AutoCloseable {
     throw new IllegalStateException("the ring is not up after " + START + ": " + seen);
   }
 
-  /** Signs a document through {@code /v1}, asking again after lost answers. */
+  /**
+   * Signs a document through {@code /v1}, retrying after lost responses.
+   */
   SigningOutcome sign(byte[] document, String mode, Duration wait)
       throws IOException, InterruptedException {
     Requests requests =
@@ -142,7 +144,7 @@ final class TestRingProcesses implements AutoCloseable {
     long deadline = System.nanoTime() + wait.toNanos();
     while (true) {
       try {
-        // The same wish is the same request, however often it is handed in.
+        // Resubmitting the same wish gives the same request.
         return new Signing(api, requests, clock, view -> {}).run(wish, wait);
       } catch (ApiException e) {
         if (!e.transientFailure() || System.nanoTime() > deadline) {

@@ -1,6 +1,5 @@
 /**
- * Rings of test builds between real processes: nodes that die at every record, and a coordinator
- * that lies.
+ * Test programs that run rings of real processes with test builds: nodes that crash at each log write, a lying device, and hostile coordinators.
  */
 @NullMarked
 package io.countersign.deploy.crash;

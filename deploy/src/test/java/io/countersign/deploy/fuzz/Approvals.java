@@ -8,7 +8,9 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.util.List;
 
-/** Approvals as people hand them in. */
+/**
+ * Fuzzes submitted approvals.
+ */
 final class Approvals implements Entry {
   private static final String AGENT = "agent-1-1";
   private static final String DEVICE = "device-1";
@@ -39,7 +41,9 @@ final class Approvals implements Entry {
     return List.of(Scene.utf8("{\"evidence\":\"" + signed + "\"}"), Json.write(approval));
   }
 
-  /** A body with evidence, or what stands in evidence. */
+  /**
+   * Parses the input as a request body with evidence, or as the evidence's payload.
+   */
   @Override
   public boolean take(byte[] octets) {
     try {

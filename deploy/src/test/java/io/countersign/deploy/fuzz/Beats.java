@@ -12,7 +12,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.HeadStatement;
 import java.util.List;
 
-/** Datagrams at a device's port for heartbeats. */
+/**
+ * Fuzzes the datagrams that reach a device's heartbeat port.
+ */
 final class Beats implements Entry {
   private static final Ring.Party SOURCE = Scene.RING.party("agents-1").orElseThrow();
 

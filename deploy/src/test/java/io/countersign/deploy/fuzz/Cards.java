@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Files of agents' cards. */
+/**
+ * Fuzzes agents' card files.
+ */
 final class Cards implements Entry {
   private static final String AGENT = "agent-1-1";
   private static final List<String> ROUNDS =
@@ -22,7 +24,7 @@ final class Cards implements Entry {
   Cards() {
     try {
       Files.delete(file);
-      // The file says how often its PIN is hashed; with once, a thousand files take no minute.
+      // The file stores its PIN hash iteration count; with 1, a thousand files take under a minute.
       ROUNDS.forEach(name -> System.setProperty(name, "1"));
       Card.create(file, AGENT, pin(), Scene.MEMORY.card(AGENT));
       ROUNDS.forEach(System::clearProperty);

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** What parties of a ceremony say, put into the transcript of one that has just begun. */
+/**
+ * Fuzzes ceremony messages by adding them to the transcript of a newly started ceremony.
+ */
 final class CeremonyMessages implements Entry {
   private static final int V = CeremonyMessage.VERSION;
   private static final Kind[] KINDS = Kind.values();
@@ -105,7 +107,7 @@ final class CeremonyMessages implements Entry {
       String text = Scene.by(TestRing.COORDINATOR, type, message);
       TranscriptCheck.check(plan, List.of(Transcript.of(plan).line(text).line()));
     } catch (EvidenceException | CheckFailed | CeremonyException refused) {
-      return true; // It can be read, and is not what has to be said first, or not by its speaker.
+      return true; // It parses, but is not the expected first message or has the wrong sender.
     }
     return true;
   }

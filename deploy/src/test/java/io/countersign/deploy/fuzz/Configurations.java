@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Files that people write: of a node, of a client, of a ring that is to be made. */
+/**
+ * Fuzzes hand-written configuration files: those of a node, a client, and a ring to be created.
+ */
 @SuppressWarnings("RedundantControlFlow") // The skipped case is spelled out.
 final class Configurations implements Entry {
   private static final String NODE =
@@ -47,13 +49,17 @@ final class Configurations implements Entry {
     return all;
   }
 
-  /** Longer ones are not read. */
+  /**
+   * Returns the size limit above which the product does not read the file.
+   */
   @Override
   public int most() {
     return 256 * 1024;
   }
 
-  /** Only what a node's file says makes it one; whatever else is read as a ring's. */
+  /**
+   * Parses the input as a node's file if it looks like one, and otherwise as a ring's.
+   */
   @Override
   public boolean take(byte[] octets) throws IOException {
     ScratchFile.write(file, octets);

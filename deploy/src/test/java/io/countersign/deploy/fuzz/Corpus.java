@@ -6,8 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Writes an entry's samples into a folder of its name, for Jazzer to begin with. Arguments: the
- * folder above, and the entry's name; without a name it only says what entries there are.
+ * Writes a fuzz target's samples to a directory as Jazzer's seed corpus. Arguments: the parent directory and the target's name; without a name it lists the targets.
  */
 public final class Corpus {
   private Corpus() {}

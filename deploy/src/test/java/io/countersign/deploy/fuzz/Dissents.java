@@ -7,7 +7,9 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedDissent;
 import java.util.List;
 
-/** Refusals and withdrawals of people, and the calls under which they bring them. */
+/**
+ * Fuzzes approvers' refusals and withdrawals, and the signed calls that carry them.
+ */
 @SuppressWarnings("ShortCircuitBoolean") // Both readers must run.
 final class Dissents implements Entry {
   @Override
@@ -30,7 +32,9 @@ final class Dissents implements Entry {
     return List.of(Json.write(dissent));
   }
 
-  /** As far as the signature, which only the card can make. */
+  /**
+   * Parses the input up to the signature check, which only the real card could pass.
+   */
   @Override
   public boolean take(byte[] octets) {
     String serial = Scene.RING.agent("agent-1-1").orElseThrow().serial();

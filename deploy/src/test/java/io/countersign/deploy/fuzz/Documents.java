@@ -6,7 +6,9 @@ import java.security.cert.CertificateEncodingException;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Documents, of which every party finds out what they are before it signs them. */
+/**
+ * Fuzzes the content-type detection that every party applies to a document before signing.
+ */
 final class Documents implements Entry {
   /** An empty CMS SignedData, and one in BER. */
   private static final List<String> CMS =

@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Every entry by its name. */
+/**
+ * The registry of fuzz targets by name.
+ */
 final class Entries {
   private static final Map<String, Supplier<Entry>> ALL =
       new TreeMap<>(
@@ -37,7 +39,8 @@ final class Entries {
   }
 
   /**
-   * @throws IllegalArgumentException if there is none of that name
+   * Returns a target by name.
+   * @throws IllegalArgumentException if there is none
    */
   static Entry named(String name) {
     Supplier<Entry> entry = ALL.get(name);

@@ -3,25 +3,30 @@ package io.countersign.deploy.fuzz;
 import java.io.IOException;
 import java.util.List;
 
-/** A place where octets come in from outside. Thread: one. */
+/**
+ * A fuzz target: one place where untrusted bytes enter the product. Not thread-safe.
+ */
 interface Entry {
-  /** How its octets are made up: what a mutation keeps whole. */
+  /**
+   * Returns the input's structure, which mutations preserve.
+   */
   Form form();
 
-  /** Octets that it takes, the way honest parties make them. */
+  /**
+   * Returns valid inputs, as honest parties produce them.
+   */
   List<byte[]> samples() throws IOException;
 
-  /** The most octets that come this way: whoever hands them on refuses more. */
+  /**
+   * Returns the maximum input size; the product rejects longer input before it gets here.
+   */
   default int most() {
     return 1 << 20;
   }
 
   /**
-   * Gives octets to the product's own code, under whatever envelope or signature they need to get
-   * there.
-   *
-   * @return whether they were taken; false if they were refused with the error that this entry
-   *     documents. Any other error gets out
+   * Passes the input to the product's code, in whatever envelope or signature it needs to get there. Undocumented exceptions propagate.
+   * @return true if it was accepted, false if it was rejected with the documented error
    */
   boolean take(byte[] octets) throws IOException;
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Envelopes from the network; and openings, CBOR that begins with a map, that their sender signed.
+ * Fuzzes envelopes from the network, and their openings (CBOR maps) under a valid sender's signature.
  */
 final class Envelopes implements Entry {
   private static final String DEVICE = "device-1";

@@ -13,9 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Evidence files and what {@code verify} and {@code combine} make of them. One sample has the
- * ring's record, whose check takes many times as long as all else; the others are judged by a ring
- * that was checked before.
+ * Fuzzes evidence files as {@code verify} and {@code combine} read them. Only one sample includes the configuration record, which is slow to check; the others use a ring that was checked beforehand.
  */
 final class EvidenceBundles implements Entry {
   private static final int WITHOUT_RECORDS = 50;

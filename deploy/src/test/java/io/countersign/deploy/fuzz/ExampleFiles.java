@@ -3,7 +3,9 @@ package io.countersign.deploy.fuzz;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The shipped examples, found from the project's folder and from that of this module. */
+/**
+ * Locates the shipped example files from the project's or this module's directory.
+ */
 final class ExampleFiles {
   private ExampleFiles() {}
 

@@ -7,10 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * As much as may come of what costs a reader most: depth, length, number. Each alone, and after the
- * beginning of a good sample.
- *
- * @param most octets
+ * Inputs that push a parser's cost to the limit in depth, length and count, each alone and after the start of a valid sample.
+ * @param most the maximum size in bytes
  */
 @SuppressWarnings({"ArrayRecordComponent", "UnicodeEscape"}) // Test data, given as bytes.
 record Extremes(int most, byte[] sample) implements Iterable<byte[]> {

@@ -1,13 +1,19 @@
 package io.countersign.deploy.fuzz;
 
-/** What octets are made up of. */
+/**
+ * The structure of a fuzz target's input.
+ */
 enum Form {
   OCTETS,
   TEXT,
   JSON,
-  /** One octet that names the type, then JSON. */
+  /**
+   * A type byte followed by JSON.
+   */
   TYPED,
-  /** One octet that names the type, then CBOR. */
+  /**
+   * A type byte followed by CBOR.
+   */
   MESSAGE,
   /** Lines of text, whose order and number matter. */
   LINES

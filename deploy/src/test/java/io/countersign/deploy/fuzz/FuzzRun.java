@@ -12,23 +12,23 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Gives each entry samples that were changed a little. Arguments: seed, inputs for each entry, most
- * seconds for each entry, and names of entries; without names all of them.
+ * Runs the mutation fuzzer. Arguments: the seed, the number of inputs per target, the time limit per target in seconds, and target names (all if none are given).
  */
 public final class FuzzRun {
-  /** Of processor time, for one input. */
+  /**
+   * The CPU time limit for one input.
+   */
   private static final Duration MOST = Duration.ofSeconds(2);
 
   private static final int SHOWN_OCTETS = 1024;
   private static final int DIFFERENT_FAULTS = 20;
 
   /**
-   * What came of it.
-   *
-   * @param inputs how many were given
-   * @param taken how many of them were taken
-   * @param slowest processor time of one, in milliseconds
-   * @param faults by where they were thrown: the error and an input that causes it
+   * The result of fuzzing one target.
+   * @param inputs the number of inputs tried
+   * @param taken the number accepted
+   * @param slowest the highest CPU time for one input, in milliseconds
+   * @param faults each unexpected exception with an input that causes it, by throw site
    */
   record Result(long inputs, long taken, long slowest, Map<String, String> faults) {}
 
@@ -67,7 +67,9 @@ public final class FuzzRun {
     System.exit(good ? 0 : 1);
   }
 
-  /** Gives the samples, one of which must be taken, then {@link Extremes}, then changed samples. */
+  /**
+   * Tries the samples, of which at least one must be accepted, then {@link Extremes}, then mutated samples.
+   */
   static Result run(Entry entry, long seed, long inputs, Duration most) throws IOException {
     FuzzRun run = new FuzzRun(entry);
     List<byte[]> samples = entry.samples();
@@ -108,7 +110,9 @@ public final class FuzzRun {
     }
   }
 
-  /** The first lines of ours on the stack. */
+  /**
+   * Returns the top stack frames in this project's code.
+   */
   private static String where(Throwable error) {
     StringBuilder where = new StringBuilder(error.getClass().getSimpleName());
     int ours = 0;
@@ -121,7 +125,9 @@ public final class FuzzRun {
     return where.toString();
   }
 
-  /** Text as it is where it can be read, else hexadecimal. */
+  /**
+   * Returns the input as text if it is printable, otherwise as hex.
+   */
   static String shown(byte[] octets) {
     String text = new String(octets, java.nio.charset.StandardCharsets.ISO_8859_1);
     String cut = text.substring(0, Math.min(SHOWN_OCTETS, text.length()));

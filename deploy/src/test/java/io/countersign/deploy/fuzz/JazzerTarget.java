@@ -3,8 +3,7 @@ package io.countersign.deploy.fuzz;
 import java.io.IOException;
 
 /**
- * What Jazzer calls: the entry that {@code -Dcountersign.entry} names. An error that gets out is a
- * finding. See the profile {@code fuzz} of this module.
+ * The Jazzer entry point for the target named by {@code -Dcountersign.entry}. Any exception that escapes is a finding. See this module's {@code fuzz} profile.
  */
 public final class JazzerTarget {
   private static final Entry ENTRY =

@@ -14,7 +14,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Private keys: a node's own, and RSA keys that are brought to a ceremony. */
+/**
+ * Fuzzes private key files: a node's own keys, and RSA keys imported in a ceremony.
+ */
 final class KeyFiles implements Entry {
   private final Path file = ScratchFile.make("key.pem");
   private final byte[] own = P256Keys.generate().pkcs8Pem();
@@ -24,7 +26,9 @@ final class KeyFiles implements Entry {
     return Form.OCTETS;
   }
 
-  /** That a number is prime takes long to show, and that it is not does not: most have such. */
+  /**
+   * Returns samples that mostly have composite factors, which are rejected quickly; confirming a prime is slow.
+   */
   @Override
   public List<byte[]> samples() {
     try {
@@ -41,7 +45,9 @@ final class KeyFiles implements Entry {
     }
   }
 
-  /** Longer ones are not read. */
+  /**
+   * Returns the size limit above which the product does not read the file.
+   */
   @Override
   public int most() {
     return 1 << 16;

@@ -10,7 +10,9 @@ import io.countersign.protocol.wire.WireException;
 import java.security.SecureRandom;
 import java.util.List;
 
-/** Frames between a device and its message server, and what the server is given to pass on. */
+/**
+ * Fuzzes the frames between a device and its message server, and the messages that the server forwards.
+ */
 @SuppressWarnings("ShortCircuitBoolean") // Both readers must run.
 final class Links implements Entry {
   private final List<byte[]> samples;

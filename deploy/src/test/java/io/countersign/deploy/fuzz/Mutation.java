@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Octets that are nearly right: a sample with one to four things changed, in its tree where it has
- * one, else in its octets. The same seed gives the same.
+ * Produces almost valid inputs by making one to four changes to a sample: in its parse tree if it has one, otherwise in its bytes. Deterministic for a given seed.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // Cases leave the switch early.
 final class Mutation {
@@ -129,7 +128,9 @@ final class Mutation {
     return all.toByteArray();
   }
 
-  /** Words between marks are replaced, repeated or left out. */
+  /**
+   * Replaces, repeats or removes tokens.
+   */
   private byte[] text(byte[] from, int times) {
     List<String> parts = samples.parts(from);
     for (int i = 0; i < times && !parts.isEmpty(); i++) {
@@ -168,7 +169,9 @@ final class Mutation {
     return all.toByteArray();
   }
 
-  /** Values of the tree are replaced, left out, doubled or moved; the rest stays well formed. */
+  /**
+   * Replaces, removes, duplicates or moves values of the tree, keeping the rest well formed.
+   */
   private byte[] tree(byte[] from, int times) {
     Optional<JsonNode> root = samples.tree(from);
     if (root.isEmpty()) {
@@ -252,7 +255,9 @@ final class Mutation {
     return inside;
   }
 
-  /** The same kind of value, a little off. */
+  /**
+   * Returns a slightly different value of the same type.
+   */
   private JsonNode near(JsonNode before, JsonNodeFactory make) {
     try {
       if (before.isNumber()) {

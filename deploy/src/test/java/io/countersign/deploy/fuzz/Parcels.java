@@ -8,7 +8,9 @@ import io.countersign.protocol.wire.WireException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What nodes of the cluster send each other; {@link Envelopes} opens what is in them. */
+/**
+ * Fuzzes the serialized messages between cluster nodes. {@link Envelopes} covers their contents.
+ */
 final class Parcels implements Entry {
   @Override
   public Form form() {

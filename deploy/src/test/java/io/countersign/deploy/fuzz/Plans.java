@@ -6,7 +6,9 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import java.util.List;
 
-/** Plans of ceremonies, as a table hands them out. */
+/**
+ * Fuzzes ceremony plans as the ceremony's relay distributes them.
+ */
 final class Plans implements Entry {
   @Override
   public Form form() {
@@ -22,7 +24,9 @@ final class Plans implements Entry {
     return List.of(good("ring.conf").octets(), good("leased.conf").octets());
   }
 
-  /** Spelled as it must be, whatever the mutation made of it. */
+  /**
+   * Re-encodes the mutated input canonically before parsing it.
+   */
   @Override
   public boolean take(byte[] octets) {
     try {

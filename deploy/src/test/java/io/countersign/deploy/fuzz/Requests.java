@@ -7,7 +7,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
 
-/** What a requester signs as a request: whatever he likes. */
+/**
+ * Fuzzes the payload of a validly signed request.
+ */
 final class Requests implements Entry {
   @Override
   public Form form() {

@@ -12,8 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Records of a ring, pinned by whoever wrote them. All but the first sample lack the keys, whose
- * check takes long.
+ * Fuzzes configuration records, each pinned by its own hash. Only the first sample has keys, which are slow to check.
  */
 final class RingRecords implements Entry {
   @Override

@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Samples, taken apart once: to do it for each input would take longer than what the input is for.
- * Parts are known by the very array that they were taken from.
+ * A cache of parsed samples, because parsing them for each input would dominate the run. Entries are keyed by array identity.
  */
 @SuppressWarnings("IdentityHashMapUsage") // The maps are private to this class.
 final class Samples {
@@ -64,13 +63,17 @@ final class Samples {
     return all;
   }
 
-  /** A tree of one's own of a sample, or of a line; empty if it has none. */
+  /**
+   * Returns a private copy of the parse tree of a sample or line; empty if it has none.
+   */
   Optional<JsonNode> tree(byte[] of) {
     JsonNode known = trees.get(of);
     return known == null ? read(of) : Optional.of(known.deepCopy());
   }
 
-  /** What {@link #tree} was taken from, with another tree. */
+  /**
+   * Returns the sample with its parse tree replaced.
+   */
   byte[] with(byte[] of, JsonNode tree) throws IOException {
     ByteArrayOutputStream made = new ByteArrayOutputStream(of.length);
     made.write(of, 0, head);
@@ -78,7 +81,9 @@ final class Samples {
     return made.toByteArray();
   }
 
-  /** The lines of a sample, without their ends. */
+  /**
+   * Returns a sample's lines without line terminators.
+   */
   List<byte[]> lines(byte[] sample) {
     return new ArrayList<>(lines.getOrDefault(sample, List.of()));
   }
@@ -91,7 +96,9 @@ final class Samples {
     return lines;
   }
 
-  /** The words of a sample, and every mark by itself. */
+  /**
+   * Splits a sample into words and single punctuation marks.
+   */
   List<String> parts(byte[] sample) {
     return new ArrayList<>(words.getOrDefault(sample, List.of()));
   }

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 
-/** Files in a folder of this process, for what the product reads from files only. */
+/**
+ * Temporary files for product code that reads only from files.
+ */
 final class ScratchFile {
   private static final Path FOLDER = folder();
 
@@ -35,12 +37,16 @@ final class ScratchFile {
     }
   }
 
-  /** A folder that is not there yet. */
+  /**
+   * Returns the path of a directory that does not exist yet.
+   */
   static Path folder(String name) {
     return FOLDER.resolve(name);
   }
 
-  /** A file that only its owner reads. */
+  /**
+   * Creates a file that only its owner can read.
+   */
   static Path make(String name) {
     try {
       Path file = FOLDER.resolve(name);

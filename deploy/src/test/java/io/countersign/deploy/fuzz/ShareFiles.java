@@ -12,7 +12,9 @@ import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.util.Arrays;
 import java.util.List;
 
-/** Files of shares; the digest of their header, which only tells damage, is made right again. */
+/**
+ * Fuzzes share files. The header's checksum, which only detects damage, is recomputed after each mutation.
+ */
 final class ShareFiles implements Entry {
   private static final int DIGEST = 8;
   private static final int HEADER = 4 + 1 + 36 + 12 + 32 + 16 + 2 + 4 + 1;

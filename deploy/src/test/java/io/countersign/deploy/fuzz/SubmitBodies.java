@@ -4,7 +4,9 @@ import io.countersign.coordinator.http.ApiBodies;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.util.List;
 
-/** Bodies of {@code POST /v1/requests}. */
+/**
+ * Fuzzes the body of {@code POST /v1/requests}.
+ */
 final class SubmitBodies implements Entry {
   @Override
   public Form form() {

@@ -1,7 +1,4 @@
 /**
- * Every place where octets come in from outside ({@link io.countersign.deploy.fuzz.Entries}), given
- * octets that nobody should send. {@code FuzzTest} does it a little with every build, {@link
- * io.countersign.deploy.fuzz.FuzzRun} as long as one likes, {@link
- * io.countersign.deploy.fuzz.JazzerTarget} under Jazzer.
+ * Fuzzing of every place where untrusted bytes enter the product; {@link io.countersign.deploy.fuzz.Entries} lists the targets. {@code FuzzTest} runs briefly with every build, {@link io.countersign.deploy.fuzz.FuzzRun} for any length of time, and {@link io.countersign.deploy.fuzz.JazzerTarget} under Jazzer.
  */
 package io.countersign.deploy.fuzz;

@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells to which part of a process an offset of its core file belongs: the loadable segments of the
- * file (ELF, 64 bits, little-endian), and what {@code /proc/PID/smaps} said of them, which lies
- * beside the core as {@code CORE.smaps} if it was saved.
+ * Maps an offset in a core file to a memory region of the process. Uses the file's loadable segments (64-bit little-endian ELF) and, if present, a copy of {@code /proc/PID/smaps} saved as {@code CORE.smaps}.
  */
 final class CoreRegions {
   private static final int MAGIC = 0x464c457f;
@@ -30,7 +28,9 @@ final class CoreRegions {
 
   private CoreRegions() {}
 
-  /** Of any file; one that is no core file has no regions. */
+  /**
+   * Reads a file's regions; a file that is not a core file has none.
+   */
   static CoreRegions of(Path file) throws IOException {
     CoreRegions read = new CoreRegions();
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -88,7 +88,9 @@ final class CoreRegions {
     }
   }
 
-  /** Of a core file, in how many regions these places are. */
+  /**
+   * Describes how many regions of a core file contain these offsets.
+   */
   String distinct(List<Long> places) {
     return segments.isEmpty()
         ? ""
@@ -101,7 +103,9 @@ final class CoreRegions {
         .findFirst();
   }
 
-  /** Offset, and if the file is a core, address and region. */
+  /**
+   * Formats an offset, with its address and region if the file is a core file.
+   */
   String place(long offset) {
     Optional<Segment> segment = segment(offset);
     if (segment.isEmpty()) {

@@ -38,9 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attacks on a signing device, whole as it runs on a node, by what comes off the wire. After each
- * attack an honest probe is sent: the device takes messages in order, so whatever it answers before
- * that probe's answer is an attack that it took.
+ * Sends tampered envelopes to a complete signing device. An honest probe follows each one: the device handles messages in order, so any answer before the probe's means that it accepted the attack.
  */
 final class DeviceAttack implements AutoCloseable {
   private static final String DEVICE = "device-1";
@@ -77,7 +75,9 @@ final class DeviceAttack implements AutoCloseable {
     this.device = start();
   }
 
-  /** A busy machine may take long to start a logger. */
+  /**
+   * Returns a configuration with a longer logger start-up timeout, for busy machines.
+   */
   private static Config patient() {
     return ConfigFactory.parseMap(Map.of("akka.logger-startup-timeout", "60s"))
         .withFallback(ConfigFactory.load());
@@ -118,7 +118,9 @@ final class DeviceAttack implements AutoCloseable {
     }
   }
 
-  /** Whether a new probe's answer is the first that comes. */
+  /**
+   * Sends a new probe and returns true if its answer is the first to arrive.
+   */
   private boolean honest() throws InterruptedException {
     long wanted = ++id;
     SealedEnvelope probe = Tampering.crossed(sealer.seal(DEVICE, new Probe(wanted)));
@@ -165,7 +167,9 @@ final class DeviceAttack implements AutoCloseable {
     };
   }
 
-  /** The later of two first: it is honest, so its answer is awaited here. */
+  /**
+   * Delivers the later of two messages first, and awaits its answer because it is genuine.
+   */
   private String reordered() {
     SealedEnvelope held = sealer.seal(DEVICE, new Probe(++id));
     try {

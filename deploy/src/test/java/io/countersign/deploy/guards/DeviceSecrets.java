@@ -31,10 +31,7 @@ import org.bouncycastle.crypto.generators.SCrypt;
 import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
- * Learns what is secret in a device from a copy of its folder: the shares, the keys that open them,
- * their passphrase, the agreement key and what follows from it for heartbeats and satellites. It
- * reads the share files by their documented format and with other libraries than the product, so
- * that it would also see a product that hides something.
+ * Extracts a device's secrets from a copy of its directory: the shares, their encryption keys and passphrase, the agreement key, and the heartbeat and satellite keys derived from it. Reads share files by their documented format with other libraries than the product's, so it does not depend on the product being honest.
  */
 final class DeviceSecrets {
   private static final int CHECK_OCTETS = 16;
@@ -46,7 +43,9 @@ final class DeviceSecrets {
   /** Key id, device serial, row, bits. */
   private static final int LABEL_OCTETS = 32 + 16 + 2 + 4;
 
-  /** What a scan may find. */
+  /**
+   * The kinds of secret that a scan can find.
+   */
   enum Kind {
     SHARE,
     SHARE_KEY,
@@ -56,7 +55,9 @@ final class DeviceSecrets {
     SATELLITE_KEY
   }
 
-  /** A secret; its octets are never printed. */
+  /**
+   * A secret, whose bytes are never printed.
+   */
   static final class Secret {
     private final Kind kind;
     private final String name;
@@ -88,7 +89,9 @@ final class DeviceSecrets {
 
   private DeviceSecrets() {}
 
-  /** Those of the device whose folder was copied there. */
+  /**
+   * Returns the secrets of the device whose directory was copied to {@code copy}.
+   */
   static List<Secret> of(Path copy) throws IOException, GeneralSecurityException {
     DeviceSecrets learned = new DeviceSecrets();
     byte[] passphrase =
@@ -111,7 +114,9 @@ final class DeviceSecrets {
     return learned.secrets;
   }
 
-  /** What the device shares with each of its heartbeat sources, or of its satellites. */
+  /**
+   * Adds the secrets that the device shares with each heartbeat source or satellite.
+   */
   private void pairs(Path copy, Role role, Kind kind) throws IOException, GeneralSecurityException {
     NodeConfig config = NodeConfigReader.read(copy.resolve("node.conf"));
     String record = Files.readString(copy.resolve("ring.jws")).strip();
@@ -159,7 +164,9 @@ final class DeviceSecrets {
     secrets.add(new Secret(Kind.SHARE, "share:" + name, share));
   }
 
-  /** Files of one vault have one salt and one key. */
+  /**
+   * Derives the vault's key. All files of one vault have the same salt and key.
+   */
   private byte[] key(byte[] salt, byte[] passphrase, int n, int r, int p) {
     for (int i = 0; i < salts.size(); i++) {
       if (Arrays.equals(salts.get(i), salt)) {

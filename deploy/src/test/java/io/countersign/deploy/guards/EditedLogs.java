@@ -27,14 +27,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Issue 3, acceptance 3: random edits of a real log, each of which an audit must find. What the log
- * shows by itself must be named to the record; what looks sound by itself must be shown by the logs
- * of two other nodes that recorded its heads, the newest among them. After each batch of edits the
- * log itself must be found sound.
- *
- * <p>Arguments: folder, seed, number of edits. Left in the folder for the script: {@code ring.jws},
- * {@code pin}, {@code log}, sound, {@code edited}, the last edit, a fork, and {@code witness-1},
- * {@code witness-2}.
+ * Makes random edits to a real audit log and checks that an audit detects each one. An edit visible in the log itself must be located to the entry. One that leaves the log consistent must be exposed by two other nodes' logs, which recorded its heads including the newest. The unedited log must pass after each batch.
+ * <p>Arguments: a directory, the seed and the number of edits. Leaves these in the directory for the script: {@code ring.jws}, {@code pin}, {@code log} (unedited), {@code edited} (the last edit, a fork), {@code witness-1} and {@code witness-2}.
  */
 public final class EditedLogs {
   private static final String NODE = "device-1";
@@ -86,7 +80,9 @@ public final class EditedLogs {
     Files.writeString(folder.resolve("pin"), ring.pin().hex());
   }
 
-  /** Another node's log: it was told each so-manieth head, and the last, a period apart. */
+  /**
+   * Writes another node's log, which records every {@code each}-th head and the last, one period apart.
+   */
   private void witness(Path log, String node, List<HeadStatement> heads, int each)
       throws IOException {
     HeadWitness memory = HeadWitness.NONE;
@@ -157,7 +153,9 @@ public final class EditedLogs {
     return entries;
   }
 
-  /** The control. */
+  /**
+   * Returns true if the unedited log passes, as a control.
+   */
   private boolean isSound() throws IOException {
     LogAudit.Finding finding = audit.audit(folder.resolve("log"), Optional.of(NODE), witnesses);
     boolean sound =
@@ -192,8 +190,7 @@ public final class EditedLogs {
   }
 
   /**
-   * Writes an edited log. Gives the first record that is not as it was, where the log itself must
-   * show that; else 0.
+   * Writes an edited log. Returns the first changed entry if the log itself must reveal the edit, otherwise 0.
    */
   private int edit(Kind kind, Path edited) throws IOException {
     LogCopy copy = kind == Kind.ROLL_BACK || kind == Kind.FORK ? older() : log.copy();
@@ -204,7 +201,7 @@ public final class EditedLogs {
       case DELETE -> {
         int line = 1 + random.nextInt(lines);
         copy.delete(line);
-        // Without its last line a log is one whose last batch was interrupted.
+        // A log without its last line just looks as if its last batch was interrupted.
         record = line == lines ? 0 : line;
       }
       case SWAP -> {

@@ -11,8 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A web hook (M29): appends what is posted to a file, a line each, until it is ended. Arguments:
- * that file, and one that its port is written to.
+ * A webhook receiver that appends each posted body to a file as one line, until it is killed. Arguments: that file, and a file to write its port to.
  */
 public final class HookListener {
   private HookListener() {}

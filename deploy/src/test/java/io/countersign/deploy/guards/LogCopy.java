@@ -10,7 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The segments of a log in memory, to be edited and written to a folder. */
+/**
+ * An in-memory copy of a log's segments that can be edited and written to a directory.
+ */
 final class LogCopy {
   private final List<byte[]> segments = new ArrayList<>();
 
@@ -30,7 +32,9 @@ final class LogCopy {
     return new LogCopy(segments.stream().map(byte[]::clone).toList());
   }
 
-  /** Makes a folder hold exactly these segments. */
+  /**
+   * Replaces a directory's contents with these segments.
+   */
   void write(Path folder) throws IOException {
     Files.createDirectories(folder);
     try (Stream<Path> files = Files.list(folder)) {
@@ -51,12 +55,16 @@ final class LogCopy {
     return segments.stream().mapToInt(segment -> segment.length).sum();
   }
 
-  /** Lines of all segments; that of record n is the n-th. */
+  /**
+   * Returns the number of lines in all segments; entry n is line n.
+   */
   int lines() {
     return segments.stream().mapToInt(segment -> lines(segment).size()).sum();
   }
 
-  /** Flips one bit of one octet; gives the number of the record it belongs to. */
+  /**
+   * Flips one bit and returns the number of the affected entry.
+   */
   int flip(int octet, int bit) {
     int lines = 0;
     int at = octet;
@@ -74,7 +82,9 @@ final class LogCopy {
     throw new IllegalArgumentException("no octet " + octet);
   }
 
-  /** Cuts the log after so many octets. */
+  /**
+   * Truncates the log to the given number of bytes.
+   */
   void truncate(int octets) {
     int left = octets;
     for (int i = 0; i < segments.size(); i++) {

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/** Attacks on openers whose clock is simulated: an hour passes, lives end on either side. */
+/**
+ * Attacks envelope openers on a simulated clock, while hours pass and either side restarts.
+ */
 final class OpenerAttack {
   private static final String SENDER = TestRing.COORDINATOR;
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
@@ -102,7 +104,7 @@ final class OpenerAttack {
   }
 
   private void attack(int kind, String to) {
-    // Mostly what is still fresh: the old is refused for its age alone.
+    // Mostly pick recent messages, because old ones are refused for their age alone.
     int back = random.nextInt(random.nextInt(4) == 0 ? seen.size() : Math.min(4, seen.size()));
     Seen old = seen.get(seen.size() - 1 - back);
     long millis = now.toEpochMilli();
@@ -131,7 +133,9 @@ final class OpenerAttack {
     }
   }
 
-  /** Another party of the ring, with keys of his own, in the sender's name. */
+  /**
+   * Sends a message in the sender's name with the keys of another party of the ring.
+   */
   private void insider(String to) {
     String other = another(to);
     boolean half = random.nextBoolean();
@@ -162,7 +166,9 @@ final class OpenerAttack {
     }
   }
 
-  /** Time passes; sometimes much of it, sometimes somebody starts anew. */
+  /**
+   * Advances time, sometimes by a lot, and sometimes restarts a party.
+   */
   private void live() {
     now = now.plusMillis(random.nextInt(20) == 0 ? random.nextInt(4_000_000) : random.nextInt(40));
     int event = random.nextInt(30);

@@ -4,10 +4,7 @@ import io.countersign.protocol.testing.TestRing;
 import java.util.Random;
 
 /**
- * Issue 3, item 6: replay, reflection, re-ordering and re-targeting of envelopes, and what else can
- * be made of them without a key. Half of the tries go against an opener whose world is simulated
- * (lives, restarts, hours), half over the wire's octets against a running device. Between them
- * honest messages pass, or the program fails too. Arguments: how many tries, the seed.
+ * Tests replay, reflection, reordering, retargeting and other keyless tampering with envelopes. Half of the tries target an opener with simulated time and restarts, half a running device through the wire format. Honest messages in between must still be accepted. Arguments: the number of tries and the seed.
  */
 public final class Replay {
   private Replay() {}

@@ -10,7 +10,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/** In what forms a program may keep a number or octets (issue 3, acceptance 5). */
+/**
+ * The encodings in which a program might hold a secret number or byte string.
+ */
 @SuppressWarnings("EnumOrdinal") // The order of the constants is part of the test.
 enum SecretForm {
   BIG_ENDIAN("raw big-endian", 8) {
@@ -19,7 +21,9 @@ enum SecretForm {
       return List.of(limbs(secret));
     }
   },
-  /** Also limbs of 64 bits in any order: each of its pieces is one limb. */
+  /**
+   * Also matches 64-bit limbs in any order, because each piece is one limb.
+   */
   LITTLE_ENDIAN("raw little-endian", 8) {
     @Override
     List<byte[]> encodings(byte[] secret) {
@@ -27,7 +31,9 @@ enum SecretForm {
       return List.of(reversed(limbs, limbs.length));
     }
   },
-  /** The words of a BigInteger as they lie in memory: the highest first, each little-endian. */
+  /**
+   * A BigInteger's words as laid out in memory: most significant first, each little-endian.
+   */
   BIG_INTEGER("words of a BigInteger", 8) {
     @Override
     List<byte[]> encodings(byte[] secret) {
@@ -73,7 +79,9 @@ enum SecretForm {
     this.piece = piece;
   }
 
-  /** What the secret looks like in this form, without what stands around it. */
+  /**
+   * Returns the secret's encodings in this form, without surrounding data.
+   */
   abstract List<byte[]> encodings(byte[] secret);
 
   boolean isText() {
@@ -81,9 +89,7 @@ enum SecretForm {
   }
 
   /**
-   * Consecutive pieces of the secret in this form, each of more than 60 bits: any of them is a
-   * find, so it does not matter where the secret begins, how it is padded or whether a part of it
-   * is gone.
+   * Splits the encoded secret into pieces of more than 60 bits. Any one piece counts as a match, so alignment, padding and partial overwriting do not matter.
    */
   List<byte[]> pieces(byte[] secret) {
     List<byte[]> pieces = new ArrayList<>();
@@ -98,7 +104,9 @@ enum SecretForm {
     return pieces;
   }
 
-  /** The same text with two octets a letter, as strings may have it. */
+  /**
+   * Widens text to two bytes per character, as strings may store it.
+   */
   static byte[] wide(byte[] text, boolean bigEndian) {
     return new String(text, StandardCharsets.US_ASCII)
         .getBytes(bigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
@@ -109,7 +117,9 @@ enum SecretForm {
     return label;
   }
 
-  /** Not one of a number's leading zeros or the like, which is found everywhere. */
+  /**
+   * Returns false for pieces that occur everywhere, such as leading zeros.
+   */
   private static boolean isTelling(byte[] piece) {
     BitSet different = new BitSet();
     for (byte octet : piece) {
@@ -118,7 +128,9 @@ enum SecretForm {
     return different.cardinality() >= 4;
   }
 
-  /** All of it that fills whole limbs of 64 bits, counted from its end. */
+  /**
+   * Returns the trailing bytes of the secret that fill whole 64-bit limbs.
+   */
   private static byte[] limbs(byte[] secret) {
     return Arrays.copyOfRange(secret, secret.length % Long.BYTES, secret.length);
   }
@@ -133,7 +145,7 @@ enum SecretForm {
   }
 
   /**
-   * Base64 depends on how many octets stand before: three ways, without what is not of the secret.
+   * Returns the Base64 text for each of the three alignments, without characters that depend on neighbouring bytes.
    */
   private static List<byte[]> aligned(byte[] secret, Base64.Encoder encoder) {
     List<byte[]> all = new ArrayList<>();

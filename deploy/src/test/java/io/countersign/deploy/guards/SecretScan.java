@@ -17,17 +17,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Issue 3, acceptance 5: looks in heap dumps, core files and folders for what is secret in a
- * device, in all forms of {@link SecretForm}. It says what was found where, never the secret.
- *
- * <pre>
- *   SecretScan COPY plant FILE                     writes every secret in every form, and finds each
- *   SecretScan COPY none KIND,KIND FILE|FOLDER...  fails if a secret of these kinds is found
- *   SecretScan COPY some KIND,KIND FILE|FOLDER...  fails unless a secret of each kind is found
- * </pre>
- *
- * COPY is a copy of the device's folder from before anything was destroyed; kinds are those of
- * {@link Kind}.
+ * Searches heap dumps, core files and directories for a device's secrets in every {@link SecretForm}. Reports what was found and where, but never prints a secret.
+ * <ul>
+ * <li>{@code SecretScan COPY plant FILE} writes every secret in every form, and must find each.
+ * <li>{@code SecretScan COPY none KIND,KIND PATH...} fails if a secret of these kinds is found.
+ * <li>{@code SecretScan COPY some KIND,KIND PATH...} fails unless a secret of each kind is found.
+ * </ul>
+ * <p>COPY is a copy of the device's directory taken before anything was destroyed. The kinds are those of {@link Kind}.
  */
 public final class SecretScan {
   private final List<Secret> secrets;
@@ -53,7 +49,9 @@ public final class SecretScan {
     System.exit(good ? 0 : 1);
   }
 
-  /** The control: what is not found when it is there proves nothing when it is not. */
+  /**
+   * Runs the positive control: a scan that misses planted secrets proves nothing.
+   */
   private boolean plant(Path file) throws IOException {
     Set<What> planted = PlantedSecrets.write(file, secrets);
     Set<What> seen;

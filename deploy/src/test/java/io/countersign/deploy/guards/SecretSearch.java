@@ -23,7 +23,9 @@ final class SecretSearch {
   private int longest;
   private int count;
 
-  /** What was found: which secret, in which form. */
+  /**
+   * A match: one secret in one form.
+   */
   record What(Secret secret, String form) {
     @Override
     public String toString() {
@@ -63,7 +65,9 @@ final class SecretSearch {
     return count;
   }
 
-  /** Where each thing is that was found, in order: offsets of pieces, each listed. */
+  /**
+   * Returns the offsets of all matching pieces, in order, for each secret and form.
+   */
   Map<What, List<Long>> find(InputStream from) throws IOException {
     Map<What, List<Long>> found = new LinkedHashMap<>();
     byte[] block = new byte[longest + BLOCK];
@@ -103,7 +107,9 @@ final class SecretSearch {
     }
   }
 
-  /** Most of a core file is. */
+  /**
+   * Returns true if the block is zero here, as most of a core file is.
+   */
   private static boolean isZero(byte[] block, int from) {
     return Arrays.equals(block, from, from + ZEROS.length, ZEROS, 0, ZEROS.length);
   }

@@ -3,7 +3,9 @@ package io.countersign.deploy.guards;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What was tried and what became of it. */
+/**
+ * Counts attacks and their outcomes.
+ */
 final class Tally {
   private final Map<String, Integer> refused = new TreeMap<>();
   private final Map<String, Integer> accepted = new TreeMap<>();
@@ -11,13 +13,17 @@ final class Tally {
   private int honest;
   private int honestLost;
 
-  /** An attack's message did nothing. */
+  /**
+   * Counts an attack that was refused.
+   */
   void refused(String attack, String check) {
     tries++;
     refused.merge(attack + " (" + check + ")", 1, Integer::sum);
   }
 
-  /** An attack's message was taken for an honest one. */
+  /**
+   * Counts an attack that was accepted as an honest message.
+   */
   void accepted(String attack) {
     tries++;
     accepted.merge(attack, 1, Integer::sum);

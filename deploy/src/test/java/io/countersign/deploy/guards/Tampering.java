@@ -5,7 +5,9 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.SealedEnvelopeSerializer;
 import java.util.Random;
 
-/** What can be made of envelopes that were seen, without any key. */
+/**
+ * Modifications of captured envelopes that need no key.
+ */
 final class Tampering {
   private final Random random;
 
@@ -13,12 +15,16 @@ final class Tampering {
     this.random = random;
   }
 
-  /** The envelope as it comes off the wire. */
+  /**
+   * Returns the envelope after a round trip through the wire format.
+   */
   static SealedEnvelope crossed(SealedEnvelope sealed) {
     return SealedEnvelopeSerializer.read(new SealedEnvelopeSerializer().toBinary(sealed));
   }
 
-  /** One bit of the octets on the wire changed; may not be readable at all. */
+  /**
+   * Returns the wire bytes with one bit flipped; they may no longer parse.
+   */
   byte[] flipped(SealedEnvelope sealed) {
     byte[] octets = new SealedEnvelopeSerializer().toBinary(sealed);
     int bit = random.nextInt(8 * octets.length);
@@ -26,7 +32,9 @@ final class Tampering {
     return octets;
   }
 
-  /** The message of one under the opening of another. */
+  /**
+   * Combines one envelope's opening with another's message.
+   */
   static SealedEnvelope spliced(SealedEnvelope opening, SealedEnvelope message) {
     return new SealedEnvelope(
         opening.opening(),
@@ -37,7 +45,9 @@ final class Tampering {
         message.sealed());
   }
 
-  /** Called fresh: a later number and time, the old ciphertext. */
+  /**
+   * Returns the old ciphertext with a later sequence number and time.
+   */
   SealedEnvelope renumbered(SealedEnvelope old, long now) {
     return new SealedEnvelope(
         old.opening(),
@@ -48,7 +58,9 @@ final class Tampering {
         old.sealed());
   }
 
-  /** The opening of a sender, with noise for a message. */
+  /**
+   * Returns a sender's opening with random bytes as the message.
+   */
   SealedEnvelope noise(SealedEnvelope old, long now) {
     byte[] noise = new byte[16 + random.nextInt(200)];
     random.nextBytes(noise);

@@ -8,12 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What devices said for each attempt, and where one said two things (I7). */
+/**
+ * Collects each device's answers per attempt and detects contradictions (I7).
+ */
 final class Answers {
   private final Map<String, String> said = new HashMap<>();
   private final List<String> contradictions = new ArrayList<>();
 
-  /** Takes a message that a device let go. */
+  /**
+   * Notes a message that a device sent.
+   */
   void heard(String device, WireMessage message) {
     if (message instanceof DeviceProtocol.Voted m) {
       say(device, m.request().hex(), m.attempt(), "H", m.header().hex());
@@ -27,7 +31,9 @@ final class Answers {
     }
   }
 
-  /** Takes a record of a device's log. */
+  /**
+   * Notes an entry of a device's log.
+   */
   void logged(String device, LogRecord record) {
     if (record.request().isEmpty() || !record.has("attempt")) {
       return;
@@ -55,12 +61,16 @@ final class Answers {
     }
   }
 
-  /** One sentence for each thing that was said in two ways. */
+  /**
+   * Returns one sentence for each contradiction.
+   */
   List<String> contradictions() {
     return List.copyOf(contradictions);
   }
 
-  /** Number of different things said. */
+  /**
+   * Returns the number of distinct answers.
+   */
   int size() {
     return said.size();
   }

@@ -31,8 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Rings of 20 and of 63 real devices, each with its log, its share of a polynomial and its people
- * (M2): a document is signed, at the first attempt.
+ * Signs a document at the first attempt on rings of 20 and 63 real devices, each with its own log, polynomial share and agents.
  */
 class LargeRingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -91,7 +90,9 @@ class LargeRingTest {
     }
   }
 
-  /** All devices share two cores here, so that none is as prompt as on a machine of its own. */
+  /**
+   * Returns relaxed timeouts, because all devices share one machine's cores.
+   */
   private static CoordinatorLimits unhurried() {
     CoordinatorLimits d = CoordinatorLimits.defaults();
     return new CoordinatorLimits(

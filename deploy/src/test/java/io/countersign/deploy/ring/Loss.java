@@ -1,11 +1,9 @@
 package io.countersign.deploy.ring;
 
 /**
- * Which node is lost, and when.
- *
- * @param node its name in the ring's record
- * @param point counts the request's messages to and from that node, from 1; this one is lost with
- *     it
- * @param back whether it is started anew from its folder a moment later
+ * The loss of one node during a request.
+ * @param node its name in the configuration record
+ * @param point the number, from 1, of the request's message to or from that node at which it is lost; that message is lost too
+ * @param back true if it restarts from its directory a moment later
  */
 record Loss(String node, int point, boolean back) {}

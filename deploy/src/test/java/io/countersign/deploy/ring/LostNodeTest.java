@@ -58,12 +58,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five devices, three agents each, one coordinator: each of these nodes is lost at each message of
- * a request, in both modes, for good or until a moment later (issue 2). The request is signed
- * nevertheless, and no device answers an attempt in two ways.
- *
- * <p>Every point of one device, of one agents' node and of the coordinator is tried, and a sample
- * of the others' points; {@code -Dcountersign.full=true} tries them all.
+ * Loses each node of a ring (five devices, their agents' nodes, one coordinator) at each message of a request, in both modes, permanently or briefly. Checks that the request is still signed and that no device gives two different answers for one attempt.
+ * <p>Tries every point for one device, one agents' node and the coordinator, and a sample for the rest; {@code -Dcountersign.full=true} tries them all.
  */
 class LostNodeTest {
   private static final boolean FULL = Boolean.getBoolean("countersign.full");
@@ -132,7 +128,9 @@ class LostNodeTest {
     pool = Executors.newFixedThreadPool(AT_ONCE);
   }
 
-  /** An ActorSystem whose journal lies in a folder. */
+  /**
+   * Creates a test kit whose journal is in the given directory.
+   */
   static ActorTestKit kit(Path folder) {
     return ActorTestKit.create(
         ConfigFactory.parseMap(
@@ -166,7 +164,7 @@ class LostNodeTest {
                 }
               });
     }
-    // Some are under way while others wait for a deadline.
+    // Run cases concurrently, because many spend their time waiting for a timeout.
     return chosen(all).stream().map(c -> Map.entry(c, pool.submit(running(c)))).toList().stream()
         .map(e -> DynamicTest.dynamicTest(e.getKey().toString(), () -> await(e.getValue())));
   }
@@ -206,7 +204,9 @@ class LostNodeTest {
     }
   }
 
-  /** An honest request: how many messages go to and from each node that has to do with it. */
+  /**
+   * Runs a request without losses and returns the number of messages to and from each node involved.
+   */
   private static Map<String, Integer> honest(String mode) throws Exception {
     RunningRing ring = new RunningRing(mode, Optional.empty(), Set.of(), UNHURRIED);
     Map<String, Integer> messages = new HashMap<>();
@@ -219,8 +219,8 @@ class LostNodeTest {
       ring.stop();
     }
     ring.requireSingleMindedLogs();
-    // Three devices sign and their people are asked, and any may be among them: each is lost at as
-    // many points. More people are asked when the coordinator learns only then who is there.
+    // Any three devices may sign, so each device and agents' node is lost at as many points as a
+    // signer has. More agents are asked if the coordinator learns late which nodes are up.
     int ofSigner =
         IntStream.rangeClosed(1, DEVICES).map(i -> messages.get("device-" + i)).max().orElseThrow();
     assertThat(ofSigner).isEqualTo(4);
@@ -259,8 +259,7 @@ class LostNodeTest {
   }
 
   /**
-   * The agents' nodes of the two devices after the one concerned: until they are started, that
-   * device and its agents are needed.
+   * Returns the agents' nodes of the next two devices. Starting them late forces the ring to use the given node's device and agents.
    */
   private static Set<String> late(String node) {
     if (node.equals(TestRing.COORDINATOR)) {
@@ -329,7 +328,9 @@ class LostNodeTest {
       return reply.toCompletableFuture().get(PATIENCE.toSeconds() + 10, TimeUnit.SECONDS);
     }
 
-    /** Waits for the end, which must be a signature. */
+    /**
+     * Waits for the request to end, and requires a signature.
+     */
     Found signed() throws Exception {
       Reply reply = show(PATIENCE);
       assertThat(reply).isInstanceOf(Found.class);
@@ -351,7 +352,9 @@ class LostNodeTest {
           .generatePublic(new RSAPublicKeySpec(key.modulus(), key.publicExponent()));
     }
 
-    /** The coordinator is lost; the next one has its journal (I6). */
+    /**
+     * Loses the coordinator and continues with a new one on the same journal (I6).
+     */
     void signWithTwoCoordinators() throws Exception {
       CompletionStage<Reply> first = submitting();
       events.expectMessageClass(RingOfActors.Lost.class, PATIENCE);
@@ -377,7 +380,9 @@ class LostNodeTest {
           .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** What was counted, when every agent has answered. */
+    /**
+     * Returns the message counts once every agent has answered.
+     */
     RingOfActors.Counted countedWhenQuiet() {
       return events.awaitAssert(
           PATIENCE,
@@ -393,7 +398,9 @@ class LostNodeTest {
           });
     }
 
-    /** No device's log shows two answers for one attempt; t devices or more have records of it. */
+    /**
+     * Checks that no device logged two answers for one attempt, and that at least t devices logged the request.
+     */
     void requireSingleMindedLogs() throws Exception {
       Answers answers = new Answers();
       int votes = 0;

@@ -34,9 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the nodes of a ring have on disk: cards, written once, and for each case a folder of new
- * logs. Devices and agents' nodes are started from it as their processes start them, but that
- * devices get their shares from the dealer.
+ * The files of a ring's nodes: cards, written once, and a directory of fresh logs for each test case. Devices and agents' nodes start from them as in production, except that devices get their shares from the dealer.
  */
 final class NodeFiles {
   private static final String PIN = "012345";
@@ -82,7 +80,9 @@ final class NodeFiles {
     return ring;
   }
 
-  /** A folder with an empty log for each node. */
+  /**
+   * Creates a directory with an empty log for each node.
+   */
   Path newLogs(String name) throws IOException {
     Path logs = Files.createDirectory(folder.resolve(name));
     for (Ring.Party party : ring.ring().parties()) {
@@ -96,14 +96,18 @@ final class NodeFiles {
     return logs;
   }
 
-  /** All records of a node's log, which nobody may have open; the log is verified whole. */
+  /**
+   * Verifies a node's log, which must be closed, and returns all its entries.
+   */
   List<LogRecord> records(Path logs, String node) throws IOException {
     List<LogRecord> records = new ArrayList<>();
     NodeLog.open(logs.resolve(node), owner(node), clock, records::add).close();
     return records;
   }
 
-  /** A device over its log, which is opened when the actor starts. */
+  /**
+   * Returns a device that opens its log when the actor starts.
+   */
   Behavior<SealedEnvelope> device(String name, Path logs, Outbox outbox) {
     return Behaviors.setup(
         context ->
@@ -124,7 +128,9 @@ final class NodeFiles {
                     next -> {})));
   }
 
-  /** An agents' node over its agents' cards and its log, all opened when the actor starts. */
+  /**
+   * Returns an agents' node that opens its cards and log when the actor starts.
+   */
   Behavior<SealedEnvelope> agents(String name, Path logs, Outbox outbox) {
     return Behaviors.setup(
         context -> {
@@ -154,7 +160,9 @@ final class NodeFiles {
         });
   }
 
-  /** The coordinator's log, opened. */
+  /**
+   * Opens the coordinator's log.
+   */
   CoordinatorLog coordinator(String name, Path logs) throws IOException {
     FileLogStore store = FileLogStore.open(logs.resolve(name));
     return CoordinatorLog.open(store, name, ring.ring(), ring.identity(name)::sign, clock);

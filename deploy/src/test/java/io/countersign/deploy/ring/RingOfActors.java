@@ -34,20 +34,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring in one actor: parent of all its nodes and their post office. It counts the messages of the
- * request, and loses a node at one of them: from that message on nothing leaves the node and
- * nothing reaches it, its actor is stopped, and what it had in memory is gone.
+ * An actor that is the parent of all nodes of a ring and routes their messages. It counts a request's messages and drops a node at a chosen one: from then on the node sends and receives nothing, its actor is stopped, and its memory is lost.
  */
 final class RingOfActors {
   private static final Duration A_MOMENT = Duration.ofMillis(60);
 
-  /** What the ring is told. */
+  /**
+   * The commands that the ring accepts.
+   */
   sealed interface Message {}
 
-  /** For the coordinator, if there is one just now. */
+  /**
+   * Forwards a command to the coordinator, if one is running.
+   */
   record Tell(CoordinatorCommand command) implements Message {}
 
-  /** Asks what was counted. */
+  /**
+   * Asks for the message counts.
+   */
   record Count(ActorRef<Counted> replyTo) implements Message {}
 
   private record Carry(String from, int life, String to, SealedEnvelope envelope)
@@ -57,33 +61,42 @@ final class RingOfActors {
 
   private record Revive(String node) implements Message {}
 
-  /** What the ring tells the test. */
+  /**
+   * The events that the ring reports to the test.
+   */
   sealed interface Event {}
 
-  /** Every node answers but the late ones. */
+  /**
+   * All nodes except the late ones are answering.
+   */
   record Ready() implements Event {}
 
-  /** The node is lost; its actor has ended. */
+  /**
+   * The node has been dropped and its actor has stopped.
+   */
   record Lost() implements Event {}
 
   /** The lost node answers again. */
   record Back() implements Event {}
 
-  /** A node failed by itself, which none should. */
+  /**
+   * A node failed unexpectedly.
+   */
   record Broken(String node, String cause) implements Event {}
 
   /**
-   * @param messages of the request, to and from each node
-   * @param unanswered questions to agents that have no answer yet
-   * @param contradictions where a device said two things for one attempt
+   * The ring's observations.
+   * @param messages the number of the request's messages to and from each node
+   * @param unanswered the number of approval requests still unanswered
+   * @param contradictions the cases in which a device gave two answers for one attempt
    */
   record Counted(Map<String, Integer> messages, int unanswered, List<String> contradictions) {}
 
   /**
-   * @param requests the requests that this ring's coordinator resumes
-   * @param loss what is lost, if anything
-   * @param late agents' nodes that are started at the loss only, so that the devices of the others
-   *     are the ones to sign
+   * The scenario to run.
+   * @param requests the requests that the coordinator resumes
+   * @param loss the node to lose, if any
+   * @param late agents' nodes that start only at the loss, so that the other devices are chosen to sign
    */
   record Plan(
       NodeFiles files,

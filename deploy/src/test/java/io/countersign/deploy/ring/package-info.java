@@ -1,4 +1,6 @@
-/** A whole ring as actors of one ActorTestKit, which loses a node at each message of a request. */
+/**
+ * Tests that run a whole ring as actors in one ActorTestKit. {@code LostNodeTest} loses a node at each message of a request, using {@code RingOfActors}; {@code LargeRingTest} runs large rings.
+ */
 @NullMarked
 package io.countersign.deploy.ring;
 
