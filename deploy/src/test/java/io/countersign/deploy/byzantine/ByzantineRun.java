@@ -13,7 +13,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs requests in both modes on rings with lying devices until a given number of wrong values have been sent. Arguments: the seed, the number of wrong values, how many of them use real key sizes, and the time limit in seconds for the first part.
+ * Runs requests in both modes on rings with lying devices until a given number of wrong values have
+ * been sent. Arguments: the seed, the number of wrong values, how many of them use real key sizes,
+ * and the time limit in seconds for the first part.
  */
 public final class ByzantineRun {
   private static final int THREADS = 2;
@@ -31,9 +33,7 @@ public final class ByzantineRun {
   private long requests;
   private long signed;
 
-  /**
-   * The counts for one kind of misbehaviour.
-   */
+  /** The counts for one kind of misbehaviour. */
   private static final class Tally {
     private long lies;
     private long requests;
@@ -42,7 +42,8 @@ public final class ByzantineRun {
   }
 
   /**
-   * Creates a run in which one in {@code followed} requests runs from start to end; the others run from the votes until an attempt ends.
+   * Creates a run in which one in {@code followed} requests runs from start to end; the others run
+   * from the votes until an attempt ends.
    */
   ByzantineRun(List<Stage> stages, boolean parallelOnly, int followed, long seed) {
     this.followed = followed;
@@ -72,7 +73,8 @@ public final class ByzantineRun {
   }
 
   /**
-   * Runs trials on two threads until enough wrong values were sent or time is up, and prints the results.
+   * Runs trials on two threads until enough wrong values were sent or time is up, and prints the
+   * results.
    */
   boolean run(String what, long wanted, long mostSeconds) throws InterruptedException {
     long start = System.nanoTime();
@@ -121,9 +123,7 @@ public final class ByzantineRun {
   /** A trial and its liars. */
   record Played(Trial.Outcome outcome, Map<String, Liar> liars) {}
 
-  /**
-   * Runs the trial for a seed, deterministically.
-   */
+  /** Runs the trial for a seed, deterministically. */
   Played one(long seed) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     Stage stage = stages.get(random.nextInt(stages.size()));
@@ -144,9 +144,7 @@ public final class ByzantineRun {
     return new Played(trial.run(), liars);
   }
 
-  /**
-   * Runs one attempt after all votes are in, with at least one signer sending wrong values.
-   */
+  /** Runs one attempt after all votes are in, with at least one signer sending wrong values. */
   private static Played attempt(Opening opening, Stage stage, Random random) {
     List<String> signers = List.copyOf(opening.votes().keySet());
     int bad = 1 + random.nextInt(signers.size());

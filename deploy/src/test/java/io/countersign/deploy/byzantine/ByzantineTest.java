@@ -20,9 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs a few hundred seeds of {@link ByzantineRun}.
- */
+/** Runs a few hundred seeds of {@link ByzantineRun}. */
 class ByzantineTest {
   private static final Threshold THRESHOLD = new Threshold(2, 4);
   private static final Stage STAGE = Stage.small(TestRing.of(2, 4, 3, 2), THRESHOLD);
@@ -42,9 +40,7 @@ class ByzantineTest {
     assertThat(seen).containsExactlyInAnyOrder(Way.values());
   }
 
-  /**
-   * Shows that the test above can fail, by declaring a liar honest.
-   */
+  /** Shows that the test above can fail, by declaring a liar honest. */
   @Test
   void whoeverSuffersIsSeen() {
     Opening opening = STAGE.voted("parallel", 0);
@@ -62,9 +58,7 @@ class ByzantineTest {
     assertThat(trial.run(1).faults()).anyMatch(fault -> fault.startsWith("HONEST BLAMED"));
   }
 
-  /**
-   * A device votes only if two of its agents really approve, whatever else it is shown.
-   */
+  /** A device votes only if two of its agents really approve, whatever else it is shown. */
   @Test
   void whatAgentsInventCountsNowhere() {
     Random random = new Random(7);
@@ -90,7 +84,8 @@ class ByzantineTest {
   }
 
   /**
-   * Returns true if the device votes when a dishonest coordinator shows it everything its agents issued.
+   * Returns true if the device votes when a dishonest coordinator shows it everything its agents
+   * issued.
    */
   private static boolean votes(
       SignedRequest request, String name, Prepare right, HostileAgents agents) {
@@ -113,9 +108,7 @@ class ByzantineTest {
     return voted;
   }
 
-  /**
-   * Picks zero to three cheaters among each device's three agents.
-   */
+  /** Picks zero to three cheaters among each device's three agents. */
   private static Map<String, HostileAgents.Way> cheats(Random random) {
     HostileAgents.Way[] all = HostileAgents.Way.values();
     Map<String, HostileAgents.Way> ways = new HashMap<>();

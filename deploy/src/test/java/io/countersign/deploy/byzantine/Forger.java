@@ -25,9 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Signs arbitrary values with a device's identity key, as the honest device signs its results.
- */
+/** Signs arbitrary values with a device's identity key, as the honest device signs its results. */
 final class Forger {
   final Ring ring;
   final String name;
@@ -36,9 +34,7 @@ final class Forger {
 
   /** An attempt that the device was asked to vote for. */
   record Session(SessionHeader header, PublicRecord record, int index, SessionHeader next) {
-    /**
-     * Returns the base that devices raise to their shares.
-     */
+    /** Returns the base that devices raise to their shares. */
     BigInteger u() {
       return record.base(record.encode(header));
     }
@@ -79,9 +75,7 @@ final class Forger {
         .header(key, request.request(), request.id());
   }
 
-  /**
-   * Returns the session of a header that the device voted for.
-   */
+  /** Returns the session of a header that the device voted for. */
   Session session(Octets header) {
     Session session = sessions.get(header);
     if (session == null) {
@@ -90,9 +84,7 @@ final class Forger {
     return session;
   }
 
-  /**
-   * Signs a partial signature value as belonging to the attempt {@code named}.
-   */
+  /** Signs a partial signature value as belonging to the attempt {@code named}. */
   PartiallySigned partial(SignPartially asked, Octets y, SessionHeader named) {
     Session session = session(asked.header());
     PublicRecord record = session.record();
@@ -105,9 +97,7 @@ final class Forger {
         asked.request(), asked.attempt(), asked.header(), session.index(), y, sign(signed));
   }
 
-  /**
-   * Returns the input of the requested hop.
-   */
+  /** Returns the input of the requested hop. */
   BigInteger input(SignHop asked) {
     Session session = session(asked.header());
     List<DeviceProtocol.Hop> earlier = asked.earlier();
@@ -118,6 +108,7 @@ final class Forger {
 
   /**
    * Signs a hop value.
+   *
    * @param proof empty if none is required
    * @param named the attempt that the signature refers to
    */

@@ -17,36 +17,22 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * The agents' nodes for one request, in which some agents cheat.
- */
+/** The agents' nodes for one request, in which some agents cheat. */
 final class HostileAgents {
-  /**
-   * The ways in which an agent misbehaves.
-   */
+  /** The ways in which an agent misbehaves. */
   enum Way {
-    /**
-     * Sends its own approval signed with a card that is not its own.
-     */
+    /** Sends its own approval signed with a card that is not its own. */
     INVENTED,
     OTHER_DEVICE,
     OTHER_DIGEST,
     OTHER_REQUEST,
-    /**
-     * Approves a second time in a colleague's name.
-     */
+    /** Approves a second time in a colleague's name. */
     TWICE,
-    /**
-     * Both approves and finally refuses.
-     */
+    /** Both approves and finally refuses. */
     CONTRADICTION,
-    /**
-     * Sends an approval that expires within the second.
-     */
+    /** Sends an approval that expires within the second. */
     FLEETING,
-    /**
-     * Dates its approval as far ahead as the allowed clock skew.
-     */
+    /** Dates its approval as far ahead as the allowed clock skew. */
     AHEAD
   }
 
@@ -59,6 +45,7 @@ final class HostileAgents {
 
   /**
    * Creates the nodes.
+   *
    * @param another a different request of the same ring
    * @param ways the misbehaviour of each cheating agent; the others are honest
    */
@@ -75,16 +62,12 @@ final class HostileAgents {
     this.random = random;
   }
 
-  /**
-   * Returns the number of a device's agents that really approve this request.
-   */
+  /** Returns the number of a device's agents that really approve this request. */
   long willing(String device) {
     return lasting(device) + count(device, way -> way == Way.FLEETING);
   }
 
-  /**
-   * Returns the number of those whose approval does not expire at once.
-   */
+  /** Returns the number of those whose approval does not expire at once. */
   long lasting(String device) {
     Set<Way> honestly = Set.of(Way.TWICE, Way.CONTRADICTION, Way.AHEAD);
     return count(device, way -> way == null || honestly.contains(way));
@@ -96,9 +79,7 @@ final class HostileAgents {
         .count();
   }
 
-  /**
-   * Returns everything that a device's agents issued as approvals.
-   */
+  /** Returns everything that a device's agents issued as approvals. */
   List<String> told(String device) {
     return told.getOrDefault(device, List.of());
   }

@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Replaces an honest device's answers with those of one {@link Way} of misbehaving, for a whole request.
+ * Replaces an honest device's answers with those of one {@link Way} of misbehaving, for a whole
+ * request.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // Cases leave the switch early.
 final class Liar {
@@ -39,22 +40,16 @@ final class Liar {
   private final Loot loot;
   private final Random random;
 
-  /**
-   * The phase from which it stays silent: votes, values or proofs.
-   */
+  /** The phase from which it stays silent: votes, values or proofs. */
   private final int silentFrom;
 
-  /**
-   * True if it ignores requests for the proof of a forged value.
-   */
+  /** True if it ignores requests for the proof of a forged value. */
   private final boolean hidesProof;
 
   private final Map<Octets, Octets> proofs = new HashMap<>();
   private int lies;
 
-  /**
-   * A message and the delay before it is sent.
-   */
+  /** A message and the delay before it is sent. */
   record Said(Duration after, DeviceProtocol message) {}
 
   Liar(Way way, Forger forger, Loot loot, Random random) {
@@ -66,9 +61,7 @@ final class Liar {
     this.hidesProof = random.nextInt(8) == 0;
   }
 
-  /**
-   * Notes that the device has voted for this plan.
-   */
+  /** Notes that the device has voted for this plan. */
   void voted(Prepare prepare) {
     forger.prepared(prepare);
   }
@@ -77,16 +70,12 @@ final class Liar {
     return way;
   }
 
-  /**
-   * Returns the number of wrong values sent; a flood counts once.
-   */
+  /** Returns the number of wrong values sent; a flood counts once. */
   int lies() {
     return lies;
   }
 
-  /**
-   * Returns its answers to a question, given the honest device's answers.
-   */
+  /** Returns its answers to a question, given the honest device's answers. */
   List<Said> answers(DeviceProtocol question, List<DeviceProtocol> honest) {
     if (question instanceof Prepare prepare) {
       forger.prepared(prepare);
@@ -145,9 +134,7 @@ final class Liar {
     return new Voted(m.request(), m.attempt(), m.header(), m.device(), octets(64));
   }
 
-  /**
-   * Substitutes the proof forged along with the value, if there is one.
-   */
+  /** Substitutes the proof forged along with the value, if there is one. */
   private Proved proofOf(Proved m) {
     Octets made = proofs.getOrDefault(m.header(), m.proof());
     return new Proved(m.request(), m.attempt(), m.header(), m.device(), made);
@@ -195,9 +182,7 @@ final class Liar {
     };
   }
 
-  /**
-   * Returns the answer with a wrong value or for the wrong attempt, validly signed.
-   */
+  /** Returns the answer with a wrong value or for the wrong attempt, validly signed. */
   private DeviceProtocol lie(DeviceProtocol question, DeviceProtocol answer, Way how) {
     if (question instanceof SignPartially asked && answer instanceof PartiallySigned right) {
       Session session = forger.session(asked.header());
@@ -222,9 +207,7 @@ final class Liar {
     return how == Way.OTHER_ATTEMPT ? session.next() : session.header();
   }
 
-  /**
-   * A forged value and its proof, which is empty if none was forged.
-   */
+  /** A forged value and its proof, which is empty if none was forged. */
   private record Made(Octets y, Octets proof) {
     static Made of(Octets y) {
       return new Made(y, Octets.EMPTY);
@@ -277,9 +260,7 @@ final class Liar {
     return new Made(session.encoded(value.y()), value.proof().encode(record));
   }
 
-  /**
-   * Returns a square or N minus a square, which is an element of either kind of group.
-   */
+  /** Returns a square or N minus a square, which is an element of either kind of group. */
   private BigInteger anyElement(PublicRecord record) {
     BigInteger n = record.modulus();
     BigInteger square = new BigInteger(n.bitLength() - 1, random).pow(2).mod(n);

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Secrets that the liars know and no real device would: every share of the key, the shares of another dealing of it, and a factor of N. Thread-safe.
+ * Secrets that the liars know and no real device would: every share of the key, the shares of
+ * another dealing of it, and a factor of N. Thread-safe.
  */
 final class Loot {
   final SecretArithmetic engine = Engines.best();
@@ -20,9 +21,7 @@ final class Loot {
   private final Dealing former;
   private final Map<String, KeyShare> loaded = new ConcurrentHashMap<>();
 
-  /**
-   * A share and the public sharing data it belongs to.
-   */
+  /** A share and the public sharing data it belongs to. */
   record Share(PublicRecord record, KeyShare share) {}
 
   Loot(Dealing shares, Dealing former, BigInteger factor) {
@@ -35,9 +34,7 @@ final class Loot {
     return new Share(shares.record(family), load("now", shares, family, device));
   }
 
-  /**
-   * Returns the same device's share from the other dealing.
-   */
+  /** Returns the same device's share from the other dealing. */
   Share formerShare(Family family, int device) {
     return new Share(former.record(family), load("former", former, family, device));
   }

@@ -35,7 +35,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A lying device with the product's own node, keys, shares, transport and envelopes. Each request meets the next {@link Way}, and {@code run/lies.txt} gets a line with the request and the way.
+ * A lying device with the product's own node, keys, shares, transport and envelopes. Each request
+ * meets the next {@link Way}, and {@code run/lies.txt} gets a line with the request and the way.
  */
 @SuppressWarnings("EnumOrdinal") // The order of the constants is part of the test.
 public final class LyingDevice {
@@ -52,9 +53,7 @@ public final class LyingDevice {
   private final Map<Octets, Liar> liars = new HashMap<>();
   private int next;
 
-  /**
-   * A message to be sent after a delay.
-   */
+  /** A message to be sent after a delay. */
   private record Later(String to, DeviceProtocol message) {}
 
   private LyingDevice(
@@ -82,9 +81,7 @@ public final class LyingDevice {
     this.next = first;
   }
 
-  /**
-   * Creates the device; {@code first} is the index of the way used for the first request.
-   */
+  /** Creates the device; {@code first} is the index of the way used for the first request. */
   public static Behavior<SealedEnvelope> create(
       String name,
       NodeKeys keys,
@@ -106,9 +103,7 @@ public final class LyingDevice {
         });
   }
 
-  /**
-   * Uses the shares of another dealing, because no process of a real ring has all shares.
-   */
+  /** Uses the shares of another dealing, because no process of a real ring has all shares. */
   private static Loot loot(Threshold threshold) {
     Dealing other =
         new Dealer(Engines.best(), new SecureRandom())
@@ -147,9 +142,7 @@ public final class LyingDevice {
         .build();
   }
 
-  /**
-   * Sends a message. Synchronized because delayed messages are sent from other actors.
-   */
+  /** Sends a message. Synchronized because delayed messages are sent from other actors. */
   private synchronized void send(Later later) {
     outbox.send(later.to(), sealer.seal(later.to(), later.message()));
   }

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 
 /**
  * A snapshot of a request at the point where lying begins. Trials continue from copies of it.
+ *
  * @param votes the questions put to the devices that have voted
  * @param sent the coordinator's latest messages
  */
@@ -30,9 +31,7 @@ record Opening(
     Map<String, Prepare> votes,
     List<Sent> sent) {
 
-  /**
-   * Returns a request that has just been submitted.
-   */
+  /** Returns a request that has just been submitted. */
   static Opening submitted(Stage stage, SignedRequest request) {
     RequestOnBench coordinator = new RequestOnBench(stage.ring());
     Map<String, DeviceOnBench> devices = new HashMap<>();
@@ -51,7 +50,8 @@ record Opening(
   }
 
   /**
-   * Returns a request that is approved and voted for by t devices, which are being asked for their values.
+   * Returns a request that is approved and voted for by t devices, which are being asked for their
+   * values.
    */
   static Opening voted(Stage stage, SignedRequest request) {
     Opening begun = submitted(stage, request);

@@ -35,19 +35,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * An in-memory ring shared by many trials. It caches requests and approvals, which take longer to create than everything else. Thread-safe.
+ * An in-memory ring shared by many trials. It caches requests and approvals, which take longer to
+ * create than everything else. Thread-safe.
  */
 final class Stage {
-  /**
-   * The time at which each trial starts.
-   */
+  /** The time at which each trial starts. */
   static final Instant START = Instant.parse("2026-12-01T00:00:00Z");
 
   static final Octets DOCUMENT = Octets.of("Pay the bearer.".getBytes(StandardCharsets.UTF_8));
 
-  /**
-   * The number of distinct requests per mode, so that different devices and rows are chosen.
-   */
+  /** The number of distinct requests per mode, so that different devices and rows are chosen. */
   static final int REQUESTS = 48;
 
   final TestRing people;
@@ -64,23 +61,17 @@ final class Stage {
     this.loot = loot;
   }
 
-  /**
-   * Uses a 512-bit key, so that many trials are affordable.
-   */
+  /** Uses a 512-bit key, so that many trials are affordable. */
   static Stage small(TestRing ring, Threshold threshold) {
     return dealt(ring, threshold, InsecureTestPrimes::small);
   }
 
-  /**
-   * Uses a 2048-bit key.
-   */
+  /** Uses a 2048-bit key. */
   static Stage real(TestRing ring, Threshold threshold) {
     return dealt(ring, threshold, InsecureTestPrimes::third);
   }
 
-  /**
-   * Uses an imported 2048-bit key, for which values may be any unit modulo N.
-   */
+  /** Uses an imported 2048-bit key, for which values may be any unit modulo N. */
   static Stage plain(TestRing ring, Threshold threshold) {
     Supplier<Dealing> deal =
         () ->
@@ -114,18 +105,14 @@ final class Stage {
         .toList();
   }
 
-  /**
-   * Returns a real device with empty state.
-   */
+  /** Returns a real device with empty state. */
   DeviceOnBench device(String name) {
     int index = ring().key(TestRing.MAIN).orElseThrow().indexOf(name).orElseThrow();
     ShareVault vault = vaults.computeIfAbsent(name, n -> DealtVault.of(people, index));
     return new DeviceOnBench(ring(), name, vault, people.identity(name));
   }
 
-  /**
-   * Returns a cached request; {@code number} is from 0 to {@link #REQUESTS} - 1.
-   */
+  /** Returns a cached request; {@code number} is from 0 to {@link #REQUESTS} - 1. */
   SignedRequest request(String mode, int number) {
     return requests.computeIfAbsent(
         mode + number,
@@ -138,26 +125,20 @@ final class Stage {
                 new byte[] {(byte) number, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}));
   }
 
-  /**
-   * Returns a cached request for which all votes are in.
-   */
+  /** Returns a cached request for which all votes are in. */
   Opening voted(String mode, int number) {
     return openings.computeIfAbsent(
         mode + number, name -> Opening.voted(this, request(mode, number)));
   }
 
-  /**
-   * Returns the replies of an agents' node that approves.
-   */
+  /** Returns the replies of an agents' node that approves. */
   List<AgentProtocol> honest(SignedRequest request, AgentProtocol.AskApproval ask) {
     return List.of(
         new AgentProtocol.Approved(
             ask.request(), ask.agent(), ask.device(), approval(request, ask.agent())));
   }
 
-  /**
-   * Returns the agent's cached honest approval for its own device.
-   */
+  /** Returns the agent's cached honest approval for its own device. */
   String approval(SignedRequest request, String agent) {
     return approvals.computeIfAbsent(
         agent + request.id(),
@@ -165,9 +146,7 @@ final class Stage {
             signed(agent, approval(request, agent, ring().agent(agent).orElseThrow().device())));
   }
 
-  /**
-   * Returns the approval that an agent would sign for a device.
-   */
+  /** Returns the approval that an agent would sign for a device. */
   Approval approval(SignedRequest request, String agent, String device) {
     SigningRequest asked = request.request();
     return new Approval(
@@ -183,17 +162,13 @@ final class Stage {
         asked.notAfter());
   }
 
-  /**
-   * Signs an arbitrary approval with an agent's card.
-   */
+  /** Signs an arbitrary approval with an agent's card. */
   String signed(String card, Approval approval) {
     Ring.Agent agent = ring().agent(card).orElseThrow();
     return SignedApproval.sign(approval, agent.serial(), people.cardSigner(card)).jws().text();
   }
 
-  /**
-   * Returns true if a standard verifier accepts the signature for the document.
-   */
+  /** Returns true if a standard verifier accepts the signature for the document. */
   boolean verifies(Octets signature) {
     try {
       PublicKey key = ring().key(TestRing.MAIN).orElseThrow().publicKey();

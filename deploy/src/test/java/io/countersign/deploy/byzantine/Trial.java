@@ -24,7 +24,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Runs one request from acceptance to its end on virtual time, with the real request and device state machines and some lying devices. Invariants are checked after every attempt and at the end.
+ * Runs one request from acceptance to its end on virtual time, with the real request and device
+ * state machines and some lying devices. Invariants are checked after every attempt and at the end.
  */
 class Trial {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -47,6 +48,7 @@ class Trial {
 
   /**
    * The result of a trial.
+   *
    * @param took the virtual time until it ended
    * @param faults one sentence for each violation
    */
@@ -54,6 +56,7 @@ class Trial {
 
   /**
    * Creates the trial.
+   *
    * @param opening the state from which the request continues
    * @param liars the lying devices by name
    * @param agents supplies the replies of the agents' nodes
@@ -78,16 +81,12 @@ class Trial {
     send(opening.sent());
   }
 
-  /**
-   * Runs the request to its end.
-   */
+  /** Runs the request to its end. */
   Outcome run() {
     return run(Integer.MAX_VALUE);
   }
 
-  /**
-   * Runs until the request ends or this many attempts have failed.
-   */
+  /** Runs until the request ends or this many attempts have failed. */
   Outcome run(int mostFailures) {
     Instant end = now.plus(PATIENCE);
     while (coordinator.isOpen()
@@ -108,9 +107,7 @@ class Trial {
     return new Outcome(signed, Duration.between(Stage.START, now), coordinator.attempts(), faults);
   }
 
-  /**
-   * Processes the next event: a message, a finished computation or a timer.
-   */
+  /** Processes the next event: a message, a finished computation or a timer. */
   private void next() {
     Event event = events.peek();
     Optional<Instant> wake = coordinator.wake().map(w -> w.isAfter(now) ? w : now.plusMillis(1));
@@ -165,9 +162,7 @@ class Trial {
     }
   }
 
-  /**
-   * Returns a device's time, which is a second ahead of or behind the coordinator's.
-   */
+  /** Returns a device's time, which is a second ahead of or behind the coordinator's. */
   private Instant clock(String device) {
     return now.plusSeconds(device.hashCode() % 2 == 0 ? 1 : -1);
   }
@@ -184,16 +179,12 @@ class Trial {
     after(delay.plus(transit()), () -> send(coordinator.hear(from, message, now)));
   }
 
-  /**
-   * Returns true if the device lies and may therefore be blamed.
-   */
+  /** Returns true if the device lies and may therefore be blamed. */
   boolean isLiar(String name) {
     return liars.containsKey(name);
   }
 
-  /**
-   * Checks that a failed attempt is blamed on the device that caused it, and on no honest one.
-   */
+  /** Checks that a failed attempt is blamed on the device that caused it, and on no honest one. */
   private void judge(Failure failure) {
     Set<String> suffer = new TreeSet<>(failure.accused());
     suffer.addAll(failure.leftOut());

@@ -16,8 +16,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Runs a 2-of-3 ring of real processes in which one device is the Byzantine test build. Checks that every request is signed and that the coordinator blames no other device.
- * <p>Arguments: the ring's directory, the number of requests, and the index of the first misbehaviour.
+ * Runs a 2-of-3 ring of real processes in which one device is the Byzantine test build. Checks that
+ * every request is signed and that the coordinator blames no other device.
+ *
+ * <p>Arguments: the ring's directory, the number of requests, and the index of the first
+ * misbehaviour.
  */
 public final class ByzantineRing {
   private static final Duration WAIT = Duration.ofSeconds(60);
@@ -60,9 +63,7 @@ public final class ByzantineRing {
     System.exit(good ? 0 : 1);
   }
 
-  /**
-   * Returns the device and its misbehaviour, if the lying device took part in this request.
-   */
+  /** Returns the device and its misbehaviour, if the lying device took part in this request. */
   private static List<String> lies(TestRingProcesses ring, String request) throws IOException {
     List<String> lies = new ArrayList<>();
     for (String liar : LIARS) {

@@ -20,7 +20,11 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Crash test: kills a device at every log entry and the coordinator at every event of a request, in both modes, before the write, after it, and after its fsync. Checks that every request ends with its one correct signature and that no device logged two different answers for one attempt. The ring is 3-of-3, so no other device can replace the killed one.
+ * Crash test: kills a device at every log entry and the coordinator at every event of a request, in
+ * both modes, before the write, after it, and after its fsync. Checks that every request ends with
+ * its one correct signature and that no device logged two different answers for one attempt. The
+ * ring is 3-of-3, so no other device can replace the killed one.
+ *
  * <p>Arguments: the ring's directory, the seed, and the number of cases or {@code all}.
  */
 public final class CrashRing {
@@ -114,9 +118,7 @@ public final class CrashRing {
     return signed;
   }
 
-  /**
-   * Returns true if each device logged only one header and one hop answer per attempt.
-   */
+  /** Returns true if each device logged only one header and one hop answer per attempt. */
   private boolean logsAreSingleMinded() throws IOException {
     int records = 0;
     for (String device : List.of("amber", "basalt", "cobalt")) {

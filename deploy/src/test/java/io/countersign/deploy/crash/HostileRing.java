@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a 3-of-5 ring whose coordinator is the hostile test build, and prints its report. Argument: the ring's directory.
+ * Runs a 3-of-5 ring whose coordinator is the hostile test build, and prints its report. Argument:
+ * the ring's directory.
  */
 public final class HostileRing {
   private static final long PATIENCE_SECONDS = 280;

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a 2-of-3 ring of real processes whose coordinator replays messages that it sent and received, and prints its report. Arguments: the ring's directory, the number of tries, and the seed.
+ * Runs a 2-of-3 ring of real processes whose coordinator replays messages that it sent and
+ * received, and prints its report. Arguments: the ring's directory, the number of tries, and the
+ * seed.
  */
 public final class ReplayRing {
   private static final long PATIENCE_SECONDS = 390;

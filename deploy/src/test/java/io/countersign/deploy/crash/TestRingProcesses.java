@@ -32,12 +32,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A ring built on insecure 2048-bit test primes, with one process per node, some of them test builds. Closing it stops all its processes.
+ * A ring built on insecure 2048-bit test primes, with one process per node, some of them test
+ * builds. Closing it stops all its processes.
  */
 final class TestRingProcesses implements AutoCloseable {
-  /**
-   * True with -Dcountersign.split=on, which runs each device behind a separate message server.
-   */
+  /** True with -Dcountersign.split=on, which runs each device behind a separate message server. */
   static final boolean SPLIT = System.getProperty("countersign.split", "off").equals("on");
 
   private static final Duration START = Duration.ofSeconds(120);
@@ -50,16 +49,15 @@ final class TestRingProcesses implements AutoCloseable {
   private final Clock clock = Clock.systemUTC();
 
   /**
-   * Creates the ring. {@code builds} maps node names to the first argument of {@code TestBuild}; other nodes run the product.
+   * Creates the ring. {@code builds} maps node names to the first argument of {@code TestBuild};
+   * other nodes run the product.
    */
   TestRingProcesses(Path home, Threshold threshold, Map<String, String> builds)
       throws IOException, InterruptedException {
     this(home, threshold, builds, "");
   }
 
-  /**
-   * Creates the ring with {@code deviceConf} added to each device's configuration.
-   */
+  /** Creates the ring with {@code deviceConf} added to each device's configuration. */
   TestRingProcesses(Path home, Threshold threshold, Map<String, String> builds, String deviceConf)
       throws IOException, InterruptedException {
     RingPlan plan = new RingPlan("crash", 2048, threshold, RingPlan.Guarding.NONE, SPLIT);
@@ -124,9 +122,7 @@ final class TestRingProcesses implements AutoCloseable {
     throw new IllegalStateException("the ring is not up after " + START + ": " + seen);
   }
 
-  /**
-   * Signs a document through {@code /v1}, retrying after lost responses.
-   */
+  /** Signs a document through {@code /v1}, retrying after lost responses. */
   SigningOutcome sign(byte[] document, String mode, Duration wait)
       throws IOException, InterruptedException {
     Requests requests =

@@ -8,9 +8,7 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.util.List;
 
-/**
- * Fuzzes submitted approvals.
- */
+/** Fuzzes submitted approvals. */
 final class Approvals implements Entry {
   private static final String AGENT = "agent-1-1";
   private static final String DEVICE = "device-1";
@@ -41,9 +39,7 @@ final class Approvals implements Entry {
     return List.of(Scene.utf8("{\"evidence\":\"" + signed + "\"}"), Json.write(approval));
   }
 
-  /**
-   * Parses the input as a request body with evidence, or as the evidence's payload.
-   */
+  /** Parses the input as a request body with evidence, or as the evidence's payload. */
   @Override
   public boolean take(byte[] octets) {
     try {

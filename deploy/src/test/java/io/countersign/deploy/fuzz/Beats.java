@@ -12,9 +12,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.HeadStatement;
 import java.util.List;
 
-/**
- * Fuzzes the datagrams that reach a device's heartbeat port.
- */
+/** Fuzzes the datagrams that reach a device's heartbeat port. */
 final class Beats implements Entry {
   private static final Ring.Party SOURCE = Scene.RING.party("agents-1").orElseThrow();
 

@@ -7,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Fuzzes agents' card files.
- */
+/** Fuzzes agents' card files. */
 final class Cards implements Entry {
   private static final String AGENT = "agent-1-1";
   private static final List<String> ROUNDS =

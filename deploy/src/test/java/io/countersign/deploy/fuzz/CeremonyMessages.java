@@ -18,9 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Fuzzes ceremony messages by adding them to the transcript of a newly started ceremony.
- */
+/** Fuzzes ceremony messages by adding them to the transcript of a newly started ceremony. */
 final class CeremonyMessages implements Entry {
   private static final int V = CeremonyMessage.VERSION;
   private static final Kind[] KINDS = Kind.values();

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Fuzzes hand-written configuration files: those of a node, a client, and a ring to be created.
- */
+/** Fuzzes hand-written configuration files: those of a node, a client, and a ring to be created. */
 @SuppressWarnings("RedundantControlFlow") // The skipped case is spelled out.
 final class Configurations implements Entry {
   private static final String NODE =
@@ -49,17 +47,13 @@ final class Configurations implements Entry {
     return all;
   }
 
-  /**
-   * Returns the size limit above which the product does not read the file.
-   */
+  /** Returns the size limit above which the product does not read the file. */
   @Override
   public int most() {
     return 256 * 1024;
   }
 
-  /**
-   * Parses the input as a node's file if it looks like one, and otherwise as a ring's.
-   */
+  /** Parses the input as a node's file if it looks like one, and otherwise as a ring's. */
   @Override
   public boolean take(byte[] octets) throws IOException {
     ScratchFile.write(file, octets);

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Writes a fuzz target's samples to a directory as Jazzer's seed corpus. Arguments: the parent directory and the target's name; without a name it lists the targets.
+ * Writes a fuzz target's samples to a directory as Jazzer's seed corpus. Arguments: the parent
+ * directory and the target's name; without a name it lists the targets.
  */
 public final class Corpus {
   private Corpus() {}

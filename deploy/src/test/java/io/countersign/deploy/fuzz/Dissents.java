@@ -7,9 +7,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedDissent;
 import java.util.List;
 
-/**
- * Fuzzes approvers' refusals and withdrawals, and the signed calls that carry them.
- */
+/** Fuzzes approvers' refusals and withdrawals, and the signed calls that carry them. */
 @SuppressWarnings("ShortCircuitBoolean") // Both readers must run.
 final class Dissents implements Entry {
   @Override
@@ -32,9 +30,7 @@ final class Dissents implements Entry {
     return List.of(Json.write(dissent));
   }
 
-  /**
-   * Parses the input up to the signature check, which only the real card could pass.
-   */
+  /** Parses the input up to the signature check, which only the real card could pass. */
   @Override
   public boolean take(byte[] octets) {
     String serial = Scene.RING.agent("agent-1-1").orElseThrow().serial();

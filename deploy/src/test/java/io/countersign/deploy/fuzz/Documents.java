@@ -6,9 +6,7 @@ import java.security.cert.CertificateEncodingException;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * Fuzzes the content-type detection that every party applies to a document before signing.
- */
+/** Fuzzes the content-type detection that every party applies to a document before signing. */
 final class Documents implements Entry {
   /** An empty CMS SignedData, and one in BER. */
   private static final List<String> CMS =

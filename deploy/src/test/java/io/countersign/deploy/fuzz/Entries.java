@@ -4,9 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/**
- * The registry of fuzz targets by name.
- */
+/** The registry of fuzz targets by name. */
 final class Entries {
   private static final Map<String, Supplier<Entry>> ALL =
       new TreeMap<>(
@@ -40,6 +38,7 @@ final class Entries {
 
   /**
    * Returns a target by name.
+   *
    * @throws IllegalArgumentException if there is none
    */
   static Entry named(String name) {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Fuzzes envelopes from the network, and their openings (CBOR maps) under a valid sender's signature.
+ * Fuzzes envelopes from the network, and their openings (CBOR maps) under a valid sender's
+ * signature.
  */
 final class Envelopes implements Entry {
   private static final String DEVICE = "device-1";

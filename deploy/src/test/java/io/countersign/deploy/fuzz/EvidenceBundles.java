@@ -13,7 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Fuzzes evidence files as {@code verify} and {@code combine} read them. Only one sample includes the configuration record, which is slow to check; the others use a ring that was checked beforehand.
+ * Fuzzes evidence files as {@code verify} and {@code combine} read them. Only one sample includes
+ * the configuration record, which is slow to check; the others use a ring that was checked
+ * beforehand.
  */
 final class EvidenceBundles implements Entry {
   private static final int WITHOUT_RECORDS = 50;

@@ -3,9 +3,7 @@ package io.countersign.deploy.fuzz;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Locates the shipped example files from the project's or this module's directory.
- */
+/** Locates the shipped example files from the project's or this module's directory. */
 final class ExampleFiles {
   private ExampleFiles() {}
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Inputs that push a parser's cost to the limit in depth, length and count, each alone and after the start of a valid sample.
+ * Inputs that push a parser's cost to the limit in depth, length and count, each alone and after
+ * the start of a valid sample.
+ *
  * @param most the maximum size in bytes
  */
 @SuppressWarnings({"ArrayRecordComponent", "UnicodeEscape"}) // Test data, given as bytes.

@@ -12,12 +12,11 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Runs the mutation fuzzer. Arguments: the seed, the number of inputs per target, the time limit per target in seconds, and target names (all if none are given).
+ * Runs the mutation fuzzer. Arguments: the seed, the number of inputs per target, the time limit
+ * per target in seconds, and target names (all if none are given).
  */
 public final class FuzzRun {
-  /**
-   * The CPU time limit for one input.
-   */
+  /** The CPU time limit for one input. */
   private static final Duration MOST = Duration.ofSeconds(2);
 
   private static final int SHOWN_OCTETS = 1024;
@@ -25,6 +24,7 @@ public final class FuzzRun {
 
   /**
    * The result of fuzzing one target.
+   *
    * @param inputs the number of inputs tried
    * @param taken the number accepted
    * @param slowest the highest CPU time for one input, in milliseconds
@@ -68,7 +68,8 @@ public final class FuzzRun {
   }
 
   /**
-   * Tries the samples, of which at least one must be accepted, then {@link Extremes}, then mutated samples.
+   * Tries the samples, of which at least one must be accepted, then {@link Extremes}, then mutated
+   * samples.
    */
   static Result run(Entry entry, long seed, long inputs, Duration most) throws IOException {
     FuzzRun run = new FuzzRun(entry);
@@ -110,9 +111,7 @@ public final class FuzzRun {
     }
   }
 
-  /**
-   * Returns the top stack frames in this project's code.
-   */
+  /** Returns the top stack frames in this project's code. */
   private static String where(Throwable error) {
     StringBuilder where = new StringBuilder(error.getClass().getSimpleName());
     int ours = 0;
@@ -125,9 +124,7 @@ public final class FuzzRun {
     return where.toString();
   }
 
-  /**
-   * Returns the input as text if it is printable, otherwise as hex.
-   */
+  /** Returns the input as text if it is printable, otherwise as hex. */
   static String shown(byte[] octets) {
     String text = new String(octets, java.nio.charset.StandardCharsets.ISO_8859_1);
     String cut = text.substring(0, Math.min(SHOWN_OCTETS, text.length()));

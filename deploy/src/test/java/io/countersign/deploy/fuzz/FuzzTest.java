@@ -7,9 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * A short {@link FuzzRun} that runs with every build.
- */
+/** A short {@link FuzzRun} that runs with every build. */
 class FuzzTest {
   private static final int INPUTS = 300;
 

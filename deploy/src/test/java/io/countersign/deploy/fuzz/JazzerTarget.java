@@ -3,7 +3,8 @@ package io.countersign.deploy.fuzz;
 import java.io.IOException;
 
 /**
- * The Jazzer entry point for the target named by {@code -Dcountersign.entry}. Any exception that escapes is a finding. See this module's {@code fuzz} profile.
+ * The Jazzer entry point for the target named by {@code -Dcountersign.entry}. Any exception that
+ * escapes is a finding. See this module's {@code fuzz} profile.
  */
 public final class JazzerTarget {
   private static final Entry ENTRY =

@@ -14,9 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Fuzzes private key files: a node's own keys, and RSA keys imported in a ceremony.
- */
+/** Fuzzes private key files: a node's own keys, and RSA keys imported in a ceremony. */
 final class KeyFiles implements Entry {
   private final Path file = ScratchFile.make("key.pem");
   private final byte[] own = P256Keys.generate().pkcs8Pem();
@@ -27,7 +25,8 @@ final class KeyFiles implements Entry {
   }
 
   /**
-   * Returns samples that mostly have composite factors, which are rejected quickly; confirming a prime is slow.
+   * Returns samples that mostly have composite factors, which are rejected quickly; confirming a
+   * prime is slow.
    */
   @Override
   public List<byte[]> samples() {
@@ -45,9 +44,7 @@ final class KeyFiles implements Entry {
     }
   }
 
-  /**
-   * Returns the size limit above which the product does not read the file.
-   */
+  /** Returns the size limit above which the product does not read the file. */
   @Override
   public int most() {
     return 1 << 16;

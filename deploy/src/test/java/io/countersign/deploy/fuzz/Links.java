@@ -11,7 +11,8 @@ import java.security.SecureRandom;
 import java.util.List;
 
 /**
- * Fuzzes the frames between a device and its message server, and the messages that the server forwards.
+ * Fuzzes the frames between a device and its message server, and the messages that the server
+ * forwards.
  */
 @SuppressWarnings("ShortCircuitBoolean") // Both readers must run.
 final class Links implements Entry {

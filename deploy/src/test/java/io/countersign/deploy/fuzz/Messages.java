@@ -26,7 +26,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Fuzzes messages from enrolled parties by feeding them to the real state machines at every stage of a request. A {@code message:unexpected} refusal counts as an unforeseen error.
+ * Fuzzes messages from enrolled parties by feeding them to the real state machines at every stage
+ * of a request. A {@code message:unexpected} refusal counts as an unforeseen error.
  */
 final class Messages implements Entry {
   private static final List<String> TYPES = Wire.types().keySet().stream().sorted().toList();
@@ -35,9 +36,7 @@ final class Messages implements Entry {
   private final List<byte[]> samples = new ArrayList<>();
   private final List<Moment> moments = new ArrayList<>();
 
-  /**
-   * The state of the coordinator and devices between two messages.
-   */
+  /** The state of the coordinator and devices between two messages. */
   private record Moment(RequestOnBench coordinator, List<DeviceOnBench> devices) {
     Moment copy() {
       return new Moment(coordinator.copy(), devices.stream().map(DeviceOnBench::copy).toList());
@@ -49,9 +48,7 @@ final class Messages implements Entry {
     play(Scene.request("serial"));
   }
 
-  /**
-   * Runs an honest request, saving every message and every intermediate state.
-   */
+  /** Runs an honest request, saving every message and every intermediate state. */
   private void play(SignedRequest request) {
     RequestOnBench coordinator = new RequestOnBench(Scene.RING);
     List<DeviceOnBench> devices = new ArrayList<>();

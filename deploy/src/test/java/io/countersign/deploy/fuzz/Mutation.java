@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Produces almost valid inputs by making one to four changes to a sample: in its parse tree if it has one, otherwise in its bytes. Deterministic for a given seed.
+ * Produces almost valid inputs by making one to four changes to a sample: in its parse tree if it
+ * has one, otherwise in its bytes. Deterministic for a given seed.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // Cases leave the switch early.
 final class Mutation {
@@ -128,9 +129,7 @@ final class Mutation {
     return all.toByteArray();
   }
 
-  /**
-   * Replaces, repeats or removes tokens.
-   */
+  /** Replaces, repeats or removes tokens. */
   private byte[] text(byte[] from, int times) {
     List<String> parts = samples.parts(from);
     for (int i = 0; i < times && !parts.isEmpty(); i++) {
@@ -169,9 +168,7 @@ final class Mutation {
     return all.toByteArray();
   }
 
-  /**
-   * Replaces, removes, duplicates or moves values of the tree, keeping the rest well formed.
-   */
+  /** Replaces, removes, duplicates or moves values of the tree, keeping the rest well formed. */
   private byte[] tree(byte[] from, int times) {
     Optional<JsonNode> root = samples.tree(from);
     if (root.isEmpty()) {
@@ -255,9 +252,7 @@ final class Mutation {
     return inside;
   }
 
-  /**
-   * Returns a slightly different value of the same type.
-   */
+  /** Returns a slightly different value of the same type. */
   private JsonNode near(JsonNode before, JsonNodeFactory make) {
     try {
       if (before.isNumber()) {

@@ -13,9 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Fuzzes audit logs as an auditor reads them.
- */
+/** Fuzzes audit logs as an auditor reads them. */
 final class NodeLogs implements Entry {
   private static final Ring.Party NODE = Scene.RING.party("device-1").orElseThrow();
 

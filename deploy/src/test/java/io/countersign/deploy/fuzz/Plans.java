@@ -6,9 +6,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import java.util.List;
 
-/**
- * Fuzzes ceremony plans as the ceremony's relay distributes them.
- */
+/** Fuzzes ceremony plans as the ceremony's relay distributes them. */
 final class Plans implements Entry {
   @Override
   public Form form() {
@@ -24,9 +22,7 @@ final class Plans implements Entry {
     return List.of(good("ring.conf").octets(), good("leased.conf").octets());
   }
 
-  /**
-   * Re-encodes the mutated input canonically before parsing it.
-   */
+  /** Re-encodes the mutated input canonically before parsing it. */
   @Override
   public boolean take(byte[] octets) {
     try {

@@ -7,9 +7,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Fuzzes the payload of a validly signed request.
- */
+/** Fuzzes the payload of a validly signed request. */
 final class Requests implements Entry {
   @Override
   public Form form() {

@@ -12,7 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Fuzzes configuration records, each pinned by its own hash. Only the first sample has keys, which are slow to check.
+ * Fuzzes configuration records, each pinned by its own hash. Only the first sample has keys, which
+ * are slow to check.
  */
 final class RingRecords implements Entry {
   @Override

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A cache of parsed samples, because parsing them for each input would dominate the run. Entries are keyed by array identity.
+ * A cache of parsed samples, because parsing them for each input would dominate the run. Entries
+ * are keyed by array identity.
  */
 @SuppressWarnings("IdentityHashMapUsage") // The maps are private to this class.
 final class Samples {
@@ -63,17 +64,13 @@ final class Samples {
     return all;
   }
 
-  /**
-   * Returns a private copy of the parse tree of a sample or line; empty if it has none.
-   */
+  /** Returns a private copy of the parse tree of a sample or line; empty if it has none. */
   Optional<JsonNode> tree(byte[] of) {
     JsonNode known = trees.get(of);
     return known == null ? read(of) : Optional.of(known.deepCopy());
   }
 
-  /**
-   * Returns the sample with its parse tree replaced.
-   */
+  /** Returns the sample with its parse tree replaced. */
   byte[] with(byte[] of, JsonNode tree) throws IOException {
     ByteArrayOutputStream made = new ByteArrayOutputStream(of.length);
     made.write(of, 0, head);
@@ -81,9 +78,7 @@ final class Samples {
     return made.toByteArray();
   }
 
-  /**
-   * Returns a sample's lines without line terminators.
-   */
+  /** Returns a sample's lines without line terminators. */
   List<byte[]> lines(byte[] sample) {
     return new ArrayList<>(lines.getOrDefault(sample, List.of()));
   }
@@ -96,9 +91,7 @@ final class Samples {
     return lines;
   }
 
-  /**
-   * Splits a sample into words and single punctuation marks.
-   */
+  /** Splits a sample into words and single punctuation marks. */
   List<String> parts(byte[] sample) {
     return new ArrayList<>(words.getOrDefault(sample, List.of()));
   }

@@ -14,9 +14,7 @@ import io.countersign.protocol.wire.HeadStatement;
 import java.security.SecureRandom;
 import java.util.List;
 
-/**
- * Fuzzes the datagrams between devices, satellites and operators.
- */
+/** Fuzzes the datagrams between devices, satellites and operators. */
 final class Satellites implements Entry {
   private static final Ring.Party SATELLITE = Scene.RING.party("agents-1").orElseThrow();
   private static final Ring.Party DEVICE = Scene.RING.party("device-1").orElseThrow();
@@ -66,9 +64,7 @@ final class Satellites implements Entry {
     return samples;
   }
 
-  /**
-   * Dispatches the input by type, as the real ports do.
-   */
+  /** Dispatches the input by type, as the real ports do. */
   @Override
   public boolean take(byte[] octets) {
     try (SatelliteAsker asker = asker();

@@ -11,9 +11,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Base64;
 
-/**
- * The fixture shared by all fuzz targets: a small ring, a document and a request for it.
- */
+/** The fixture shared by all fuzz targets: a small ring, a document and a request for it. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 final class Scene {
   static final TestRing MEMORY = TestRing.of(2, 3, 2, 2);
@@ -29,9 +27,7 @@ final class Scene {
     return MEMORY.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, mode, NOW);
   }
 
-  /**
-   * Signs an arbitrary payload as the requester.
-   */
+  /** Signs an arbitrary payload as the requester. */
   static String byRequester(String type, byte[] payload) {
     return by(TestRing.REQUESTER, type, payload);
   }
@@ -42,7 +38,8 @@ final class Scene {
   }
 
   /**
-   * Wraps a payload with a well-formed but invalid signature, for code that parses before it verifies.
+   * Wraps a payload with a well-formed but invalid signature, for code that parses before it
+   * verifies.
    */
   static String unsigned(String algorithm, String type, String serial, byte[] payload) {
     return Jws.unsigned(algorithm, type, serial, payload).with(new byte[64]).text();

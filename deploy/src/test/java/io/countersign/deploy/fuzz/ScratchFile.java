@@ -7,9 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 
-/**
- * Temporary files for product code that reads only from files.
- */
+/** Temporary files for product code that reads only from files. */
 final class ScratchFile {
   private static final Path FOLDER = folder();
 
@@ -37,16 +35,12 @@ final class ScratchFile {
     }
   }
 
-  /**
-   * Returns the path of a directory that does not exist yet.
-   */
+  /** Returns the path of a directory that does not exist yet. */
   static Path folder(String name) {
     return FOLDER.resolve(name);
   }
 
-  /**
-   * Creates a file that only its owner can read.
-   */
+  /** Creates a file that only its owner can read. */
   static Path make(String name) {
     try {
       Path file = FOLDER.resolve(name);

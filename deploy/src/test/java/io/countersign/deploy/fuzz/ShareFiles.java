@@ -13,7 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Fuzzes share files. The header's checksum, which only detects damage, is recomputed after each mutation.
+ * Fuzzes share files. The header's checksum, which only detects damage, is recomputed after each
+ * mutation.
  */
 final class ShareFiles implements Entry {
   private static final int DIGEST = 8;

@@ -4,9 +4,7 @@ import io.countersign.coordinator.http.ApiBodies;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.util.List;
 
-/**
- * Fuzzes the body of {@code POST /v1/requests}.
- */
+/** Fuzzes the body of {@code POST /v1/requests}. */
 final class SubmitBodies implements Entry {
   @Override
   public Form form() {

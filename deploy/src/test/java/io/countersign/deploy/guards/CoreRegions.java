@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maps an offset in a core file to a memory region of the process. Uses the file's loadable segments (64-bit little-endian ELF) and, if present, a copy of {@code /proc/PID/smaps} saved as {@code CORE.smaps}.
+ * Maps an offset in a core file to a memory region of the process. Uses the file's loadable
+ * segments (64-bit little-endian ELF) and, if present, a copy of {@code /proc/PID/smaps} saved as
+ * {@code CORE.smaps}.
  */
 final class CoreRegions {
   private static final int MAGIC = 0x464c457f;
@@ -28,9 +30,7 @@ final class CoreRegions {
 
   private CoreRegions() {}
 
-  /**
-   * Reads a file's regions; a file that is not a core file has none.
-   */
+  /** Reads a file's regions; a file that is not a core file has none. */
   static CoreRegions of(Path file) throws IOException {
     CoreRegions read = new CoreRegions();
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -88,9 +88,7 @@ final class CoreRegions {
     }
   }
 
-  /**
-   * Describes how many regions of a core file contain these offsets.
-   */
+  /** Describes how many regions of a core file contain these offsets. */
   String distinct(List<Long> places) {
     return segments.isEmpty()
         ? ""
@@ -103,9 +101,7 @@ final class CoreRegions {
         .findFirst();
   }
 
-  /**
-   * Formats an offset, with its address and region if the file is a core file.
-   */
+  /** Formats an offset, with its address and region if the file is a core file. */
   String place(long offset) {
     Optional<Segment> segment = segment(offset);
     if (segment.isEmpty()) {

@@ -38,7 +38,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends tampered envelopes to a complete signing device. An honest probe follows each one: the device handles messages in order, so any answer before the probe's means that it accepted the attack.
+ * Sends tampered envelopes to a complete signing device. An honest probe follows each one: the
+ * device handles messages in order, so any answer before the probe's means that it accepted the
+ * attack.
  */
 final class DeviceAttack implements AutoCloseable {
   private static final String DEVICE = "device-1";
@@ -75,9 +77,7 @@ final class DeviceAttack implements AutoCloseable {
     this.device = start();
   }
 
-  /**
-   * Returns a configuration with a longer logger start-up timeout, for busy machines.
-   */
+  /** Returns a configuration with a longer logger start-up timeout, for busy machines. */
   private static Config patient() {
     return ConfigFactory.parseMap(Map.of("akka.logger-startup-timeout", "60s"))
         .withFallback(ConfigFactory.load());
@@ -118,9 +118,7 @@ final class DeviceAttack implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends a new probe and returns true if its answer is the first to arrive.
-   */
+  /** Sends a new probe and returns true if its answer is the first to arrive. */
   private boolean honest() throws InterruptedException {
     long wanted = ++id;
     SealedEnvelope probe = Tampering.crossed(sealer.seal(DEVICE, new Probe(wanted)));
@@ -167,9 +165,7 @@ final class DeviceAttack implements AutoCloseable {
     };
   }
 
-  /**
-   * Delivers the later of two messages first, and awaits its answer because it is genuine.
-   */
+  /** Delivers the later of two messages first, and awaits its answer because it is genuine. */
   private String reordered() {
     SealedEnvelope held = sealer.seal(DEVICE, new Probe(++id));
     try {

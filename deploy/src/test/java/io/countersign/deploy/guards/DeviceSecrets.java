@@ -31,7 +31,10 @@ import org.bouncycastle.crypto.generators.SCrypt;
 import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
- * Extracts a device's secrets from a copy of its directory: the shares, their encryption keys and passphrase, the agreement key, and the heartbeat and satellite keys derived from it. Reads share files by their documented format with other libraries than the product's, so it does not depend on the product being honest.
+ * Extracts a device's secrets from a copy of its directory: the shares, their encryption keys and
+ * passphrase, the agreement key, and the heartbeat and satellite keys derived from it. Reads share
+ * files by their documented format with other libraries than the product's, so it does not depend
+ * on the product being honest.
  */
 final class DeviceSecrets {
   private static final int CHECK_OCTETS = 16;
@@ -43,9 +46,7 @@ final class DeviceSecrets {
   /** Key id, device serial, row, bits. */
   private static final int LABEL_OCTETS = 32 + 16 + 2 + 4;
 
-  /**
-   * The kinds of secret that a scan can find.
-   */
+  /** The kinds of secret that a scan can find. */
   enum Kind {
     SHARE,
     SHARE_KEY,
@@ -55,9 +56,7 @@ final class DeviceSecrets {
     SATELLITE_KEY
   }
 
-  /**
-   * A secret, whose bytes are never printed.
-   */
+  /** A secret, whose bytes are never printed. */
   static final class Secret {
     private final Kind kind;
     private final String name;
@@ -89,9 +88,7 @@ final class DeviceSecrets {
 
   private DeviceSecrets() {}
 
-  /**
-   * Returns the secrets of the device whose directory was copied to {@code copy}.
-   */
+  /** Returns the secrets of the device whose directory was copied to {@code copy}. */
   static List<Secret> of(Path copy) throws IOException, GeneralSecurityException {
     DeviceSecrets learned = new DeviceSecrets();
     byte[] passphrase =
@@ -114,9 +111,7 @@ final class DeviceSecrets {
     return learned.secrets;
   }
 
-  /**
-   * Adds the secrets that the device shares with each heartbeat source or satellite.
-   */
+  /** Adds the secrets that the device shares with each heartbeat source or satellite. */
   private void pairs(Path copy, Role role, Kind kind) throws IOException, GeneralSecurityException {
     NodeConfig config = NodeConfigReader.read(copy.resolve("node.conf"));
     String record = Files.readString(copy.resolve("ring.jws")).strip();
@@ -164,9 +159,7 @@ final class DeviceSecrets {
     secrets.add(new Secret(Kind.SHARE, "share:" + name, share));
   }
 
-  /**
-   * Derives the vault's key. All files of one vault have the same salt and key.
-   */
+  /** Derives the vault's key. All files of one vault have the same salt and key. */
   private byte[] key(byte[] salt, byte[] passphrase, int n, int r, int p) {
     for (int i = 0; i < salts.size(); i++) {
       if (Arrays.equals(salts.get(i), salt)) {

@@ -27,8 +27,14 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Makes random edits to a real audit log and checks that an audit detects each one. An edit visible in the log itself must be located to the entry. One that leaves the log consistent must be exposed by two other nodes' logs, which recorded its heads including the newest. The unedited log must pass after each batch.
- * <p>Arguments: a directory, the seed and the number of edits. Leaves these in the directory for the script: {@code ring.jws}, {@code pin}, {@code log} (unedited), {@code edited} (the last edit, a fork), {@code witness-1} and {@code witness-2}.
+ * Makes random edits to a real audit log and checks that an audit detects each one. An edit visible
+ * in the log itself must be located to the entry. One that leaves the log consistent must be
+ * exposed by two other nodes' logs, which recorded its heads including the newest. The unedited log
+ * must pass after each batch.
+ *
+ * <p>Arguments: a directory, the seed and the number of edits. Leaves these in the directory for
+ * the script: {@code ring.jws}, {@code pin}, {@code log} (unedited), {@code edited} (the last edit,
+ * a fork), {@code witness-1} and {@code witness-2}.
  */
 public final class EditedLogs {
   private static final String NODE = "device-1";
@@ -81,7 +87,8 @@ public final class EditedLogs {
   }
 
   /**
-   * Writes another node's log, which records every {@code each}-th head and the last, one period apart.
+   * Writes another node's log, which records every {@code each}-th head and the last, one period
+   * apart.
    */
   private void witness(Path log, String node, List<HeadStatement> heads, int each)
       throws IOException {
@@ -135,9 +142,9 @@ public final class EditedLogs {
           kind, logs.alone.getOrDefault(kind, 0), logs.byWitnesses.getOrDefault(kind, 0));
     }
     System.out.println(
-        "   only witnesses can find a log that ends early and one that went on in another way: cut in"
-            + " its last segment, its last line deleted, rolled back, forked. What no other node had"
-            + " recorded, none can show.");
+        "   only witnesses can find a log that ends early and one that went on in another way: cut"
+            + " in its last segment, its last line deleted, rolled back, forked. What no other node"
+            + " had recorded, none can show.");
     System.exit(good ? 0 : 1);
   }
 
@@ -153,9 +160,7 @@ public final class EditedLogs {
     return entries;
   }
 
-  /**
-   * Returns true if the unedited log passes, as a control.
-   */
+  /** Returns true if the unedited log passes, as a control. */
   private boolean isSound() throws IOException {
     LogAudit.Finding finding = audit.audit(folder.resolve("log"), Optional.of(NODE), witnesses);
     boolean sound =
@@ -190,7 +195,8 @@ public final class EditedLogs {
   }
 
   /**
-   * Writes an edited log. Returns the first changed entry if the log itself must reveal the edit, otherwise 0.
+   * Writes an edited log. Returns the first changed entry if the log itself must reveal the edit,
+   * otherwise 0.
    */
   private int edit(Kind kind, Path edited) throws IOException {
     LogCopy copy = kind == Kind.ROLL_BACK || kind == Kind.FORK ? older() : log.copy();

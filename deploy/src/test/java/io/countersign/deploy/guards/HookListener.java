@@ -11,7 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A webhook receiver that appends each posted body to a file as one line, until it is killed. Arguments: that file, and a file to write its port to.
+ * A webhook receiver that appends each posted body to a file as one line, until it is killed.
+ * Arguments: that file, and a file to write its port to.
  */
 public final class HookListener {
   private HookListener() {}

@@ -10,9 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * An in-memory copy of a log's segments that can be edited and written to a directory.
- */
+/** An in-memory copy of a log's segments that can be edited and written to a directory. */
 final class LogCopy {
   private final List<byte[]> segments = new ArrayList<>();
 
@@ -32,9 +30,7 @@ final class LogCopy {
     return new LogCopy(segments.stream().map(byte[]::clone).toList());
   }
 
-  /**
-   * Replaces a directory's contents with these segments.
-   */
+  /** Replaces a directory's contents with these segments. */
   void write(Path folder) throws IOException {
     Files.createDirectories(folder);
     try (Stream<Path> files = Files.list(folder)) {
@@ -55,16 +51,12 @@ final class LogCopy {
     return segments.stream().mapToInt(segment -> segment.length).sum();
   }
 
-  /**
-   * Returns the number of lines in all segments; entry n is line n.
-   */
+  /** Returns the number of lines in all segments; entry n is line n. */
   int lines() {
     return segments.stream().mapToInt(segment -> lines(segment).size()).sum();
   }
 
-  /**
-   * Flips one bit and returns the number of the affected entry.
-   */
+  /** Flips one bit and returns the number of the affected entry. */
   int flip(int octet, int bit) {
     int lines = 0;
     int at = octet;
@@ -82,9 +74,7 @@ final class LogCopy {
     throw new IllegalArgumentException("no octet " + octet);
   }
 
-  /**
-   * Truncates the log to the given number of bytes.
-   */
+  /** Truncates the log to the given number of bytes. */
   void truncate(int octets) {
     int left = octets;
     for (int i = 0; i < segments.size(); i++) {

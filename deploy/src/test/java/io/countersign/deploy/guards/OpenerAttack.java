@@ -19,9 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/**
- * Attacks envelope openers on a simulated clock, while hours pass and either side restarts.
- */
+/** Attacks envelope openers on a simulated clock, while hours pass and either side restarts. */
 final class OpenerAttack {
   private static final String SENDER = TestRing.COORDINATOR;
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
@@ -133,9 +131,7 @@ final class OpenerAttack {
     }
   }
 
-  /**
-   * Sends a message in the sender's name with the keys of another party of the ring.
-   */
+  /** Sends a message in the sender's name with the keys of another party of the ring. */
   private void insider(String to) {
     String other = another(to);
     boolean half = random.nextBoolean();
@@ -166,9 +162,7 @@ final class OpenerAttack {
     }
   }
 
-  /**
-   * Advances time, sometimes by a lot, and sometimes restarts a party.
-   */
+  /** Advances time, sometimes by a lot, and sometimes restarts a party. */
   private void live() {
     now = now.plusMillis(random.nextInt(20) == 0 ? random.nextInt(4_000_000) : random.nextInt(40));
     int event = random.nextInt(30);

@@ -24,7 +24,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Writes secrets as programs might store them, independently of {@link SecretForm}: among other bytes, after a key file header, with line breaks, and with two bytes per character.
+ * Writes secrets as programs might store them, independently of {@link SecretForm}: among other
+ * bytes, after a key file header, with line breaks, and with two bytes per character.
  */
 final class PlantedSecrets {
   private final Random random = new Random(1);
@@ -32,9 +33,7 @@ final class PlantedSecrets {
 
   private PlantedSecrets() {}
 
-  /**
-   * Writes the file and returns the secrets and forms in it.
-   */
+  /** Writes the file and returns the secrets and forms in it. */
   static Set<What> write(Path file, List<Secret> secrets) throws IOException {
     PlantedSecrets all = new PlantedSecrets();
     for (Secret secret : secrets) {
@@ -76,9 +75,7 @@ final class PlantedSecrets {
     planted.put(new What(secret, form + " in UTF-16"), text.getBytes(wide));
   }
 
-  /**
-   * Surrounds the bytes with others, so that they start at any offset within a Base64 group.
-   */
+  /** Surrounds the bytes with others, so that they start at any offset within a Base64 group. */
   private byte[] framed(byte[] octets) {
     byte[] before = noise(random.nextInt(40));
     ByteArrayOutputStream out = new ByteArrayOutputStream();

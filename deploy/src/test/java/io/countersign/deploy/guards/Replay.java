@@ -4,7 +4,10 @@ import io.countersign.protocol.testing.TestRing;
 import java.util.Random;
 
 /**
- * Tests replay, reflection, reordering, retargeting and other keyless tampering with envelopes. Half of the tries target an opener with simulated time and restarts, half a running device through the wire format. Honest messages in between must still be accepted. Arguments: the number of tries and the seed.
+ * Tests replay, reflection, reordering, retargeting and other keyless tampering with envelopes.
+ * Half of the tries target an opener with simulated time and restarts, half a running device
+ * through the wire format. Honest messages in between must still be accepted. Arguments: the number
+ * of tries and the seed.
  */
 public final class Replay {
   private Replay() {}

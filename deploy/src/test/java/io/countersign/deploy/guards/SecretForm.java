@@ -10,9 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The encodings in which a program might hold a secret number or byte string.
- */
+/** The encodings in which a program might hold a secret number or byte string. */
 @SuppressWarnings("EnumOrdinal") // The order of the constants is part of the test.
 enum SecretForm {
   BIG_ENDIAN("raw big-endian", 8) {
@@ -21,9 +19,7 @@ enum SecretForm {
       return List.of(limbs(secret));
     }
   },
-  /**
-   * Also matches 64-bit limbs in any order, because each piece is one limb.
-   */
+  /** Also matches 64-bit limbs in any order, because each piece is one limb. */
   LITTLE_ENDIAN("raw little-endian", 8) {
     @Override
     List<byte[]> encodings(byte[] secret) {
@@ -31,9 +27,7 @@ enum SecretForm {
       return List.of(reversed(limbs, limbs.length));
     }
   },
-  /**
-   * A BigInteger's words as laid out in memory: most significant first, each little-endian.
-   */
+  /** A BigInteger's words as laid out in memory: most significant first, each little-endian. */
   BIG_INTEGER("words of a BigInteger", 8) {
     @Override
     List<byte[]> encodings(byte[] secret) {
@@ -79,9 +73,7 @@ enum SecretForm {
     this.piece = piece;
   }
 
-  /**
-   * Returns the secret's encodings in this form, without surrounding data.
-   */
+  /** Returns the secret's encodings in this form, without surrounding data. */
   abstract List<byte[]> encodings(byte[] secret);
 
   boolean isText() {
@@ -89,7 +81,8 @@ enum SecretForm {
   }
 
   /**
-   * Splits the encoded secret into pieces of more than 60 bits. Any one piece counts as a match, so alignment, padding and partial overwriting do not matter.
+   * Splits the encoded secret into pieces of more than 60 bits. Any one piece counts as a match, so
+   * alignment, padding and partial overwriting do not matter.
    */
   List<byte[]> pieces(byte[] secret) {
     List<byte[]> pieces = new ArrayList<>();
@@ -104,9 +97,7 @@ enum SecretForm {
     return pieces;
   }
 
-  /**
-   * Widens text to two bytes per character, as strings may store it.
-   */
+  /** Widens text to two bytes per character, as strings may store it. */
   static byte[] wide(byte[] text, boolean bigEndian) {
     return new String(text, StandardCharsets.US_ASCII)
         .getBytes(bigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
@@ -117,9 +108,7 @@ enum SecretForm {
     return label;
   }
 
-  /**
-   * Returns false for pieces that occur everywhere, such as leading zeros.
-   */
+  /** Returns false for pieces that occur everywhere, such as leading zeros. */
   private static boolean isTelling(byte[] piece) {
     BitSet different = new BitSet();
     for (byte octet : piece) {
@@ -128,9 +117,7 @@ enum SecretForm {
     return different.cardinality() >= 4;
   }
 
-  /**
-   * Returns the trailing bytes of the secret that fill whole 64-bit limbs.
-   */
+  /** Returns the trailing bytes of the secret that fill whole 64-bit limbs. */
   private static byte[] limbs(byte[] secret) {
     return Arrays.copyOfRange(secret, secret.length % Long.BYTES, secret.length);
   }
@@ -145,7 +132,8 @@ enum SecretForm {
   }
 
   /**
-   * Returns the Base64 text for each of the three alignments, without characters that depend on neighbouring bytes.
+   * Returns the Base64 text for each of the three alignments, without characters that depend on
+   * neighbouring bytes.
    */
   private static List<byte[]> aligned(byte[] secret, Base64.Encoder encoder) {
     List<byte[]> all = new ArrayList<>();

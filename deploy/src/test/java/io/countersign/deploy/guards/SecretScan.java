@@ -17,13 +17,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Searches heap dumps, core files and directories for a device's secrets in every {@link SecretForm}. Reports what was found and where, but never prints a secret.
+ * Searches heap dumps, core files and directories for a device's secrets in every {@link
+ * SecretForm}. Reports what was found and where, but never prints a secret.
+ *
  * <ul>
- * <li>{@code SecretScan COPY plant FILE} writes every secret in every form, and must find each.
- * <li>{@code SecretScan COPY none KIND,KIND PATH...} fails if a secret of these kinds is found.
- * <li>{@code SecretScan COPY some KIND,KIND PATH...} fails unless a secret of each kind is found.
+ *   <li>{@code SecretScan COPY plant FILE} writes every secret in every form, and must find each.
+ *   <li>{@code SecretScan COPY none KIND,KIND PATH...} fails if a secret of these kinds is found.
+ *   <li>{@code SecretScan COPY some KIND,KIND PATH...} fails unless a secret of each kind is found.
  * </ul>
- * <p>COPY is a copy of the device's directory taken before anything was destroyed. The kinds are those of {@link Kind}.
+ *
+ * <p>COPY is a copy of the device's directory taken before anything was destroyed. The kinds are
+ * those of {@link Kind}.
  */
 public final class SecretScan {
   private final List<Secret> secrets;
@@ -49,9 +53,7 @@ public final class SecretScan {
     System.exit(good ? 0 : 1);
   }
 
-  /**
-   * Runs the positive control: a scan that misses planted secrets proves nothing.
-   */
+  /** Runs the positive control: a scan that misses planted secrets proves nothing. */
   private boolean plant(Path file) throws IOException {
     Set<What> planted = PlantedSecrets.write(file, secrets);
     Set<What> seen;

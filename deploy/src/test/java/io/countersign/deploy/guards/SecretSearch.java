@@ -23,9 +23,7 @@ final class SecretSearch {
   private int longest;
   private int count;
 
-  /**
-   * A match: one secret in one form.
-   */
+  /** A match: one secret in one form. */
   record What(Secret secret, String form) {
     @Override
     public String toString() {
@@ -65,9 +63,7 @@ final class SecretSearch {
     return count;
   }
 
-  /**
-   * Returns the offsets of all matching pieces, in order, for each secret and form.
-   */
+  /** Returns the offsets of all matching pieces, in order, for each secret and form. */
   Map<What, List<Long>> find(InputStream from) throws IOException {
     Map<What, List<Long>> found = new LinkedHashMap<>();
     byte[] block = new byte[longest + BLOCK];
@@ -107,9 +103,7 @@ final class SecretSearch {
     }
   }
 
-  /**
-   * Returns true if the block is zero here, as most of a core file is.
-   */
+  /** Returns true if the block is zero here, as most of a core file is. */
   private static boolean isZero(byte[] block, int from) {
     return Arrays.equals(block, from, from + ZEROS.length, ZEROS, 0, ZEROS.length);
   }

@@ -3,9 +3,7 @@ package io.countersign.deploy.guards;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Counts attacks and their outcomes.
- */
+/** Counts attacks and their outcomes. */
 final class Tally {
   private final Map<String, Integer> refused = new TreeMap<>();
   private final Map<String, Integer> accepted = new TreeMap<>();
@@ -13,17 +11,13 @@ final class Tally {
   private int honest;
   private int honestLost;
 
-  /**
-   * Counts an attack that was refused.
-   */
+  /** Counts an attack that was refused. */
   void refused(String attack, String check) {
     tries++;
     refused.merge(attack + " (" + check + ")", 1, Integer::sum);
   }
 
-  /**
-   * Counts an attack that was accepted as an honest message.
-   */
+  /** Counts an attack that was accepted as an honest message. */
   void accepted(String attack) {
     tries++;
     accepted.merge(attack, 1, Integer::sum);

@@ -5,9 +5,7 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.SealedEnvelopeSerializer;
 import java.util.Random;
 
-/**
- * Modifications of captured envelopes that need no key.
- */
+/** Modifications of captured envelopes that need no key. */
 final class Tampering {
   private final Random random;
 
@@ -15,16 +13,12 @@ final class Tampering {
     this.random = random;
   }
 
-  /**
-   * Returns the envelope after a round trip through the wire format.
-   */
+  /** Returns the envelope after a round trip through the wire format. */
   static SealedEnvelope crossed(SealedEnvelope sealed) {
     return SealedEnvelopeSerializer.read(new SealedEnvelopeSerializer().toBinary(sealed));
   }
 
-  /**
-   * Returns the wire bytes with one bit flipped; they may no longer parse.
-   */
+  /** Returns the wire bytes with one bit flipped; they may no longer parse. */
   byte[] flipped(SealedEnvelope sealed) {
     byte[] octets = new SealedEnvelopeSerializer().toBinary(sealed);
     int bit = random.nextInt(8 * octets.length);
@@ -32,9 +26,7 @@ final class Tampering {
     return octets;
   }
 
-  /**
-   * Combines one envelope's opening with another's message.
-   */
+  /** Combines one envelope's opening with another's message. */
   static SealedEnvelope spliced(SealedEnvelope opening, SealedEnvelope message) {
     return new SealedEnvelope(
         opening.opening(),
@@ -45,9 +37,7 @@ final class Tampering {
         message.sealed());
   }
 
-  /**
-   * Returns the old ciphertext with a later sequence number and time.
-   */
+  /** Returns the old ciphertext with a later sequence number and time. */
   SealedEnvelope renumbered(SealedEnvelope old, long now) {
     return new SealedEnvelope(
         old.opening(),
@@ -58,9 +48,7 @@ final class Tampering {
         old.sealed());
   }
 
-  /**
-   * Returns a sender's opening with random bytes as the message.
-   */
+  /** Returns a sender's opening with random bytes as the message. */
   SealedEnvelope noise(SealedEnvelope old, long now) {
     byte[] noise = new byte[16 + random.nextInt(200)];
     random.nextBytes(noise);

@@ -8,16 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Collects each device's answers per attempt and detects contradictions (I7).
- */
+/** Collects each device's answers per attempt and detects contradictions (I7). */
 final class Answers {
   private final Map<String, String> said = new HashMap<>();
   private final List<String> contradictions = new ArrayList<>();
 
-  /**
-   * Notes a message that a device sent.
-   */
+  /** Notes a message that a device sent. */
   void heard(String device, WireMessage message) {
     if (message instanceof DeviceProtocol.Voted m) {
       say(device, m.request().hex(), m.attempt(), "H", m.header().hex());
@@ -31,9 +27,7 @@ final class Answers {
     }
   }
 
-  /**
-   * Notes an entry of a device's log.
-   */
+  /** Notes an entry of a device's log. */
   void logged(String device, LogRecord record) {
     if (record.request().isEmpty() || !record.has("attempt")) {
       return;
@@ -61,16 +55,12 @@ final class Answers {
     }
   }
 
-  /**
-   * Returns one sentence for each contradiction.
-   */
+  /** Returns one sentence for each contradiction. */
   List<String> contradictions() {
     return List.copyOf(contradictions);
   }
 
-  /**
-   * Returns the number of distinct answers.
-   */
+  /** Returns the number of distinct answers. */
   int size() {
     return said.size();
   }

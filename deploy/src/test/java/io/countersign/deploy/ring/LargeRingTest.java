@@ -31,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Signs a document at the first attempt on rings of 20 and 63 real devices, each with its own log, polynomial share and agents.
+ * Signs a document at the first attempt on rings of 20 and 63 real devices, each with its own log,
+ * polynomial share and agents.
  */
 class LargeRingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -90,9 +91,7 @@ class LargeRingTest {
     }
   }
 
-  /**
-   * Returns relaxed timeouts, because all devices share one machine's cores.
-   */
+  /** Returns relaxed timeouts, because all devices share one machine's cores. */
   private static CoordinatorLimits unhurried() {
     CoordinatorLimits d = CoordinatorLimits.defaults();
     return new CoordinatorLimits(

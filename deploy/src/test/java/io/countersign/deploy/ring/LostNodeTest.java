@@ -58,8 +58,12 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Loses each node of a ring (five devices, their agents' nodes, one coordinator) at each message of a request, in both modes, permanently or briefly. Checks that the request is still signed and that no device gives two different answers for one attempt.
- * <p>Tries every point for one device, one agents' node and the coordinator, and a sample for the rest; {@code -Dcountersign.full=true} tries them all.
+ * Loses each node of a ring (five devices, their agents' nodes, one coordinator) at each message of
+ * a request, in both modes, permanently or briefly. Checks that the request is still signed and
+ * that no device gives two different answers for one attempt.
+ *
+ * <p>Tries every point for one device, one agents' node and the coordinator, and a sample for the
+ * rest; {@code -Dcountersign.full=true} tries them all.
  */
 class LostNodeTest {
   private static final boolean FULL = Boolean.getBoolean("countersign.full");
@@ -128,9 +132,7 @@ class LostNodeTest {
     pool = Executors.newFixedThreadPool(AT_ONCE);
   }
 
-  /**
-   * Creates a test kit whose journal is in the given directory.
-   */
+  /** Creates a test kit whose journal is in the given directory. */
   static ActorTestKit kit(Path folder) {
     return ActorTestKit.create(
         ConfigFactory.parseMap(
@@ -205,7 +207,8 @@ class LostNodeTest {
   }
 
   /**
-   * Runs a request without losses and returns the number of messages to and from each node involved.
+   * Runs a request without losses and returns the number of messages to and from each node
+   * involved.
    */
   private static Map<String, Integer> honest(String mode) throws Exception {
     RunningRing ring = new RunningRing(mode, Optional.empty(), Set.of(), UNHURRIED);
@@ -259,7 +262,8 @@ class LostNodeTest {
   }
 
   /**
-   * Returns the agents' nodes of the next two devices. Starting them late forces the ring to use the given node's device and agents.
+   * Returns the agents' nodes of the next two devices. Starting them late forces the ring to use
+   * the given node's device and agents.
    */
   private static Set<String> late(String node) {
     if (node.equals(TestRing.COORDINATOR)) {
@@ -328,9 +332,7 @@ class LostNodeTest {
       return reply.toCompletableFuture().get(PATIENCE.toSeconds() + 10, TimeUnit.SECONDS);
     }
 
-    /**
-     * Waits for the request to end, and requires a signature.
-     */
+    /** Waits for the request to end, and requires a signature. */
     Found signed() throws Exception {
       Reply reply = show(PATIENCE);
       assertThat(reply).isInstanceOf(Found.class);
@@ -352,9 +354,7 @@ class LostNodeTest {
           .generatePublic(new RSAPublicKeySpec(key.modulus(), key.publicExponent()));
     }
 
-    /**
-     * Loses the coordinator and continues with a new one on the same journal (I6).
-     */
+    /** Loses the coordinator and continues with a new one on the same journal (I6). */
     void signWithTwoCoordinators() throws Exception {
       CompletionStage<Reply> first = submitting();
       events.expectMessageClass(RingOfActors.Lost.class, PATIENCE);
@@ -380,9 +380,7 @@ class LostNodeTest {
           .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /**
-     * Returns the message counts once every agent has answered.
-     */
+    /** Returns the message counts once every agent has answered. */
     RingOfActors.Counted countedWhenQuiet() {
       return events.awaitAssert(
           PATIENCE,
@@ -399,7 +397,8 @@ class LostNodeTest {
     }
 
     /**
-     * Checks that no device logged two answers for one attempt, and that at least t devices logged the request.
+     * Checks that no device logged two answers for one attempt, and that at least t devices logged
+     * the request.
      */
     void requireSingleMindedLogs() throws Exception {
       Answers answers = new Answers();

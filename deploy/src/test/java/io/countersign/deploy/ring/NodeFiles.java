@@ -34,7 +34,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files of a ring's nodes: cards, written once, and a directory of fresh logs for each test case. Devices and agents' nodes start from them as in production, except that devices get their shares from the dealer.
+ * The files of a ring's nodes: cards, written once, and a directory of fresh logs for each test
+ * case. Devices and agents' nodes start from them as in production, except that devices get their
+ * shares from the dealer.
  */
 final class NodeFiles {
   private static final String PIN = "012345";
@@ -80,9 +82,7 @@ final class NodeFiles {
     return ring;
   }
 
-  /**
-   * Creates a directory with an empty log for each node.
-   */
+  /** Creates a directory with an empty log for each node. */
   Path newLogs(String name) throws IOException {
     Path logs = Files.createDirectory(folder.resolve(name));
     for (Ring.Party party : ring.ring().parties()) {
@@ -96,18 +96,14 @@ final class NodeFiles {
     return logs;
   }
 
-  /**
-   * Verifies a node's log, which must be closed, and returns all its entries.
-   */
+  /** Verifies a node's log, which must be closed, and returns all its entries. */
   List<LogRecord> records(Path logs, String node) throws IOException {
     List<LogRecord> records = new ArrayList<>();
     NodeLog.open(logs.resolve(node), owner(node), clock, records::add).close();
     return records;
   }
 
-  /**
-   * Returns a device that opens its log when the actor starts.
-   */
+  /** Returns a device that opens its log when the actor starts. */
   Behavior<SealedEnvelope> device(String name, Path logs, Outbox outbox) {
     return Behaviors.setup(
         context ->
@@ -128,9 +124,7 @@ final class NodeFiles {
                     next -> {})));
   }
 
-  /**
-   * Returns an agents' node that opens its cards and log when the actor starts.
-   */
+  /** Returns an agents' node that opens its cards and log when the actor starts. */
   Behavior<SealedEnvelope> agents(String name, Path logs, Outbox outbox) {
     return Behaviors.setup(
         context -> {
@@ -160,9 +154,7 @@ final class NodeFiles {
         });
   }
 
-  /**
-   * Opens the coordinator's log.
-   */
+  /** Opens the coordinator's log. */
   CoordinatorLog coordinator(String name, Path logs) throws IOException {
     FileLogStore store = FileLogStore.open(logs.resolve(name));
     return CoordinatorLog.open(store, name, ring.ring(), ring.identity(name)::sign, clock);

@@ -34,24 +34,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An actor that is the parent of all nodes of a ring and routes their messages. It counts a request's messages and drops a node at a chosen one: from then on the node sends and receives nothing, its actor is stopped, and its memory is lost.
+ * An actor that is the parent of all nodes of a ring and routes their messages. It counts a
+ * request's messages and drops a node at a chosen one: from then on the node sends and receives
+ * nothing, its actor is stopped, and its memory is lost.
  */
 final class RingOfActors {
   private static final Duration A_MOMENT = Duration.ofMillis(60);
 
-  /**
-   * The commands that the ring accepts.
-   */
+  /** The commands that the ring accepts. */
   sealed interface Message {}
 
-  /**
-   * Forwards a command to the coordinator, if one is running.
-   */
+  /** Forwards a command to the coordinator, if one is running. */
   record Tell(CoordinatorCommand command) implements Message {}
 
-  /**
-   * Asks for the message counts.
-   */
+  /** Asks for the message counts. */
   record Count(ActorRef<Counted> replyTo) implements Message {}
 
   private record Carry(String from, int life, String to, SealedEnvelope envelope)
@@ -61,31 +57,24 @@ final class RingOfActors {
 
   private record Revive(String node) implements Message {}
 
-  /**
-   * The events that the ring reports to the test.
-   */
+  /** The events that the ring reports to the test. */
   sealed interface Event {}
 
-  /**
-   * All nodes except the late ones are answering.
-   */
+  /** All nodes except the late ones are answering. */
   record Ready() implements Event {}
 
-  /**
-   * The node has been dropped and its actor has stopped.
-   */
+  /** The node has been dropped and its actor has stopped. */
   record Lost() implements Event {}
 
   /** The lost node answers again. */
   record Back() implements Event {}
 
-  /**
-   * A node failed unexpectedly.
-   */
+  /** A node failed unexpectedly. */
   record Broken(String node, String cause) implements Event {}
 
   /**
    * The ring's observations.
+   *
    * @param messages the number of the request's messages to and from each node
    * @param unanswered the number of approval requests still unanswered
    * @param contradictions the cases in which a device gave two answers for one attempt
@@ -94,9 +83,11 @@ final class RingOfActors {
 
   /**
    * The scenario to run.
+   *
    * @param requests the requests that the coordinator resumes
    * @param loss the node to lose, if any
-   * @param late agents' nodes that start only at the loss, so that the other devices are chosen to sign
+   * @param late agents' nodes that start only at the loss, so that the other devices are chosen to
+   *     sign
    */
   record Plan(
       NodeFiles files,

@@ -14,8 +14,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The baseline for all cost ratios: the CPU time of one exponentiation modulo a ring key's modulus, with a random exponent of the same length.
- * <p>Sampled in the background four times a second until closed, alongside the workload. A shared machine's speed can change by half between seconds, so a baseline taken at another time says little. Call from one thread.
+ * The baseline for all cost ratios: the CPU time of one exponentiation modulo a ring key's modulus,
+ * with a random exponent of the same length.
+ *
+ * <p>Sampled in the background four times a second until closed, alongside the workload. A shared
+ * machine's speed can change by half between seconds, so a baseline taken at another time says
+ * little. Call from one thread.
  */
 final class BareExponentiation implements AutoCloseable {
   private static final long PAUSE_MILLIS = 250;
@@ -35,12 +39,11 @@ final class BareExponentiation implements AutoCloseable {
     this.exponent = engine.load(new BigInteger(bits - 1, random).toByteArray(), bits);
   }
 
-  /**
-   * Takes the first sample and starts background sampling.
-   */
+  /** Takes the first sample and starts background sampling. */
   static BareExponentiation begin(SecretArithmetic engine, BigInteger modulus) {
     BareExponentiation bare = new BareExponentiation(engine, modulus);
-    bare.exponent.pow(bare.base, modulus); // Not measured: the first call precomputes values for the modulus.
+    bare.exponent.pow(
+        bare.base, modulus); // Not measured: the first call precomputes values for the modulus.
     bare.take();
     Future<?> unused =
         bare.thread.scheduleWithFixedDelay(
@@ -64,15 +67,14 @@ final class BareExponentiation implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the mean of the samples so far, in milliseconds.
-   */
+  /** Returns the mean of the samples so far, in milliseconds. */
   synchronized double milliseconds() {
     return mean(nanos) / 1e6;
   }
 
   /**
-   * Returns the harmonic mean. Samples are evenly spaced in time, but a ring does more of its work while the machine is fast, so the arithmetic mean would flatter every ratio.
+   * Returns the harmonic mean. Samples are evenly spaced in time, but a ring does more of its work
+   * while the machine is fast, so the arithmetic mean would flatter every ratio.
    */
   static double mean(List<Long> times) {
     return times.size() / times.stream().mapToDouble(time -> 1.0 / time).sum();

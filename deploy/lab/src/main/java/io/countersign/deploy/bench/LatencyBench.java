@@ -13,7 +13,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Measures signing latency on a running local ring, from the approved request to the verified signature. Not thread-safe.
+ * Measures signing latency on a running local ring, from the approved request to the verified
+ * signature. Not thread-safe.
  */
 public final class LatencyBench {
   private static final double TAIL_TARGET = 4;
@@ -26,22 +27,20 @@ public final class LatencyBench {
   private final Orders orders;
   private final SigningLoad load;
   private final SecretArithmetic engine;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
 
-  /**
-   * Takes the same parameters as {@link RingBench}.
-   */
+  /** Takes the same parameters as {@link RingBench}. */
   public LatencyBench(
       Ring.KeySet key,
       ApiClient api,
       Orders orders,
       SecretArithmetic engine,
-      Consumer<String> say) {
+      Consumer<String> progress) {
     this.key = key;
     this.orders = orders;
     this.load = new SigningLoad(api, orders);
     this.engine = engine;
-    this.say = say;
+    this.progress = progress;
   }
 
   private List<Order> approved(double count) throws IOException {
@@ -49,7 +48,9 @@ public final class LatencyBench {
   }
 
   /**
-   * Compares the p99 latency at half of the ring's throughput with the median latency of an idle ring.
+   * Compares the p99 latency at half of the ring's throughput with the median latency of an idle
+   * ring.
+   *
    * @param perSecond the ring's throughput
    */
   public Row tail(double perSecond, Duration duration) throws IOException, InterruptedException {
@@ -63,7 +64,8 @@ public final class LatencyBench {
         "x",
         String.format(
             Locale.ROOT,
-            "%d ms of %d signatures at %.1f per second, median %d ms, %d rejected as busy; unloaded %d ms",
+            "%d ms of %d signatures at %.1f per second, median %d ms, %d rejected as busy; unloaded"
+                + " %d ms",
             half.latency().p99Millis(),
             half.latency().n(),
             half.rate(),
@@ -74,6 +76,7 @@ public final class LatencyBench {
 
   /**
    * Compares the latency of a serial signature with the time its sequential arithmetic needs.
+   *
    * @param warmUp the number of unmeasured serial signatures made first, at least 1
    */
   public Row serial(int warmUp) throws IOException, InterruptedException {
@@ -98,7 +101,8 @@ public final class LatencyBench {
         "x",
         String.format(
             Locale.ROOT,
-            "median %d ms of %d, approved to verified; %d exponentiations, %d proofs and %d verifications take %.0f ms at their targets",
+            "median %d ms of %d, approved to verified; %d exponentiations, %d proofs and %d"
+                + " verifications take %.0f ms at their targets",
             serial.medianMillis(),
             serial.n(),
             t,
@@ -109,6 +113,7 @@ public final class LatencyBench {
 
   /**
    * Runs open-loop measurements at increasing request rates.
+   *
    * @param perSecond the ring's throughput
    * @param each the duration of each measurement
    */
@@ -121,7 +126,7 @@ public final class LatencyBench {
       LoadPicture.Point point =
           new LoadPicture.Point(
               part * perSecond, measured.rate(), measured.latency(), measured.busy());
-      say.accept(
+      progress.accept(
           String.format(
               Locale.ROOT,
               "offered %.1f per second: %.1f signed, median %d ms, p99 %d ms",

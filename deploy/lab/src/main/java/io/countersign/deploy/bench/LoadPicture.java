@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/**
- * A self-contained SVG chart of throughput and latency against offered load.
- */
+/** A self-contained SVG chart of throughput and latency against offered load. */
 public final class LoadPicture {
   private static final int WIDTH = 720;
   private static final int HEIGHT = 560;
@@ -24,6 +22,7 @@ public final class LoadPicture {
 
   /**
    * The measurements at one load level.
+   *
    * @param offered requests per second
    * @param signed signatures per second
    * @param busy the number of requests rejected as busy
@@ -36,6 +35,7 @@ public final class LoadPicture {
 
   /**
    * Renders the chart.
+   *
    * @param points at least one, sorted by offered load
    * @param title free text
    */

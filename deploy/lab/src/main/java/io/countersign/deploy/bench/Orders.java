@@ -27,31 +27,30 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Prepares benchmark requests and their approvals before measuring starts, because approvers' cards are not part of the signing machines. Uses the auto-approving cards of a local ring.
+ * Prepares benchmark requests and their approvals before measuring starts, because approvers' cards
+ * are not part of the signing machines. Uses the auto-approving cards of a local ring.
+ *
  * <p>Holds those cards unlocked until {@link #close()}. Not thread-safe.
  */
 public final class Orders implements AutoCloseable {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
   private static final Duration VALIDITY = Duration.ofMinutes(10);
-  private static final int DOCUMENT_OCTETS = 64;
+  private static final int DOCUMENT_BYTES = 64;
 
   private final Ring ring;
   private final Ring.KeySet key;
   private final Requests requests;
   private final SecureRandom random = new SecureRandom();
 
-  /**
-   * The cards of one quorum for each device that has enough auto-approving cards.
-   */
+  /** The cards of one quorum for each device that has enough auto-approving cards. */
   private final List<List<Card>> quorums = new ArrayList<>();
 
-  /**
-   * Everything submitted for one signature.
-   */
+  /** Everything submitted for one signature. */
   record Order(SignedRequest request, Octets content, List<String> approvals) {}
 
   /**
    * Unlocks the ring's auto-approving cards.
+   *
    * @param key a key that signs documents of any content
    * @throws NotSignedException if the ring's directory has too few such cards for a signature
    */
@@ -74,7 +73,8 @@ public final class Orders implements AutoCloseable {
     if (quorums.size() < key.record().threshold()) {
       close();
       throw new NotSignedException(
-          "this ring has too few auto-approving agents to benchmark: create a trial ring with countersign up --ring NAME");
+          "this ring has too few auto-approving agents to benchmark: create a trial ring with"
+              + " countersign up --ring NAME");
     }
   }
 
@@ -89,13 +89,11 @@ public final class Orders implements AutoCloseable {
         : Stream.empty();
   }
 
-  /**
-   * Creates requests without approvals, so that the ring has to ask its agents.
-   */
+  /** Creates requests without approvals, so that the ring has to ask its agents. */
   List<Order> plain(SigningMode mode, int count) throws IOException {
     List<Order> orders = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      byte[] content = new byte[DOCUMENT_OCTETS];
+      byte[] content = new byte[DOCUMENT_BYTES];
       random.nextBytes(content);
       content[0] = '.'; // Keeps the content from looking like DER or a JWS, which this key refuses.
 
@@ -109,9 +107,7 @@ public final class Orders implements AutoCloseable {
     return orders;
   }
 
-  /**
-   * Creates requests approved by the quorums of t devices, rotating through all devices.
-   */
+  /** Creates requests approved by the quorums of t devices, rotating through all devices. */
   List<Order> approved(SigningMode mode, int count) throws IOException {
     List<Order> plain = plain(mode, count);
     return IntStream.range(0, count)
@@ -133,9 +129,7 @@ public final class Orders implements AutoCloseable {
     return new Order(request, order.content(), approvals);
   }
 
-  /**
-   * Returns true if the signature is valid for the order's content.
-   */
+  /** Returns true if the signature is valid for the order's content. */
   boolean verifies(Order order, Octets signature) {
     return SignatureVerifier.verify(
         Engines.best().publicPower(),

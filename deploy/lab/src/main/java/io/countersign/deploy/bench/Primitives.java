@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures a device's arithmetic as ratios to one bare constant-time exponentiation. The steps are interleaved and the minimum CPU time of each counts, because noise on a shared machine only adds time.
+ * Measures a device's arithmetic as ratios to one bare constant-time exponentiation. The steps are
+ * interleaved and the minimum CPU time of each counts, because noise on a shared machine only adds
+ * time.
  */
 public final class Primitives {
   private static final double PARTIAL_TARGET = 1.05;
@@ -25,16 +27,12 @@ public final class Primitives {
   private final SecureRandom random = new SecureRandom();
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
-  /**
-   * Creates a benchmark of one engine. The baseline always uses libcrypto.
-   */
+  /** Creates a benchmark of one engine. The baseline always uses libcrypto. */
   public Primitives(SecretArithmetic engine) {
     this.engine = engine;
   }
 
-  /**
-   * Warms up the JIT compiler with small numbers, which take the same code paths as large ones.
-   */
+  /** Warms up the JIT compiler with small numbers, which take the same code paths as large ones. */
   public void warmUp() {
     try (ShareSteps steps = new ShareSteps(WARM_UP_BITS, engine, random)) {
       List<Runnable> all = steps(steps);
@@ -50,6 +48,7 @@ public final class Primitives {
 
   /**
    * The CPU time of each step in milliseconds.
+   *
    * @param bare one libcrypto exponentiation with all operands already in native memory
    * @param partial computing a partial signature from the encoded message
    * @param prepare the precomputation for a proof
@@ -60,6 +59,7 @@ public final class Primitives {
 
   /**
    * Measures one modulus size and compares the results with their targets.
+   *
    * @param rounds the number of times each step is run
    * @throws IllegalStateException if this host has no libcrypto for the baseline
    */
@@ -67,14 +67,16 @@ public final class Primitives {
     return rows(bits, costs(bits, rounds));
   }
 
-  /**
-   * Measures one modulus size like {@link #measure}, but returns the raw times.
-   */
+  /** Measures one modulus size like {@link #measure}, but returns the raw times. */
   public Costs costs(int bits, int rounds) {
     try (ShareSteps steps = new ShareSteps(bits, engine, random);
         Yardstick bare =
             Yardstick.of(steps.modulus(), random)
-                .orElseThrow(() -> new IllegalStateException("libcrypto is not installed, and the benchmark needs it as its baseline"))) {
+                .orElseThrow(
+                    () ->
+                        new IllegalStateException(
+                            "libcrypto is not installed, and the benchmark needs it as its"
+                                + " baseline"))) {
       List<Runnable> all = steps(steps);
       double[] least = new double[all.size()];
       Arrays.fill(least, Double.MAX_VALUE);
@@ -107,7 +109,8 @@ public final class Primitives {
             PROOF_TARGET,
             String.format(
                 Locale.ROOT,
-                "; precomputing its nonce takes %.2f while the device is idle; the device verifies the proof before sending it",
+                "; precomputing its nonce takes %.2f while the device is idle; the device verifies"
+                    + " the proof before sending it",
                 costs.prepare() / bare)),
         row("verification of a proof" + of, costs.verification(), bare, VERIFICATION_TARGET, ""));
   }

@@ -10,6 +10,7 @@ import java.util.List;
 
 /**
  * CPU time and memory of a group of node processes, as reported by the kernel.
+ *
  * @param processes the processes, in the order in which the nodes were named
  */
 public record ProcessCosts(List<ProcessHandle> processes) {
@@ -19,6 +20,7 @@ public record ProcessCosts(List<ProcessHandle> processes) {
 
   /**
    * Finds the processes of the named nodes.
+   *
    * @throws IOException if one of them is not running
    */
   public static ProcessCosts of(RingFolder ring, List<String> names) throws IOException {
@@ -38,9 +40,7 @@ public record ProcessCosts(List<ProcessHandle> processes) {
     return new ProcessCosts(found);
   }
 
-  /**
-   * Returns their total CPU time so far, in milliseconds.
-   */
+  /** Returns their total CPU time so far, in milliseconds. */
   public double cpuMilliseconds() {
     return processes.stream()
         .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
@@ -48,9 +48,7 @@ public record ProcessCosts(List<ProcessHandle> processes) {
         .sum();
   }
 
-  /**
-   * Returns the resident memory of the largest process, in MiB.
-   */
+  /** Returns the resident memory of the largest process, in MiB. */
   public double largestResidentMebibytes() {
     return processes.stream()
         .mapToDouble(process -> ProcessMemory.residentBytes(process.pid()) / (1024.0 * 1024))

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Measures the CPU cost and throughput of signing on a running local ring, as ratios to the bare exponentiations alone. All nodes and the client run on one machine. Not thread-safe.
+ * Measures the CPU cost and throughput of signing on a running local ring, as ratios to the bare
+ * exponentiations alone. All nodes and the client run on one machine. Not thread-safe.
  */
 public final class RingBench {
   private static final double COST_TARGET = 1.35;
@@ -45,13 +46,14 @@ public final class RingBench {
   private final ProcessCosts devices;
   private final ProcessCosts coordinators;
   private final ProcessCosts agents;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
 
   /**
    * Creates the benchmark.
+   *
    * @param key the key to sign with
    * @param engine the engine that the ring's devices use
-   * @param say receives progress messages
+   * @param progress receives progress messages
    * @throws IOException if a participating node is not running
    */
   public RingBench(
@@ -61,7 +63,7 @@ public final class RingBench {
       ApiClient api,
       Orders orders,
       SecretArithmetic engine,
-      Consumer<String> say)
+      Consumer<String> progress)
       throws IOException {
     this.key = key;
     this.engine = engine;
@@ -72,16 +74,14 @@ public final class RingBench {
             folder, key.record().devices().stream().map(KeyRecord.Device::name).toList());
     this.coordinators = ProcessCosts.of(folder, names(ring, Role.COORDINATOR));
     this.agents = ProcessCosts.of(folder, names(ring, Role.AGENTS));
-    this.say = say;
+    this.progress = progress;
   }
 
   private static List<String> names(Ring ring, Role role) {
     return ring.inForce(role).stream().map(Ring.Party::name).toList();
   }
 
-  /**
-   * Measures resident memory at rest. Call before the ring has done any work.
-   */
+  /** Measures resident memory at rest. Call before the ring has done any work. */
   public Row memory() {
     return Row.atMost(
         "resident memory of the largest device process at rest",
@@ -96,7 +96,9 @@ public final class RingBench {
   }
 
   /**
-   * Signs until the cost per signature stops falling. JIT compilation goes on for some minutes after a ring starts.
+   * Signs until the cost per signature stops falling. JIT compilation goes on for some minutes
+   * after a ring starts.
+   *
    * @return the number of signatures made
    */
   public int warmUp(int inFlight) throws IOException, InterruptedException {
@@ -111,25 +113,24 @@ public final class RingBench {
       double spent = signing() - before;
       dearer = spent < SETTLED * least ? 0 : dearer + 1;
       least = Math.min(least, spent);
-      say.accept(
+      progress.accept(
           String.format(Locale.ROOT, "warming up: %d made, %.1f ms each", made, spent / BATCH));
     }
     return made;
   }
 
-  /**
-   * Warms up with a fixed number of signatures.
-   */
+  /** Warms up with a fixed number of signatures. */
   public void warmUp(int count, int inFlight) throws IOException, InterruptedException {
     for (int made = 0; made < count; made += LONGEST_BATCH) {
-      say.accept("warming up: " + made + " of " + count + " made");
+      progress.accept("warming up: " + made + " of " + count + " made");
       SigningLoad.Measured unused =
           load.closed(approved(Math.min(LONGEST_BATCH, count - made)), inFlight);
     }
   }
 
   /**
-   * Opens client connections a few at a time, because TLS handshakes are slow on a newly started ring.
+   * Opens client connections a few at a time, because TLS handshakes are slow on a newly started
+   * ring.
    */
   public void connect(int clients) throws IOException, InterruptedException {
     for (int come = Math.min(FEW, clients); come <= clients; come += FEW) {
@@ -137,9 +138,7 @@ public final class RingBench {
     }
   }
 
-  /**
-   * Signs documents without measuring.
-   */
+  /** Signs documents without measuring. */
   private void sign(int count, int inFlight) throws IOException, InterruptedException {
     SigningLoad.Measured unused = load.closed(orders.plain(SigningMode.PARALLEL, count), inFlight);
   }
@@ -152,9 +151,7 @@ public final class RingBench {
     return devices.cpuMilliseconds() + coordinators.cpuMilliseconds();
   }
 
-  /**
-   * The results of one round. Times are milliseconds of CPU per signature.
-   */
+  /** The results of one round. Times are milliseconds of CPU per signature. */
   private record Round(
       double devices, double coordinators, double agents, double rate, double bare) {
     double ratio() {
@@ -164,7 +161,9 @@ public final class RingBench {
 
   /**
    * The cost per signature and the throughput.
-   * @param rows CPU cost under full load, under light load and when the ring asks its agents, then throughput
+   *
+   * @param rows CPU cost under full load, under light load and when the ring asks its agents, then
+   *     throughput
    * @param perSecond the ring's throughput
    */
   public record Capacity(List<Row> rows, double perSecond) {
@@ -174,7 +173,10 @@ public final class RingBench {
   }
 
   /**
-   * Measures cost and throughput in a closed loop and reports the median round. Idle CPU use is measured first and subtracted. The baseline is sampled during each round, because a shared machine's speed varies.
+   * Measures cost and throughput in a closed loop and reports the median round. Idle CPU use is
+   * measured first and subtracted. The baseline is sampled during each round, because a shared
+   * machine's speed varies.
+   *
    * @param count the number of signatures, at least 5
    */
   public Capacity capacity(int count, int clients) throws IOException, InterruptedException {
@@ -196,8 +198,8 @@ public final class RingBench {
             "x",
             String.format(
                 Locale.ROOT,
-                "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms; bare"
-                    + " exponentiation %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight",
+                "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms; bare exponentiation"
+                    + " %.2f ms (%s, RSA-%d), %d rounds from %.2f to %.2f, %d in flight",
                 median.devices(),
                 median.coordinators(),
                 median.agents(),
@@ -234,7 +236,8 @@ public final class RingBench {
   }
 
   /**
-   * Measures the cost of requests that arrive without approvals, as those of {@code countersign sign} do.
+   * Measures the cost of requests that arrive without approvals, as those of {@code countersign
+   * sign} do.
    */
   private Row askingCost(int count, int inFlight, double[] idle)
       throws IOException, InterruptedException {
@@ -247,7 +250,8 @@ public final class RingBench {
         "x",
         String.format(
             Locale.ROOT,
-            "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms besides; bare exponentiation %.2f ms; one round, %.1f per second",
+            "devices %.2f ms, coordinator %.2f ms, agents' nodes %.2f ms besides; bare"
+                + " exponentiation %.2f ms; one round, %.1f per second",
             asking.devices(),
             asking.coordinators(),
             asking.agents(),
@@ -255,9 +259,7 @@ public final class RingBench {
             asking.rate()));
   }
 
-  /**
-   * Measures the cost with few requests in flight, where batching saves little.
-   */
+  /** Measures the cost with few requests in flight, where batching saves little. */
   private Row lightCost(int count, double[] idle) throws IOException, InterruptedException {
     int inFlight = Math.min(FEW, count);
     Round light = round(approved(count), inFlight, idle);
@@ -268,7 +270,8 @@ public final class RingBench {
         "x",
         String.format(
             Locale.ROOT,
-            "devices %.2f ms, coordinator %.2f ms; bare exponentiation %.2f ms; one round, %.1f per second",
+            "devices %.2f ms, coordinator %.2f ms; bare exponentiation %.2f ms; one round, %.1f per"
+                + " second",
             light.devices(),
             light.coordinators(),
             light.bare(),
@@ -276,7 +279,9 @@ public final class RingBench {
   }
 
   /**
-   * Returns idle CPU use in milliseconds per second, in the order of {@link #spent}. Takes the minimum of several samples, so that compilation and garbage collection left over from earlier work are not counted as idle use.
+   * Returns idle CPU use in milliseconds per second, in the order of {@link #spent}. Takes the
+   * minimum of several samples, so that compilation and garbage collection left over from earlier
+   * work are not counted as idle use.
    */
   private double[] idle() throws InterruptedException {
     double[] least = {Double.MAX_VALUE, Double.MAX_VALUE, Double.MAX_VALUE};

@@ -2,6 +2,7 @@ package io.countersign.deploy.bench;
 
 /**
  * One measured figure and its target.
+ *
  * @param name the quantity measured
  * @param ratio the measured value: a ratio, or a time or size if the unit says so
  * @param target an upper or lower limit, depending on {@code bound}
@@ -23,16 +24,12 @@ public record Row(
   public static final String PASS = "PASS";
   public static final String FALLS_SHORT = "FALLS SHORT";
 
-  /**
-   * Creates a row whose target is an upper limit.
-   */
+  /** Creates a row whose target is an upper limit. */
   public static Row atMost(String name, double value, double target, String unit, String detail) {
     return new Row(name, value, target, MOST, unit, verdict(value <= target), detail);
   }
 
-  /**
-   * Creates a row whose target is a lower limit.
-   */
+  /** Creates a row whose target is a lower limit. */
   public static Row atLeast(String name, double value, double target, String unit, String detail) {
     return new Row(name, value, target, LEAST, unit, verdict(value >= target), detail);
   }

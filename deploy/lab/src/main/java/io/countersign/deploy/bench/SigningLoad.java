@@ -20,17 +20,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A load generator that submits small documents and records each one's latency, from submission to the verified signature. Not thread-safe.
+ * A load generator that submits small documents and records each one's latency, from submission to
+ * the verified signature. Not thread-safe.
  */
 final class SigningLoad {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofSeconds(5);
   private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
 
-  /**
-   * More open requests than a single-machine ring accepts before it answers "busy".
-   */
+  /** More open requests than a single-machine ring accepts before it answers "busy". */
   private static final int MOST_OPEN = 256;
 
   private final ApiClient api;
@@ -43,14 +42,13 @@ final class SigningLoad {
 
   /**
    * The result of one load run.
+   *
    * @param latency the latencies of the signed requests
    * @param busy the number of requests rejected because the ring had too many open
    * @param seconds the time from the first request to the last signature
    */
   record Measured(Distribution latency, int busy, double seconds) {
-    /**
-     * Returns signatures per second.
-     */
+    /** Returns signatures per second. */
     double rate() {
       return latency.n() / seconds;
     }
@@ -58,6 +56,7 @@ final class SigningLoad {
 
   /**
    * Runs a closed loop: each client submits its next request once the previous one is signed.
+   *
    * @throws NotSignedException if a request was not signed
    */
   Measured closed(List<Order> wanted, int clients) throws IOException, InterruptedException {
@@ -71,7 +70,7 @@ final class SigningLoad {
             () -> {
               List<Long> took = new ArrayList<>();
               for (Order order = left.poll(); order != null; order = left.poll()) {
-                took.add(signPatiently(order));
+                took.add(signWithRetry(order));
               }
               return took;
             };
@@ -88,7 +87,9 @@ final class SigningLoad {
   }
 
   /**
-   * Runs an open loop: requests arrive as a Poisson process, whether or not earlier ones are signed. Latency counts from the time a request was due.
+   * Runs an open loop: requests arrive as a Poisson process, whether or not earlier ones are
+   * signed. Latency counts from the time a request was due.
+   *
    * @param perSecond the mean request rate
    * @throws NotSignedException if a request was not signed
    */
@@ -118,19 +119,18 @@ final class SigningLoad {
     }
   }
 
-  /**
-   * Signs, retrying while the ring is busy, as it can be when all clients start at once.
-   */
-  private long signPatiently(Order order) throws IOException, InterruptedException {
+  /** Signs, retrying while the ring is busy, as it can be when all clients start at once. */
+  private long signWithRetry(Order order) throws IOException, InterruptedException {
     long since = System.nanoTime();
-    while (System.nanoTime() - since < PATIENCE.toNanos()) {
+    while (System.nanoTime() - since < TIMEOUT.toNanos()) {
       OptionalLong millis = signUnlessBusy(order, since);
       if (millis.isPresent()) {
         return millis.getAsLong();
       }
       TimeUnit.MILLISECONDS.sleep(BUSY_PAUSE.toMillis());
     }
-    throw new NotSignedException("the ring keeps rejecting requests as busy: check it with countersign status");
+    throw new NotSignedException(
+        "the ring keeps rejecting requests as busy: check it with countersign status");
   }
 
   private OptionalLong signUnlessBusy(Order order, long since)
@@ -145,13 +145,11 @@ final class SigningLoad {
     }
   }
 
-  /**
-   * Signs and verifies, and returns the milliseconds elapsed from {@code since}.
-   */
+  /** Signs and verifies, and returns the milliseconds elapsed from {@code since}. */
   private long sign(Order order, long since) throws IOException, InterruptedException {
     RequestView view =
         api.submit(order.request().jws().text(), order.content(), order.approvals(), POLL);
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!view.over() && System.nanoTime() < end) {
       view = api.show(view.id(), POLL);
     }

@@ -20,33 +20,31 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long a killed device of a running local ring needs until it can sign again, and how long {@code countersign demo} takes. Not thread-safe.
+ * Measures how long a killed device of a running local ring needs until it can sign again, and how
+ * long {@code countersign demo} takes. Not thread-safe.
  */
 public final class StartBench {
   private static final double START_TARGET = 2.5;
   private static final double DEMO_TARGET = 45;
-  private static final Duration START_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+
+  /** Polling more often would take CPU from the process being measured. */
+  private static final long POLL_MILLIS = 100;
 
   /**
-   * Polling more often would take CPU from the process being measured.
-   */
-  private static final long LOOK_MILLIS = 100;
-
-  /**
-   * The pause between two measured starts. A device can sign before it has rejoined the cluster, and rejoining loads all nodes.
+   * The pause between two measured starts. A device can sign before it has rejoined the cluster,
+   * and rejoining loads all nodes.
    */
   private static final Duration SETTLING = Duration.ofSeconds(12);
 
   private static final int DEMO_HEAP_MEBIBYTES = 96;
-  private static final Duration DEMO_PATIENCE = Duration.ofMinutes(5);
+  private static final Duration DEMO_TIMEOUT = Duration.ofMinutes(5);
 
   private final RingFolder folder;
   private final Ring.KeySet key;
   private final ApiClient api;
 
-  /**
-   * Creates a benchmark that restarts the devices of {@code key}.
-   */
+  /** Creates a benchmark that restarts the devices of {@code key}. */
   public StartBench(RingFolder folder, Ring.KeySet key, ApiClient api) {
     this.folder = folder;
     this.key = key;
@@ -54,7 +52,9 @@ public final class StartBench {
   }
 
   /**
-   * Kills each device once and measures the time from the start of its new process until it can sign.
+   * Kills each device once and measures the time from the start of its new process until it can
+   * sign.
+   *
    * @throws NotSignedException if a device does not come back
    */
   public Row start() throws IOException, InterruptedException {
@@ -81,7 +81,7 @@ public final class StartBench {
     NodeProcess node = new NodeProcess(folder.node(device));
     Optional<ProcessHandle> before = node.alive();
     boolean unused = node.kill();
-    long end = System.nanoTime() + START_PATIENCE.toNanos();
+    long end = System.nanoTime() + START_TIMEOUT.toNanos();
     long begun = 0;
     while (System.nanoTime() < end) {
       if (begun == 0 && node.alive().isPresent() && !node.alive().equals(before)) {
@@ -90,14 +90,13 @@ public final class StartBench {
       if (begun != 0 && ready(device, begun)) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
-    throw new NotSignedException(device + " did not come back after its restart: run countersign doctor");
+    throw new NotSignedException(
+        device + " did not come back after its restart: run countersign doctor");
   }
 
-  /**
-   * Returns true if the device has told the coordinator, after {@code since}, that it can sign.
-   */
+  /** Returns true if the device has told the coordinator, after {@code since}, that it can sign. */
   private boolean ready(String device, long since) throws InterruptedException {
     StatusView status;
     try {
@@ -121,23 +120,24 @@ public final class StartBench {
 
   /**
    * Times the demo on this machine while the ring is idle.
+   *
    * @throws NotSignedException if the demo failed
    */
   public Row demo() throws IOException, InterruptedException {
     Path scratch = Files.createTempDirectory("countersign-bench-");
     try {
       Path document = Files.writeString(scratch.resolve("document"), "bench\n");
-      Path said = scratch.resolve("said");
+      Path output = scratch.resolve("said");
       long begun = System.nanoTime();
       Process demo =
           new ProcessBuilder(
                   JavaCommand.brief(DEMO_HEAP_MEBIBYTES, List.of("demo", document.toString())))
               .redirectErrorStream(true)
-              .redirectOutput(said.toFile())
+              .redirectOutput(output.toFile())
               .start();
       try {
-        if (!demo.waitFor(DEMO_PATIENCE.toSeconds(), TimeUnit.SECONDS) || demo.exitValue() != 0) {
-          List<String> lines = Files.readAllLines(said);
+        if (!demo.waitFor(DEMO_TIMEOUT.toSeconds(), TimeUnit.SECONDS) || demo.exitValue() != 0) {
+          List<String> lines = Files.readAllLines(output);
           throw new NotSignedException(
               "the demo failed: " + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
         }

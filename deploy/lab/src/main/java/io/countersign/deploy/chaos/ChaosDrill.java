@@ -31,7 +31,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A chaos test on real processes. Creates a temporary ring, injects faults while clients request signatures, heals the ring, and has the judge check that no accepted request was lost or signed twice (I6). Not thread-safe.
+ * A chaos test on real processes. Creates a temporary ring, injects faults while clients request
+ * signatures, heals the ring, and has the judge check that no accepted request was lost or signed
+ * twice (I6). Not thread-safe.
  */
 public final class ChaosDrill {
   private static final Duration START = Duration.ofMinutes(8);
@@ -43,94 +45,99 @@ public final class ChaosDrill {
   private final Settings settings;
   private final Path work;
   private final Path report;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
   private final Clock clock;
 
   /**
    * Creates the drill.
+   *
    * @param work an empty directory for the ring
    * @param report the directory for the judge's input and the HTML report
-   * @param say receives progress messages
+   * @param progress receives progress messages
    */
-  public ChaosDrill(Settings settings, Path work, Path report, Consumer<String> say, Clock clock) {
+  public ChaosDrill(
+      Settings settings, Path work, Path report, Consumer<String> progress, Clock clock) {
     this.settings = settings;
     this.work = work;
     this.report = report;
-    this.say = say;
+    this.progress = progress;
     this.clock = clock;
   }
 
   /**
    * Runs the drill and returns the judge's verdict.
+   *
    * @throws IOException if the ring does not start, or a fault cannot be injected or undone
    */
   public Verdict run() throws IOException, InterruptedException {
-    try (Chronicle chronicle = new Chronicle(report);
-        Stage stage = new Stage(settings, work)) {
-      RingFolder folder = stage.ring(say, clock);
-      Faults faults =
-          new Faults(
+    try (HistoryWriter history = new HistoryWriter(report);
+        DrillEnvironment stage = new DrillEnvironment(settings, work)) {
+      RingFolder folder = stage.ring(progress, clock);
+      FaultCatalog faults =
+          new FaultCatalog(
               settings.kinds(),
               settings.lasting(),
               (kind, why) -> {
-                say.accept("skipping fault kind " + kind + ": " + why);
-                chronicle.add("skipped", Map.of("kind", kind, "why", why));
+                progress.accept("skipping fault kind " + kind + ": " + why);
+                history.add("skipped", Map.of("kind", kind, "why", why));
               });
       JavaCommand.Surroundings surroundings = stage.prepare(folder, faults, report.resolve("logs"));
       try (ChaosRing ring =
           new ChaosRing(
               folder,
               surroundings,
-              what -> chronicle.add("supervised", Map.of("what", what)),
+              what -> history.add("supervised", Map.of("what", what)),
               clock)) {
-        say.accept("starting " + folder.nodeNames().size() + " nodes");
+        progress.accept("starting " + folder.nodeNames().size() + " nodes");
         ring.start();
         if (!ring.awaitAll(START)) {
           throw new IOException("the ring is not up after " + START.toSeconds() + " s");
         }
         Files.writeString(report.resolve("public.pem"), pem(ring.ring()));
-        torment(ring, stage.cards(), faults, chronicle);
+        runWorkloadWithFaults(ring, stage.cards(), faults, history);
       } finally {
         keepOutput(folder);
       }
       collect(folder);
     }
-    say.accept("judging the history and the nodes' logs");
+    progress.accept("judging the history and the nodes' logs");
     return Judge.judge(report);
   }
 
-  private void torment(ChaosRing ring, Path cards, Faults faults, Chronicle chronicle)
+  private void runWorkloadWithFaults(
+      ChaosRing ring, Path cards, FaultCatalog faults, HistoryWriter history)
       throws IOException, InterruptedException {
     Random random = new Random(settings.seed());
     long end = System.nanoTime() + settings.length().toNanos();
     long deadline = end + HEAL.plus(SETTLE).toNanos();
-    chronicle.add(
+    history.add(
         "begin",
         Map.of(
             "title", settings.title(), "key", LocalPlan.MAIN, "machines", machines(ring.ring())));
     List<Client> clients = new ArrayList<>();
     BooleanSupplier over = () -> System.nanoTime() > end || isEnough(clients);
-    try (Crowd crowd =
-        Crowd.open(
-            settings.plan(), cards, ring, chronicle, () -> System.nanoTime() > deadline, clock)) {
+    try (Approvers approvers =
+        Approvers.open(
+            settings.plan(), cards, ring, history, () -> System.nanoTime() > deadline, clock)) {
       for (int i = 0; i < settings.clients(); i++) {
         Random own = new Random(random.nextLong());
-        clients.add(new Client(ring, crowd, chronicle, own, settings.pauseMillis(), over));
+        clients.add(new Client(ring, approvers, history, own, settings.pauseMillis(), over));
       }
       List<Callable<Boolean>> all = new ArrayList<>(clients);
-      Bounds bounds = new Bounds(settings.plan().threshold(), Set.copyOf(ring.coordinators()));
+      FaultBudget bounds =
+          new FaultBudget(settings.plan().threshold(), Set.copyOf(ring.coordinators()));
       AtomicInteger numbers = new AtomicInteger();
       for (int i = 0; i < settings.nemeses() && !faults.kinds().isEmpty(); i++) {
         Random own = new Random(random.nextLong());
-        all.add(new Nemesis(ring, faults, bounds, chronicle, numbers, own, say, over));
+        all.add(new Nemesis(ring, faults, bounds, history, numbers, own, progress, over));
       }
-      together(all);
-      chronicle.add("healed", Map.of());
-      heal(ring, crowd);
+      runConcurrently(all);
+      history.add("healed", Map.of());
+      heal(ring, approvers);
     }
     List<Client.Open> asked = clients.stream().flatMap(one -> one.asked().stream()).toList();
-    say.accept("checking the final state of " + asked.size() + " requests");
-    new Reckoning(ring, chronicle).settle(asked, SETTLE);
+    progress.accept("checking the final state of " + asked.size() + " requests");
+    new FinalCheck(ring, history).settle(asked, SETTLE);
   }
 
   private boolean isEnough(List<Client> clients) {
@@ -138,21 +145,19 @@ public final class ChaosDrill {
         && clients.stream().mapToInt(one -> one.asked().size()).sum() >= settings.documents();
   }
 
-  private void heal(ChaosRing ring, Crowd crowd) throws InterruptedException {
-    say.accept("all faults are over; waiting for the ring to recover");
+  private void heal(ChaosRing ring, Approvers approvers) throws InterruptedException {
+    progress.accept("all faults are over; waiting for the ring to recover");
     if (!ring.awaitAll(HEAL)) {
-      say.accept("not all nodes are up " + HEAL.toSeconds() + " s after the last fault");
+      progress.accept("not all nodes are up " + HEAL.toSeconds() + " s after the last fault");
     }
     long end = System.nanoTime() + SETTLE.toNanos();
-    while (!crowd.isDone() && System.nanoTime() < end) {
+    while (!approvers.isDone() && System.nanoTime() < end) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
-  /**
-   * Runs the tasks concurrently and waits for all of them.
-   */
-  private static void together(List<Callable<Boolean>> all)
+  /** Runs the tasks concurrently and waits for all of them. */
+  private static void runConcurrently(List<Callable<Boolean>> all)
       throws IOException, InterruptedException {
     ExecutorService threads = Executors.newFixedThreadPool(all.size());
     try {
@@ -167,7 +172,8 @@ public final class ChaosDrill {
   }
 
   private List<String> machines(Ring ring) {
-    List<String> deciding = Crowd.deciding(settings.plan()).stream().flatMap(List::stream).toList();
+    List<String> deciding =
+        Approvers.deciding(settings.plan()).stream().flatMap(List::stream).toList();
     return ring.record().agents().stream()
         .map(RingRecord.AgentEntry::name)
         .filter(name -> !deciding.contains(name))
@@ -180,9 +186,7 @@ public final class ChaosDrill {
     return "-----BEGIN PUBLIC KEY-----\n" + text + "\n-----END PUBLIC KEY-----\n";
   }
 
-  /**
-   * Copies the nodes' console output, which shows why a node exited or did not rejoin.
-   */
+  /** Copies the nodes' console output, which shows why a node exited or did not rejoin. */
   private void keepOutput(RingFolder folder) throws IOException {
     for (String node : folder.nodeNames()) {
       Path run = folder.node(node).run();
@@ -198,13 +202,12 @@ public final class ChaosDrill {
     }
   }
 
-  /**
-   * Copies the audit logs and the configuration record for the judge.
-   */
+  /** Copies the audit logs and the configuration record for the judge. */
   private void collect(RingFolder folder) throws IOException, InterruptedException {
     for (String node : folder.nodeNames()) {
       Path log = folder.node(node).path().resolve("log");
-      Tool.run("cp", "-r", log.toString(), report.resolve("logs").resolve(node).toString());
+      SystemCommand.run(
+          "cp", "-r", log.toString(), report.resolve("logs").resolve(node).toString());
     }
     Files.write(
         report.resolve("ring.jws"),

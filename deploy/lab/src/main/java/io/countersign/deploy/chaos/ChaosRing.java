@@ -30,9 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/**
- * The ring under test: its node processes and the API client that reaches them.
- */
+/** The ring under test: its node processes and the API client that reaches them. */
 final class ChaosRing implements Closeable {
   private static final long POLL_MILLIS = 300;
   private static final String UP = "up";
@@ -44,13 +42,12 @@ final class ChaosRing implements Closeable {
   private final Supervisor supervisor;
   private final Clock clock;
 
-  /**
-   * Devices that have run from an outdated disk.
-   */
+  /** Devices that have run from an outdated disk. */
   private final Set<String> forked = ConcurrentHashMap.newKeySet();
 
   /**
    * Opens the ring's client configuration; {@link #start} starts the nodes.
+   *
    * @param events receives the supervisor's messages about nodes
    */
   ChaosRing(
@@ -91,15 +88,14 @@ final class ChaosRing implements Closeable {
         config.folder().resolve("requests"), ring(), config.requester(), keys.identity(), clock);
   }
 
-  /**
-   * Waits until every node is up. Returns false on timeout.
-   */
+  /** Waits until every node is up. Returns false on timeout. */
   boolean awaitAll(Duration wait) throws InterruptedException {
     return await(folder.nodeNames(), wait, () -> false);
   }
 
   /**
    * Waits until the given nodes are up. A coordinator counts as up once it sees t devices.
+   *
    * @param over ends the wait early when true
    */
   boolean await(List<String> nodes, Duration wait, BooleanSupplier over)
@@ -123,7 +119,8 @@ final class ChaosRing implements Closeable {
   }
 
   /**
-   * Notes that a device has its newest disk back. If it signed a log head while on the old disk, it will halt, and the drill then accepts the rollback as an operator would.
+   * Notes that a device has its newest disk back. If it signed a log head while on the old disk, it
+   * will halt, and the drill then accepts the rollback as an operator would.
    */
   void mayHaveForked(String device) {
     forked.add(device);

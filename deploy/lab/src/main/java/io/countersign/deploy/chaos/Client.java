@@ -21,17 +21,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A client that requests one signature after another, in both modes, and records the responses. Requests that time out are left for {@link Reckoning}.
+ * A client that requests one signature after another, in both modes, and records the responses.
+ * Requests that time out are left for {@link FinalCheck}.
  */
 final class Client implements Callable<Boolean> {
-  /**
-   * A request whose final state is checked after the ring has recovered.
-   */
-  record Open(SignedRequest request, Octets content, Story story) {}
+  /** A request whose final state is checked after the ring has recovered. */
+  record Open(SignedRequest request, Octets content, ApprovalScenario scenario) {}
 
-  private static final int MOST_OCTETS = 4096;
-  private static final long AGAIN_MILLIS = 300;
-  private static final long PATIENCE = Duration.ofSeconds(60).toNanos();
+  private static final int MAX_BYTES = 4096;
+  private static final long RETRY_MILLIS = 300;
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
   private static final Duration POLL = Duration.ofSeconds(5);
   private static final List<SignatureAlgorithm> ALGORITHMS =
       List.of(
@@ -39,40 +38,34 @@ final class Client implements Callable<Boolean> {
           SignatureAlgorithm.RSASSA_PSS_SHA256,
           SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
 
-  /**
-   * Check codes with which a coordinator whose clock is wrong rejects a valid request.
-   */
-  private static final List<String> OF_CLOCKS = List.of("request:not-yet", "request:expired");
+  /** Check codes with which a coordinator whose clock is wrong rejects a valid request. */
+  private static final List<String> CLOCK_CHECKS = List.of("request:not-yet", "request:expired");
 
   private final ChaosRing ring;
-  private final Crowd crowd;
-  private final Chronicle chronicle;
+  private final Approvers approvers;
+  private final HistoryWriter history;
   private final Random random;
   private final long pauseMillis;
   private final BooleanSupplier over;
   private final Queue<Open> asked = new ConcurrentLinkedQueue<>();
 
-  /**
-   * Creates a client that pauses {@code pauseMillis} between a response and its next request.
-   */
+  /** Creates a client that pauses {@code pauseMillis} between a response and its next request. */
   Client(
       ChaosRing ring,
-      Crowd crowd,
-      Chronicle chronicle,
+      Approvers approvers,
+      HistoryWriter history,
       Random random,
       long pauseMillis,
       BooleanSupplier over) {
     this.ring = ring;
-    this.crowd = crowd;
-    this.chronicle = chronicle;
+    this.approvers = approvers;
+    this.history = history;
     this.random = random;
     this.pauseMillis = pauseMillis;
     this.over = over;
   }
 
-  /**
-   * Returns all requests made so far.
-   */
+  /** Returns all requests made so far. */
   List<Open> asked() {
     return List.copyOf(asked);
   }
@@ -87,9 +80,10 @@ final class Client implements Callable<Boolean> {
   }
 
   private void one() throws IOException, InterruptedException {
-    byte[] octets = new byte[1 + random.nextInt(MOST_OCTETS)];
+    byte[] octets = new byte[1 + random.nextInt(MAX_BYTES)];
     random.nextBytes(octets);
-    octets[0] = '.'; // Keeps the content from looking like DER or a JWS, which a document key refuses.
+    octets[0] =
+        '.'; // Keeps the content from looking like DER or a JWS, which a document key refuses.
     Octets content = Octets.of(octets);
     SignatureAlgorithm algorithm = ALGORITHMS.get(random.nextInt(ALGORITHMS.size()));
     String mode = random.nextBoolean() ? "parallel" : "serial";
@@ -99,14 +93,14 @@ final class Client implements Callable<Boolean> {
     Requests requests = ring.requests();
     Requests.Wish wish = new Requests.Wish(document, "drill", key, algorithm, mode);
     SignedRequest request = requests.of(wish);
-    Open open = new Open(request, content, Story.draw(random));
+    Open open = new Open(request, content, ApprovalScenario.draw(random));
     String id = request.id().hex();
-    chronicle.asked(id, content, mode, algorithm.label());
+    history.asked(id, content, mode, algorithm.label());
     asked.add(open);
-    long end = System.nanoTime() + PATIENCE;
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     if (submit(open, end)) {
-      crowd.decide(open.story(), request, content, random);
-      if (open.story() != Story.REFUSED) {
+      approvers.decide(open.scenario(), request, content, random);
+      if (open.scenario() != ApprovalScenario.REFUSED) {
         await(id, end);
       }
     }
@@ -117,7 +111,7 @@ final class Client implements Callable<Boolean> {
     while (System.nanoTime() < end && !over.getAsBoolean()) {
       try {
         RequestView view = ring.api().submit(open.request().jws().text(), open.content());
-        chronicle.add("accepted", Map.of("request", view.id()));
+        history.add("accepted", Map.of("request", view.id()));
         return true;
       } catch (ApiException e) {
         pauseOrThrow(e);
@@ -131,7 +125,7 @@ final class Client implements Callable<Boolean> {
       try {
         RequestView view = ring.api().show(id, POLL);
         if (view.state().equals(RequestView.SIGNED)) {
-          chronicle.answered(id, ring.api().signature(id));
+          history.answered(id, ring.api().signature(id));
           return;
         } else if (view.over()) {
           return;
@@ -143,10 +137,10 @@ final class Client implements Callable<Boolean> {
   }
 
   private static void pauseOrThrow(ApiException failure) throws InterruptedException {
-    String said = String.valueOf(failure.getMessage());
-    if (!failure.transientFailure() && OF_CLOCKS.stream().noneMatch(said::startsWith)) {
+    String output = String.valueOf(failure.getMessage());
+    if (!failure.transientFailure() && CLOCK_CHECKS.stream().noneMatch(output::startsWith)) {
       throw failure;
     }
-    TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
+    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
   }
 }

@@ -1,6 +1,6 @@
 package io.countersign.deploy.chaos;
 
-import io.countersign.deploy.chaos.Harm.Done;
+import io.countersign.deploy.chaos.FaultInjector.ActiveFault;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Injects faults one after another, cycling through all kinds, into nodes that the {@link Bounds} allows. Several instances run concurrently.
+ * Injects faults one after another, cycling through all kinds, into nodes that the {@link
+ * FaultBudget} allows. Several instances run concurrently.
  */
 final class Nemesis implements Callable<Boolean> {
   private static final int STEP_MILLIS = 100;
@@ -26,34 +27,32 @@ final class Nemesis implements Callable<Boolean> {
   private static final String OLD_DISK = "old-disk";
 
   private final ChaosRing ring;
-  private final Faults faults;
-  private final Bounds bounds;
-  private final Chronicle chronicle;
+  private final FaultCatalog faults;
+  private final FaultBudget bounds;
+  private final HistoryWriter history;
   private final AtomicInteger numbers;
   private final Random random;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
   private final BooleanSupplier over;
   private final List<String> round = new ArrayList<>();
 
-  /**
-   * Creates a nemesis; {@code numbers} is the fault counter shared by all instances.
-   */
+  /** Creates a nemesis; {@code numbers} is the fault counter shared by all instances. */
   Nemesis(
       ChaosRing ring,
-      Faults faults,
-      Bounds bounds,
-      Chronicle chronicle,
+      FaultCatalog faults,
+      FaultBudget bounds,
+      HistoryWriter history,
       AtomicInteger numbers,
       Random random,
-      Consumer<String> say,
+      Consumer<String> progress,
       BooleanSupplier over) {
     this.ring = ring;
     this.faults = faults;
     this.bounds = bounds;
-    this.chronicle = chronicle;
+    this.history = history;
     this.numbers = numbers;
     this.random = random;
-    this.say = say;
+    this.progress = progress;
     this.over = over;
   }
 
@@ -77,7 +76,8 @@ final class Nemesis implements Callable<Boolean> {
   }
 
   /**
-   * Picks a random node. Only devices get an old disk, because a single coordinator's journal has no replica.
+   * Picks a random node. Only devices get an old disk, because a single coordinator's journal has
+   * no replica.
    */
   private String victim(String kind) {
     List<String> nodes = new ArrayList<>(ring.folder().nodeNames());
@@ -94,14 +94,14 @@ final class Nemesis implements Callable<Boolean> {
   private void harm(String kind, String node) throws IOException, InterruptedException {
     int number = numbers.incrementAndGet();
     long begin = System.currentTimeMillis();
-    Done done = faults.of(kind).begin(node, random);
+    ActiveFault done = faults.of(kind).begin(node, random);
     try {
-      chronicle.add(
+      history.add(
           begin,
           "fault",
           Map.of(
               "number", number, "kind", kind, "victims", done.victims(), "detail", done.detail()));
-      say.accept("%d %s: %s, %s".formatted(number, kind, done.victims(), done.detail()));
+      progress.accept("%d %s: %s, %s".formatted(number, kind, done.victims(), done.detail()));
       long end = System.nanoTime() + faults.lasts(random).toNanos();
       while (System.nanoTime() < end && !over.getAsBoolean()) {
         TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
@@ -111,10 +111,10 @@ final class Nemesis implements Callable<Boolean> {
       if (kind.equals(OLD_DISK)) {
         ring.mayHaveForked(node);
       }
-      chronicle.add("over", Map.of("number", number));
+      history.add("over", Map.of("number", number));
     }
     if (!ring.await(done.victims(), BACK, over) && !over.getAsBoolean()) {
-      say.accept(done.victims() + " not up " + BACK.toSeconds() + " s after " + kind);
+      progress.accept(done.victims() + " not up " + BACK.toSeconds() + " s after " + kind);
     }
   }
 }

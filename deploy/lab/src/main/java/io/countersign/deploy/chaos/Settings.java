@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * The parameters of a chaos drill.
+ *
  * @param plan the ring to create
  * @param length the length of the period with faults
  * @param documents ends that period early after this many documents; 0 for no limit
@@ -15,7 +16,8 @@ import java.util.Optional;
  * @param nemeses the number of concurrent faults
  * @param kinds the fault kinds, from {@link #KINDS}
  * @param lasting the duration of each fault; empty for a random one to six seconds
- * @param shared the reason why nodes cannot get their own hosts and disks; empty if this process has private network and mount namespaces
+ * @param shared the reason why nodes cannot get their own hosts and disks; empty if this process
+ *     has private network and mount namespaces
  * @param seed the seed of all random choices
  */
 public record Settings(
@@ -29,9 +31,7 @@ public record Settings(
     Optional<Duration> lasting,
     Optional<String> shared,
     long seed) {
-  /**
-   * All fault kinds, in display order.
-   */
+  /** All fault kinds, in display order. */
   public static final List<String> KINDS =
       List.of(
           "kill",
@@ -51,16 +51,12 @@ public record Settings(
     kinds = List.copyOf(kinds);
   }
 
-  /**
-   * Returns a message naming the first missing program that virtual hosts need, if any.
-   */
+  /** Returns a message naming the first missing program that virtual hosts need, if any. */
   public static Optional<String> missing() {
-    return Tool.missing(Hosts.NEEDS);
+    return SystemCommand.missing(Hosts.NEEDS);
   }
 
-  /**
-   * Returns a human-readable summary.
-   */
+  /** Returns a human-readable summary. */
   String title() {
     return "%d of %d devices, %d-bit keys, coordinators: %d; clients: %d; seed %d; %s"
         .formatted(

@@ -2,9 +2,7 @@ package io.countersign.deploy.chaos;
 
 import java.io.IOException;
 
-/**
- * Ends an injected fault.
- */
+/** Ends an injected fault. */
 @FunctionalInterface
 interface Undo {
   Undo NOTHING = () -> {};

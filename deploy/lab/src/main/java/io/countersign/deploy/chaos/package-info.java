@@ -1,10 +1,15 @@
 /**
- * The chaos drill: a temporary ring of real processes that serves clients and approvers while faults are injected. The history goes to {@link io.countersign.deploy.judge}, which trusts none of the classes here. See docs/chaos-testing.md.
+ * The chaos drill: a temporary ring of real processes that serves clients and approvers while
+ * faults are injected. The history goes to {@link io.countersign.deploy.judge}, which trusts none
+ * of the classes here. See docs/chaos-testing.md.
+ *
  * <ul>
- * <li>{@code ChaosDrill} is the entry point and takes {@code Settings}.
- * <li>{@code DrillEnvironment}, {@code Hosts} and {@code ChaosRing} set up and run the ring.
- * <li>{@code Client} and {@code Approvers} generate the workload; {@code FinalCheck} collects each request's final state; {@code HistoryWriter} records it all.
- * <li>{@code Nemesis} injects {@code ProcessFaults}, {@code NetworkFaults} and {@code DiskFaults} within a {@code FaultBudget}.
+ *   <li>{@code ChaosDrill} is the entry point and takes {@code Settings}.
+ *   <li>{@code DrillEnvironment}, {@code Hosts} and {@code ChaosRing} set up and run the ring.
+ *   <li>{@code Client} and {@code Approvers} generate the workload; {@code FinalCheck} collects
+ *       each request's final state; {@code HistoryWriter} records it all.
+ *   <li>{@code Nemesis} injects {@code ProcessFaults}, {@code NetworkFaults} and {@code DiskFaults}
+ *       within a {@code FaultBudget}.
  * </ul>
  */
 @NullMarked

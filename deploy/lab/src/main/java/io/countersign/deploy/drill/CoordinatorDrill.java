@@ -36,7 +36,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Kills the coordinators of a running local ring, one at a time at random moments, while clients request signatures. Then resubmits every request and checks that each has exactly one, unchanged signature (I6). Not thread-safe.
+ * Kills the coordinators of a running local ring, one at a time at random moments, while clients
+ * request signatures. Then resubmits every request and checks that each has exactly one, unchanged
+ * signature (I6). Not thread-safe.
  */
 public final class CoordinatorDrill {
   private static final Duration WAIT = Duration.ofMinutes(2);
@@ -52,34 +54,32 @@ public final class CoordinatorDrill {
   private final ClientConfig config;
   private final NodeKeys keys;
   private final ApiClient api;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
   private final Queue<Answered> answers = new ConcurrentLinkedQueue<>();
   private volatile boolean over;
 
-  /**
-   * A request and its first response. Times are from {@link System#nanoTime}.
-   */
+  /** A request and its first response. Times are from {@link System#nanoTime}. */
   private record Answered(
       SignedRequest request, Octets content, Optional<Octets> signature, long asked, long came) {}
 
   private record Kill(boolean serving, long at) {}
 
-  /**
-   * Creates the drill; {@code say} receives a message for each kill.
-   */
+  /** Creates the drill; {@code progress} receives a message for each kill. */
   public CoordinatorDrill(
-      RingFolder folder, ClientConfig config, NodeKeys keys, Consumer<String> say) {
+      RingFolder folder, ClientConfig config, NodeKeys keys, Consumer<String> progress) {
     this.folder = folder;
     this.config = config;
     this.keys = keys;
     this.api = new ApiClient(config, keys, Clock.systemUTC());
-    this.say = say;
+    this.progress = progress;
   }
 
   /**
    * Runs the drill.
+   *
    * @param clients the number of concurrent requests
-   * @throws IOException if a coordinator did not come back, or a client failed for a reason other than a lost coordinator
+   * @throws IOException if a coordinator did not come back, or a client failed for a reason other
+   *     than a lost coordinator
    */
   public CoordinatorLosses run(int kills, int clients, Ring.KeySet key, long seed)
       throws IOException, InterruptedException {
@@ -114,7 +114,8 @@ public final class CoordinatorDrill {
       while (!over) {
         byte[] content = new byte[SIZE];
         random.nextBytes(content);
-        content[0] = '.'; // Keeps the content from looking like DER or a JWS, which a document key refuses.
+        content[0] =
+            '.'; // Keeps the content from looking like DER or a JWS, which a document key refuses.
         sign(content, key, mode);
         // Leave CPU for the killed coordinator's restart: this drill tests failover, not overload.
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -148,7 +149,7 @@ public final class CoordinatorDrill {
       if (!e.transientFailure()) {
         throw e;
       }
-      say.accept("a client gave up: " + e.getMessage());
+      progress.accept("a client gave up: " + e.getMessage());
     }
     answers.add(new Answered(request, Octets.of(content), signature, asked, System.nanoTime()));
     requests.ended(wish);
@@ -163,7 +164,7 @@ public final class CoordinatorDrill {
     if (!new NodeProcess(folder.node(victim.name())).kill()) {
       throw new IOException(victim.name() + " does not run on this machine");
     }
-    say.accept(
+    progress.accept(
         "%d: %s was killed%s".formatted(number, victim.name(), serving ? " while active" : ""));
     long end = at + BACK.toNanos();
     while (stateOf(victim).filter(who -> who.isEmpty() || isReady(who)).isEmpty()) {
@@ -175,15 +176,14 @@ public final class CoordinatorDrill {
     return new Kill(serving, at);
   }
 
-  /**
-   * Returns true if a standby's message shows that it could take over.
-   */
+  /** Returns true if a standby's message shows that it could take over. */
   private static boolean isReady(String who) {
     return who.contains(" answers for ") && !who.contains("not yet");
   }
 
   /**
-   * Returns an empty string for the active coordinator, the error message for a standby, and nothing if it does not answer.
+   * Returns an empty string for the active coordinator, the error message for a standby, and
+   * nothing if it does not answer.
    */
   private Optional<String> stateOf(ClientConfig.Coordinator coordinator)
       throws InterruptedException {
@@ -196,9 +196,7 @@ public final class CoordinatorDrill {
     }
   }
 
-  /**
-   * Resubmits every request and compares the result with the first response.
-   */
+  /** Resubmits every request and compares the result with the first response. */
   private CoordinatorLosses judge(long seed, List<Kill> kills) throws InterruptedException {
     List<String> unsigned = new ArrayList<>();
     List<String> differing = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * The result of a {@link CoordinatorDrill}.
+ *
  * @param seed the seed of all random choices
  * @param kills the number of coordinators killed
  * @param ofServing the number of those that were active when killed
@@ -30,7 +31,8 @@ public record CoordinatorLosses(
   }
 
   /**
-   * Returns true if something was signed, nothing was lost, and no request got two different answers.
+   * Returns true if something was signed, nothing was lost, and no request got two different
+   * answers.
    */
   @JsonProperty("good")
   public boolean isGood() {

@@ -27,25 +27,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that hosts several temporary devices for the heartbeat drill. Each is opened from its own directory as a real node would open it, with its own guard, port, log and mark. Holds the devices' secrets.
+ * A process that hosts several temporary devices for the heartbeat drill. Each is opened from its
+ * own directory as a real node would open it, with its own guard, port, log and mark. Holds the
+ * devices' secrets.
  */
 public final class DeviceHost {
-  /**
-   * The exit code when all devices are erased.
-   */
+  /** The exit code when all devices are erased. */
   public static final int ERASED = 78;
 
-  /**
-   * The marker file that this process creates once its devices are open.
-   */
+  /** The marker file that this process creates once its devices are open. */
   static final String READY = "ready";
 
-  /**
-   * The marker file that the drill creates to start the guards.
-   */
+  /** The marker file that the drill creates to start the guards. */
   static final String GO = "go";
 
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL = Duration.ofMillis(10);
   private static final int PARENT_GONE = 75;
   private static final Logger LOG = LoggerFactory.getLogger(DeviceHost.class);
 
@@ -69,6 +65,7 @@ public final class DeviceHost {
 
   /**
    * Runs until all devices are erased or standard input closes.
+   *
    * @param folder the directory with one subdirectory for each device
    * @param guarded true to set up the devices' guards
    * @param acting true to compute partial signatures continuously
@@ -80,10 +77,10 @@ public final class DeviceHost {
     BootClock clocks = BootClock.ofThisMachine(clock);
     Supplier<Duration> boot = () -> clocks.get().boot();
     return new DeviceHost(folder, guarded, clock, boot)
-        .run(acting ? Optional.of(Acting.start(boot)) : Optional.empty());
+        .run(acting ? Optional.of(DeviceExerciser.start(boot)) : Optional.empty());
   }
 
-  private int run(Optional<Acting> acting) throws IOException {
+  private int run(Optional<DeviceExerciser> acting) throws IOException {
     List<Path> devices;
     try (Stream<Path> inside = Files.list(folder)) {
       devices = inside.filter(path -> Files.exists(path.resolve("node.conf"))).sorted().toList();
@@ -118,7 +115,7 @@ public final class DeviceHost {
       ActorSystem<Message> system,
       Path folder,
       Optional<DrilledDevice> device,
-      Optional<Acting> acting)
+      Optional<DeviceExerciser> acting)
       throws IOException {
     Trace trace = Trace.open(folder);
     trace.set(Slot.BEGAN, boot.get());
@@ -131,19 +128,15 @@ public final class DeviceHost {
     }
   }
 
-  /**
-   * Signals that all devices are open, and waits for the drill's signal to start the guards.
-   */
+  /** Signals that all devices are open, and waits for the drill's signal to start the guards. */
   private void awaitGo() throws IOException {
     Files.writeString(folder.resolve(READY), "");
     while (!Files.exists(folder.resolve(GO))) {
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL.toNanos());
     }
   }
 
-  /**
-   * Watches the guards, and stops the actor system once all have erased their devices.
-   */
+  /** Watches the guards, and stops the actor system once all have erased their devices. */
   private Behavior<Message> guardian(int count) {
     return Behaviors.setup(
         context -> {

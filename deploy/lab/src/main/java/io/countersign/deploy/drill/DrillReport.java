@@ -7,10 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a {@link HeartbeatDrill}.
+ *
  * @param seed the seed of all random choices
  * @param kinds the results for each kind of trial
  * @param all the results of all trials together
- * @param disarmsBefore the number of disarms while heartbeats were still arriving; these mean that the machine was too busy for the trials' unrealistically short limits
+ * @param disarmsBefore the number of disarms while heartbeats were still arriving; these mean that
+ *     the machine was too busy for the trials' unrealistically short limits
  * @param notes the parts that were skipped, with reasons
  * @param failures the violations found; empty if the drill passed
  */
@@ -31,8 +33,10 @@ public record DrillReport(
 
   /**
    * The results of one kind of trial, in milliseconds past the limit.
+   *
    * @param acted the time of each device's last action; negative is before the limit
-   * @param late the number of trials that disarmed or erased late, acted past the limit or erased too early
+   * @param late the number of trials that disarmed or erased late, acted past the limit or erased
+   *     too early
    */
   public record KindResult(
       String kind,
@@ -54,6 +58,7 @@ public record DrillReport(
 
   /**
    * The results for devices behind a lossy network.
+   *
    * @param deviceMinutes the observation time summed over all devices
    * @param datagrams the number of heartbeat datagrams sent to them
    * @param lost the number of those dropped
@@ -71,23 +76,20 @@ public record DrillReport(
 
   /**
    * The CPU cost of the guard on an idle device.
+   *
    * @param percentOfCore the guarded device's CPU use minus the unguarded one's
    */
   public record Cost(
       double seconds, double guardedMillis, double unguardedMillis, double percentOfCore) {}
 
-  /**
-   * Returns a copy with additional notes.
-   */
+  /** Returns a copy with additional notes. */
   public DrillReport with(List<String> further) {
     List<String> joined = new ArrayList<>(notes);
     joined.addAll(further);
     return new DrillReport(seed, kinds, all, disarmsBefore, loss, cost, joined, failures);
   }
 
-  /**
-   * Returns true if there were no failures.
-   */
+  /** Returns true if there were no failures. */
   public boolean isGood() {
     return failures.isEmpty();
   }

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Shifts the clocks of individual processes with libfaketime. The kernel's {@code /proc/uptime} is unaffected, which is why the guard reads it.
+ * Shifts the clocks of individual processes with libfaketime. The kernel's {@code /proc/uptime} is
+ * unaffected, which is why the guard reads it.
+ *
  * @param library the shared library to preload
  */
 public record FakeTime(Path library) {
@@ -23,9 +25,7 @@ public record FakeTime(Path library) {
           Path.of("/usr/lib/faketime"),
           Path.of("/usr/local/lib/faketime"));
 
-  /**
-   * Looks for libfaketime in the usual directories.
-   */
+  /** Looks for libfaketime in the usual directories. */
   public static Optional<FakeTime> find() {
     return PLACES.stream()
         .map(place -> place.resolve(NAME))
@@ -36,6 +36,7 @@ public record FakeTime(Path library) {
 
   /**
    * Returns the environment variables that make a process's clocks follow an offset file.
+   *
    * @param monotonic true to shift the monotonic clock along with the wall clock
    */
   public Map<String, String> environment(Path file, boolean monotonic) {
@@ -53,9 +54,7 @@ public record FakeTime(Path library) {
         monotonic ? "1" : "0");
   }
 
-  /**
-   * Sets the clock offset of all processes that follow the file.
-   */
+  /** Sets the clock offset of all processes that follow the file. */
   public static void set(Path file, long seconds) throws IOException {
     PrivateFiles.replace(file, (seconds < 0 ? "" : "+") + seconds + "\n");
   }

@@ -16,19 +16,18 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Tests the heartbeat guarantee (I5) on real processes: how soon devices disarm and erase after losing their heartbeats, whether packet loss disarms them, and how much CPU the guard uses.
+ * Tests the heartbeat guarantee (I5) on real processes: how soon devices disarm and erase after
+ * losing their heartbeats, whether packet loss disarms them, and how much CPU the guard uses.
  */
 public final class HeartbeatDrill {
-  /**
-   * The limit on an idle device's guard, in percent of one core.
-   */
+  /** The limit on an idle device's guard, in percent of one core. */
   static final double COST_MOST = 1.0;
 
   private static final int HOSTS = 4;
   private static final int DEVICES = 8;
   private static final int SOURCES = 3;
   private static final int REPEATED_MOST = 10;
-  private static final int FAILURES_SAID = 20;
+  private static final int MAX_FAILURES_SHOWN = 20;
 
   private final Settings settings;
   private final Optional<FakeTime> fakeTime;
@@ -37,6 +36,7 @@ public final class HeartbeatDrill {
 
   /**
    * The parameters of the drill.
+   *
    * @param trials the number of trials, at least 0
    * @param kinds the kinds of trial to run
    * @param lossDevices the number of devices behind a lossy network, 0 to 60
@@ -55,13 +55,15 @@ public final class HeartbeatDrill {
     public Settings {
       kinds = List.copyOf(kinds);
       if (trials < 0 || (trials > 0 && kinds.isEmpty())) {
-        throw new IllegalArgumentException("the number of trials must not be negative, and trials need at least one kind");
+        throw new IllegalArgumentException(
+            "the number of trials must not be negative, and trials need at least one kind");
       }
     }
   }
 
   /**
    * Creates the drill.
+   *
    * @param fakeTime libfaketime, for the kinds that shift clocks
    * @param progress receives progress messages
    */
@@ -75,6 +77,7 @@ public final class HeartbeatDrill {
 
   /**
    * Runs the drill.
+   *
    * @param home the directory in which a temporary ring is created and removed
    * @throws IOException if the processes do not start
    * @throws InterruptedException if the caller is interrupted; no process is left running
@@ -84,18 +87,18 @@ public final class HeartbeatDrill {
     progress.accept("creating a temporary ring in " + folder);
     try (ThrowAwayRing ring =
         ThrowAwayRing.make(folder, DEVICES, SOURCES, new PrimeSearch(progress), clock)) {
-      Workplace place =
-          new Workplace(folder, ring, BootClock.ofThisMachine(clock), clock, settings.keep());
+      DrillContext place =
+          new DrillContext(folder, ring, BootClock.ofThisMachine(clock), clock, settings.keep());
       List<Trial> trials = new ArrayList<>();
       List<String> failures = new ArrayList<>();
       int before = trials(place, trials, failures);
-      Optional<Steady.Result> steady = Optional.empty();
+      Optional<SteadyStateDrill.Result> steady = Optional.empty();
       if (settings.steady()) {
         progress.accept("measuring the guard's CPU cost and its tolerance of packet loss");
         try {
           steady =
               Optional.of(
-                  new Steady(place, new SplittableRandom(settings.seed()))
+                  new SteadyStateDrill(place, new SplittableRandom(settings.seed()))
                       .run(settings.lossDevices(), settings.lossSeconds()));
         } catch (IOException e) {
           // Still report the results of the trials.
@@ -110,7 +113,7 @@ public final class HeartbeatDrill {
     }
   }
 
-  private int trials(Workplace place, List<Trial> trials, List<String> failures)
+  private int trials(DrillContext place, List<Trial> trials, List<String> failures)
       throws IOException, InterruptedException {
     SplittableRandom random = new SplittableRandom(settings.seed());
     int before = 0;
@@ -125,16 +128,17 @@ public final class HeartbeatDrill {
         kinds.add(settings.kinds().get(next++ % settings.kinds().size()));
       }
       try {
-        Wave.Result result = new Wave(place, fakeTime, random.split()).run(kinds, devices);
+        TrialBatch.Result result =
+            new TrialBatch(place, fakeTime, random.split()).run(kinds, devices);
         trials.addAll(result.trials());
         before += result.disarmsBefore();
-      } catch (TooBusy e) {
+      } catch (MachineTooBusyException e) {
         repeated++;
         progress.accept("the machine is too busy, repeating a batch of trials: " + e.getMessage());
         if (repeated > REPEATED_MOST) {
           throw e;
         }
-      } catch (GuardFault e) {
+      } catch (GuardViolationException e) {
         failures.add(String.valueOf(e.getMessage()));
         return before;
       }
@@ -144,31 +148,32 @@ public final class HeartbeatDrill {
   }
 
   private DrillReport report(
-      List<Trial> trials, int before, Optional<Steady.Result> steady, List<String> failures) {
+      List<Trial> trials,
+      int before,
+      Optional<SteadyStateDrill.Result> steady,
+      List<String> failures) {
     return report(settings, trials, before, steady, failures);
   }
 
-  /**
-   * Checks the measurements against their limits and builds the report.
-   */
+  /** Checks the measurements against their limits and builds the report. */
   static DrillReport report(
       Settings settings,
       List<Trial> trials,
       int before,
-      Optional<Steady.Result> steady,
+      Optional<SteadyStateDrill.Result> steady,
       List<String> found) {
     List<String> failures = new ArrayList<>(found);
     List<String> faults = trials.stream().flatMap(trial -> trial.faults().stream()).toList();
-    failures.addAll(faults.subList(0, Math.min(FAILURES_SAID, faults.size())));
-    if (faults.size() > FAILURES_SAID) {
-      failures.add(faults.size() - FAILURES_SAID + " more");
+    failures.addAll(faults.subList(0, Math.min(MAX_FAILURES_SHOWN, faults.size())));
+    if (faults.size() > MAX_FAILURES_SHOWN) {
+      failures.add(faults.size() - MAX_FAILURES_SHOWN + " more");
     }
     steady
-        .flatMap(Steady.Result::loss)
+        .flatMap(SteadyStateDrill.Result::loss)
         .filter(loss -> loss.falseDisarms() > 0)
         .ifPresent(loss -> failures.add(loss.falseDisarms() + " false disarms"));
     steady
-        .map(Steady.Result::cost)
+        .map(SteadyStateDrill.Result::cost)
         .filter(cost -> cost.percentOfCore() >= COST_MOST)
         .ifPresent(
             cost ->
@@ -190,8 +195,8 @@ public final class HeartbeatDrill {
         kinds,
         KindResult.of("all", trials),
         before,
-        steady.flatMap(Steady.Result::loss).orElse(null),
-        steady.map(Steady.Result::cost).orElse(null),
+        steady.flatMap(SteadyStateDrill.Result::loss).orElse(null),
+        steady.map(SteadyStateDrill.Result::cost).orElse(null),
         List.of(),
         failures);
   }

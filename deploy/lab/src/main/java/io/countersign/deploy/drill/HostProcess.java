@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The drill's handle on a {@link DeviceHost} process. Not thread-safe.
- */
+/** The drill's handle on a {@link DeviceHost} process. Not thread-safe. */
 final class HostProcess implements AutoCloseable {
   private static final String OUT = "host.out";
   private static final int HEAP = 96;
@@ -27,8 +25,10 @@ final class HostProcess implements AutoCloseable {
 
   /**
    * Describes the process without starting it.
+   *
    * @param options additional options for {@code countersign drill devices}
-   * @param asNode true to use a real device's JIT settings; false for the quick compiler only, because many processes start at once on few cores
+   * @param asNode true to use a real device's JIT settings; false for the quick compiler only,
+   *     because many processes start at once on few cores
    * @param environment additional environment variables
    */
   HostProcess(Path folder, List<String> options, boolean asNode, Map<String, String> environment) {
@@ -65,24 +65,18 @@ final class HostProcess implements AutoCloseable {
     return running;
   }
 
-  /**
-   * Returns true once all its devices are open.
-   */
+  /** Returns true once all its devices are open. */
   boolean isReady() {
     return Files.exists(folder.resolve(DeviceHost.READY));
   }
 
-  /**
-   * Tells the process to start its guards.
-   */
+  /** Tells the process to start its guards. */
   void go() throws IOException {
     PrivateFiles.create(folder.resolve(DeviceHost.GO), "");
   }
 
-  /**
-   * Returns the process's output so far.
-   */
-  String said() throws IOException {
+  /** Returns the process's output so far. */
+  String output() throws IOException {
     return Files.readString(folder.resolve(OUT)).strip();
   }
 
@@ -90,23 +84,17 @@ final class HostProcess implements AutoCloseable {
     return running().isAlive();
   }
 
-  /**
-   * Returns its CPU time so far, in milliseconds.
-   */
+  /** Returns its CPU time so far, in milliseconds. */
   double cpuMilliseconds() {
     return running().info().totalCpuDuration().map(d -> d.toNanos() / 1e6).orElse(0.0);
   }
 
-  /**
-   * Pauses the process with SIGSTOP.
-   */
+  /** Pauses the process with SIGSTOP. */
   void stop() throws IOException, InterruptedException {
     signal("STOP");
   }
 
-  /**
-   * Resumes the process with SIGCONT.
-   */
+  /** Resumes the process with SIGCONT. */
   void wake() throws IOException, InterruptedException {
     signal("CONT");
   }
@@ -122,9 +110,7 @@ final class HostProcess implements AutoCloseable {
     }
   }
 
-  /**
-   * Kills the process with SIGKILL and waits for it to exit.
-   */
+  /** Kills the process with SIGKILL and waits for it to exit. */
   void kill() throws InterruptedException {
     running().destroyForcibly().waitFor();
   }

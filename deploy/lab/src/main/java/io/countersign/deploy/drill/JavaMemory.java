@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Measures the memory of another Java process of the same user on this machine.
- */
+/** Measures the memory of another Java process of the same user on this machine. */
 final class JavaMemory {
   private static final Pattern USED =
       Pattern.compile("(?:generation|heap)\\s+total \\d+K, used (\\d+)K");
@@ -24,9 +22,7 @@ final class JavaMemory {
     this.process = process;
   }
 
-  /**
-   * Forces a full garbage collection and returns the memory in use afterwards.
-   */
+  /** Forces a full garbage collection and returns the memory in use afterwards. */
   LoadReport.Memory collected() throws IOException, InterruptedException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     double heap = -1;
@@ -42,9 +38,7 @@ final class JavaMemory {
     return new LoadReport.Memory(heap, resident);
   }
 
-  /**
-   * Returns the peak resident memory in MiB, or 0 if the system does not report it.
-   */
+  /** Returns the peak resident memory in MiB, or 0 if the system does not report it. */
   double peakMebibytes() throws IOException {
     Path status = Path.of("/proc", Long.toString(process.pid()), "status");
     if (!Files.isReadable(status)) {
@@ -59,10 +53,10 @@ final class JavaMemory {
         new ProcessBuilder(jcmd.toString(), Long.toString(process.pid()), command)
             .redirectErrorStream(true)
             .start();
-    String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (asked.waitFor() != 0) {
-      throw new IOException("jcmd " + command + " failed: " + said.strip());
+      throw new IOException("jcmd " + command + " failed: " + output.strip());
     }
-    return said;
+    return output;
   }
 }

@@ -36,7 +36,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Submits thousands of requests while nobody approves, then has them all approved at once, and checks for lost requests and the coordinator's memory use. The approvers are the local ring's agents' nodes, which are killed first and restarted later. Not thread-safe.
+ * Submits thousands of requests while nobody approves, then has them all approved at once, and
+ * checks for lost requests and the coordinator's memory use. The approvers are the local ring's
+ * agents' nodes, which are killed first and restarted later. Not thread-safe.
  */
 public final class LoadDrill {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -48,14 +50,13 @@ public final class LoadDrill {
   private final NodeKeys keys;
   private final ApiClient api;
   private final Requests requests;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
 
   private record Accepted(String id, Octets digest) {}
 
-  /**
-   * Creates the drill; {@code say} receives progress messages.
-   */
-  public LoadDrill(RingFolder folder, ClientConfig config, NodeKeys keys, Consumer<String> say) {
+  /** Creates the drill; {@code progress} receives progress messages. */
+  public LoadDrill(
+      RingFolder folder, ClientConfig config, NodeKeys keys, Consumer<String> progress) {
     this.folder = folder;
     this.keys = keys;
     this.api = new ApiClient(config, keys, Clock.systemUTC());
@@ -66,11 +67,12 @@ public final class LoadDrill {
             config.requester(),
             keys.identity(),
             Clock.systemUTC());
-    this.say = say;
+    this.progress = progress;
   }
 
   /**
    * Runs the drill.
+   *
    * @param coordinator the active coordinator, which must run on this machine
    * @param patience the timeout for signing all requests
    * @throws IOException if a client failed
@@ -93,9 +95,9 @@ public final class LoadDrill {
       long begun = System.nanoTime();
       Collection<Accepted> accepted = submit(threads, count, clients, key);
       double submitted = secondsSince(begun);
-      say.accept("%d accepted in %.0f s".formatted(accepted.size(), submitted));
+      progress.accept("%d accepted in %.0f s".formatted(accepted.size(), submitted));
       LoadReport.Memory waiting = memory.collected();
-      say.accept("while they wait: " + waiting);
+      progress.accept("while they wait: " + waiting);
       begun = System.nanoTime();
       for (NodeProcess one : people) {
         one.release();
@@ -171,9 +173,7 @@ public final class LoadDrill {
     }
   }
 
-  /**
-   * Waits until no request is open, and returns the slowest status response time meanwhile.
-   */
+  /** Waits until no request is open, and returns the slowest status response time meanwhile. */
   private Duration awaitNoneOpen(Duration patience) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
     int told = Integer.MAX_VALUE;
@@ -187,7 +187,7 @@ public final class LoadDrill {
       }
       if (status.open() < told * 3L / 4) {
         told = status.open();
-        say.accept(told + " are open");
+        progress.accept(told + " are open");
       }
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * The result of a {@link LoadDrill}.
+ *
  * @param requests the number of accepted requests
  * @param clients the number of concurrent clients
  * @param submitSeconds the time until the last request was accepted
@@ -29,9 +30,7 @@ public record LoadReport(
     Memory waiting,
     Memory after,
     double peakMebibytes) {
-  /**
-   * The limit on the coordinator's peak resident memory.
-   */
+  /** The limit on the coordinator's peak resident memory. */
   public static final double MOST_MEBIBYTES = 512;
 
   public LoadReport {
@@ -41,13 +40,15 @@ public record LoadReport(
 
   /**
    * A process's memory use after a full garbage collection.
+   *
    * @param heapMebibytes the heap in use; -1 if jcmd is not available
    * @param residentMebibytes the resident memory of the whole process
    */
   public record Memory(double heapMebibytes, double residentMebibytes) {}
 
   /**
-   * Returns true if every request was signed correctly and the coordinator stayed below its memory limit.
+   * Returns true if every request was signed correctly and the coordinator stayed below its memory
+   * limit.
    */
   @JsonProperty("good")
   public boolean isGood() {

@@ -13,19 +13,18 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Tests whether the time to compute a partial signature leaks the share. Each round times four shares in random order: a random one, the same again as a control, one with almost no 1 bits and one with only 1 bits. Only differences within a round are compared, which cancels changes in machine speed.
+ * Tests whether the time to compute a partial signature leaks the share. Each round times four
+ * shares in random order: a random one, the same again as a control, one with almost no 1 bits and
+ * one with only 1 bits. Only differences within a round are compared, which cancels changes in
+ * machine speed.
  */
 public final class TimingDrill {
-  /**
-   * The t statistic that chance alone exceeds about once in 100,000 drills (Welch's t-test).
-   */
+  /** The t statistic that chance alone exceeds about once in 100,000 drills (Welch's t-test). */
   static final double SUSPICIOUS = 4.5;
 
   private static final int LEAST_ROUNDS = 100;
 
-  /**
-   * The fraction of rounds kept; the slowest are discarded as noise.
-   */
+  /** The fraction of rounds kept; the slowest are discarded as noise. */
   private static final double QUIET_PART = 0.9;
 
   private static final List<String> SHARES =
@@ -37,6 +36,7 @@ public final class TimingDrill {
 
   /**
    * The extra time that a share took compared with the random share.
+   *
    * @param percent the mean difference, in percent of a partial signature's time
    * @param t the difference in units of its standard error
    */
@@ -44,6 +44,7 @@ public final class TimingDrill {
 
   /**
    * The result of the drill.
+   *
    * @param differences one for each share, the control first
    * @param isGood true if no difference is both significant and more than twice the control's
    */
@@ -60,6 +61,7 @@ public final class TimingDrill {
 
   /**
    * Measures for the given time, and for at least {@value #LEAST_ROUNDS} rounds.
+   *
    * @param bits the modulus size
    */
   public Report run(int bits, Duration time) {

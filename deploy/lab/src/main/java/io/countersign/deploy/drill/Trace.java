@@ -8,50 +8,32 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /**
- * Timestamps and counters that a device's process shares with the drill through a memory-mapped file, so that they survive a kill. Times are milliseconds of the boot clock. Each slot has one writing thread.
+ * Timestamps and counters that a device's process shares with the drill through a memory-mapped
+ * file, so that they survive a kill. Times are milliseconds of the boot clock. Each slot has one
+ * writing thread.
  */
 final class Trace {
   static final String NAME = "trace";
 
-  /**
-   * The values in the file.
-   */
+  /** The values in the file. */
   enum Slot {
-    /**
-     * The time at which the guard started, or the device was found to be erased already.
-     */
+    /** The time at which the guard started, or the device was found to be erased already. */
     BEGAN(0),
-    /**
-     * The last time the gate allowed the device to sign.
-     */
+    /** The last time the gate allowed the device to sign. */
     ASKED(8),
-    /**
-     * The time of the last partial signature.
-     */
+    /** The time of the last partial signature. */
     ACTED(16),
-    /**
-     * The time at which the vault was found empty; 0 while it is open.
-     */
+    /** The time at which the vault was found empty; 0 while it is open. */
     EMPTIED(24),
-    /**
-     * The time at which the guard stopped because the device is erased.
-     */
+    /** The time at which the guard stopped because the device is erased. */
     DEAD(32),
-    /**
-     * The number of times the gate opened.
-     */
+    /** The number of times the gate opened. */
     OPENED(40),
-    /**
-     * The number of times the gate closed.
-     */
+    /** The number of times the gate closed. */
     SHUT(48),
-    /**
-     * The number of partial signatures computed.
-     */
+    /** The number of partial signatures computed. */
     ACTS(56),
-    /**
-     * The number of partial signatures that failed for a reason other than the guard.
-     */
+    /** The number of partial signatures that failed for a reason other than the guard. */
     FAULTS(64);
 
     private final int offset;
@@ -61,7 +43,7 @@ final class Trace {
     }
   }
 
-  private static final int OCTETS = Slot.values().length * Long.BYTES;
+  private static final int BYTES = Slot.values().length * Long.BYTES;
 
   private final MappedByteBuffer slots;
 
@@ -69,9 +51,7 @@ final class Trace {
     this.slots = slots;
   }
 
-  /**
-   * Opens a device's trace file, creating it zero-filled if it is missing.
-   */
+  /** Opens a device's trace file, creating it zero-filled if it is missing. */
   static Trace open(Path device) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
@@ -79,7 +59,7 @@ final class Trace {
             StandardOpenOption.CREATE,
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
-      return new Trace(channel.map(FileChannel.MapMode.READ_WRITE, 0, OCTETS));
+      return new Trace(channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES));
     }
   }
 

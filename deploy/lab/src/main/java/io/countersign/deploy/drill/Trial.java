@@ -5,32 +5,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of one device losing its heartbeats, in milliseconds. If its process was not running at a limit, lateness counts from when it ran again. The erase limit is extended by the time it was not running.
+ * The result of one device losing its heartbeats, in milliseconds. If its process was not running
+ * at a limit, lateness counts from when it ran again. The erase limit is extended by the time it
+ * was not running.
+ *
  * @param acted the time of its last action minus the disarm limit; negative is before the limit
- * @param disarmed the time of disarming minus the limit; empty if it was killed first or never disarmed
+ * @param disarmed the time of disarming minus the limit; empty if it was killed first or never
+ *     disarmed
  * @param erased the time of erasure minus the limit; empty if it was never erased
  * @param faults one sentence for each violation; empty if the trial passed
  */
 record Trial(
     Kind kind, long acted, Optional<Long> disarmed, Optional<Long> erased, List<String> faults) {
-  /**
-   * The most by which disarming or erasure may be late.
-   */
+  /** The most by which disarming or erasure may be late. */
   static final long LATE = 1000;
 
   /**
-   * The most by which erasure may be early. Silence counts from the last heartbeat, which was sent shortly before its source was killed.
+   * The most by which erasure may be early. Silence counts from the last heartbeat, which was sent
+   * shortly before its source was killed.
    */
   static final long EARLY = -1000;
 
-  /**
-   * The precision with which a guard can tell when its process was paused or killed.
-   */
+  /** The precision with which a guard can tell when its process was paused or killed. */
   static final long PAUSE_SLACK = 1000;
 
-  /**
-   * Allows for clock resolution, and for a source outliving its kill signal by a moment.
-   */
+  /** Allows for clock resolution, and for a source outliving its kill signal by a moment. */
   static final long ACT_SLACK = 100;
 
   Trial {
@@ -39,6 +38,7 @@ record Trial(
 
   /**
    * The observations of one device. Times are by the boot clock; 0 means never.
+   *
    * @param lost the time at which killing its sources began
    * @param gone the time at which they had all exited
    * @param paused the time at which its process was paused or killed
@@ -59,9 +59,7 @@ record Trial(
       long disarmed,
       long erased) {}
 
-  /**
-   * Checks the observations against the device's limits.
-   */
+  /** Checks the observations against the device's limits. */
   static Trial of(Seen seen) {
     List<String> faults = new ArrayList<>();
     long limit = seen.lost() + seen.disarmAfter();
@@ -102,7 +100,8 @@ record Trial(
   }
 
   /**
-   * Returns the time from which lateness counts: the limit, or the time the process ran again if that is later and precedes the event.
+   * Returns the time from which lateness counts: the limit, or the time the process ran again if
+   * that is later and precedes the event.
    */
   private static long due(long limit, long happened, long running) {
     return happened >= running ? Math.max(limit, running) : limit;

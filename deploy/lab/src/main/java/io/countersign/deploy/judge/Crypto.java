@@ -11,17 +11,15 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/**
- * Hashing and signature verification using only the JDK.
- */
+/** Hashing and signature verification using only the JDK. */
 final class Crypto {
   private static final int SERIAL_DIGITS = 32;
 
   private Crypto() {}
 
-  static String sha256(byte[] octets) {
+  static String sha256(byte[] bytes) {
     try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(octets));
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }
@@ -29,6 +27,7 @@ final class Crypto {
 
   /**
    * Parses a public key.
+   *
    * @param type {@code RSA} or {@code EC}
    * @param spki the DER SubjectPublicKeyInfo in hex
    */
@@ -41,23 +40,17 @@ final class Crypto {
     }
   }
 
-  /**
-   * Returns a key's serial: the first 16 bytes of the hash of its SubjectPublicKeyInfo, in hex.
-   */
+  /** Returns a key's serial: the first 16 bytes of the hash of its SubjectPublicKeyInfo, in hex. */
   static String serial(PublicKey key) {
     return sha256(key.getEncoded()).substring(0, SERIAL_DIGITS);
   }
 
-  /**
-   * Verifies an ECDSA P-256 signature given as 64 bytes, r then s.
-   */
+  /** Verifies an ECDSA P-256 signature given as 64 bytes, r then s. */
   static boolean isSigned(PublicKey key, byte[] message, byte[] signature) {
     return verify("SHA256withECDSAinP1363Format", key, message, signature);
   }
 
-  /**
-   * Verifies the RS256 signature of a compact JWS.
-   */
+  /** Verifies the RS256 signature of a compact JWS. */
   static boolean isSigned(PublicKey key, String jws) {
     int end = jws.lastIndexOf('.');
     return end > 0

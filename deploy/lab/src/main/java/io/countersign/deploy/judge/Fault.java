@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * A fault that was injected into the ring.
+ *
  * @param begin its start in epoch milliseconds
  * @param end its end in epoch milliseconds
  */

@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Typed access to the fields of a JSON object. A missing or mistyped field throws {@link IllegalArgumentException}.
+ * Typed access to the fields of a JSON object. A missing or mistyped field throws {@link
+ * IllegalArgumentException}.
  */
 record Fields(Map<String, Object> all) {
   static Fields of(String json) {
     return new Fields(JsonText.object(json));
   }
 
-  /**
-   * Parses the payload of a compact JWS without verifying its signature.
-   */
+  /** Parses the payload of a compact JWS without verifying its signature. */
   static Fields ofJws(String jws) {
     return of(new String(payload(jws), StandardCharsets.UTF_8));
   }
@@ -36,9 +35,7 @@ record Fields(Map<String, Object> all) {
     return get(name, String.class);
   }
 
-  /**
-   * Returns a string field, or an empty string if it is missing.
-   */
+  /** Returns a string field, or an empty string if it is missing. */
   String textOr(String name) {
     return has(name) ? text(name) : "";
   }

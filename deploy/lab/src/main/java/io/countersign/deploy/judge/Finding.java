@@ -2,40 +2,27 @@ package io.countersign.deploy.judge;
 
 /**
  * A violation found by the judge.
+ *
  * @param request the id of the affected request, or empty
  */
 public record Finding(Kind kind, String request, String detail) {
-  /**
-   * The kinds of violation.
-   */
+  /** The kinds of violation. */
   public enum Kind {
-    /**
-     * An accepted request with enough approvals and devices was never signed.
-     */
+    /** An accepted request with enough approvals and devices was never signed. */
     LOST,
     /**
      * One request got two signatures, or a device voted for two different headers in one attempt.
      */
     DUPLICATE,
-    /**
-     * A client got two different answers to one request.
-     */
+    /** A client got two different answers to one request. */
     DIFFERING,
-    /**
-     * A signature was made without the required quorums of approvals.
-     */
+    /** A signature was made without the required quorums of approvals. */
     UNQUORATE,
-    /**
-     * A signature does not verify against its document.
-     */
+    /** A signature does not verify against its document. */
     UNVERIFIED,
-    /**
-     * A node's log lacks a log head that the node had signed.
-     */
+    /** A node's log lacks a log head that the node had signed. */
     FORGOTTEN,
-    /**
-     * A log is damaged, or an action is missing from it.
-     */
+    /** A log is damaged, or an action is missing from it. */
     UNRECORDED
   }
 

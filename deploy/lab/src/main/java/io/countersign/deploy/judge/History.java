@@ -10,33 +10,28 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The parsed history of a chaos drill: the actions of clients, approvers and the nemesis. The format is described in docs/chaos-testing.md.
+ * The parsed history of a chaos drill: the actions of clients, approvers and the nemesis. The
+ * format is described in docs/chaos-testing.md.
  */
 final class History {
-  final Map<String, Asked> requests = new LinkedHashMap<>();
+  final Map<String, RequestHistory> requests = new LinkedHashMap<>();
   final List<String> skipped = new ArrayList<>();
-  final List<Said> supervised = new ArrayList<>();
+  final List<SupervisorEvent> supervised = new ArrayList<>();
   String title = "";
   String key = "";
 
-  /**
-   * Agents whose cards approve automatically.
-   */
+  /** Agents whose cards approve automatically. */
   List<String> machines = List.of();
 
   long begin;
 
-  /**
-   * The time at which the last fault ended.
-   */
+  /** The time at which the last fault ended. */
   long healed;
 
   private final Map<Long, Fault> faults = new TreeMap<>();
 
-  /**
-   * A timestamped message from the nodes' supervisor.
-   */
-  record Said(long at, String what) {}
+  /** A timestamped message from the nodes' supervisor. */
+  record SupervisorEvent(long at, String what) {}
 
   private History() {}
 
@@ -46,7 +41,8 @@ final class History {
       history.add(Fields.of(line));
     }
     if (history.key.isEmpty()) {
-      throw new IllegalArgumentException(file + " has no begin event, so it is not the history of a drill");
+      throw new IllegalArgumentException(
+          file + " has no begin event, so it is not the history of a drill");
     }
     history.faults.replaceAll(
         (number, f) ->
@@ -83,16 +79,16 @@ final class History {
               line.number("number"),
               (number, f) -> new Fault(number, f.kind(), f.victims(), f.detail(), f.begin(), at));
       case "healed" -> healed = at;
-      case "supervised" -> supervised.add(new Said(at, line.text("what")));
+      case "supervised" -> supervised.add(new SupervisorEvent(at, line.text("what")));
       case "asked" -> {
         String id = line.text("request");
-        requests.put(id, new Asked(id, line.text("mode"), line.text("algorithm"), at));
+        requests.put(id, new RequestHistory(id, line.text("mode"), line.text("algorithm"), at));
       }
       default -> add(event, at, line, asked(line.text("request")));
     }
   }
 
-  private static void add(String event, long at, Fields line, Asked asked) {
+  private static void add(String event, long at, Fields line, RequestHistory asked) {
     switch (event) {
       case "accepted" -> asked.accepted = asked.accepted == 0 ? at : asked.accepted;
       case "answered" -> {
@@ -109,8 +105,8 @@ final class History {
     }
   }
 
-  private Asked asked(String id) {
-    Asked asked = requests.get(id);
+  private RequestHistory asked(String id) {
+    RequestHistory asked = requests.get(id);
     if (asked == null) {
       throw new IllegalArgumentException("nobody asked for request " + id);
     }

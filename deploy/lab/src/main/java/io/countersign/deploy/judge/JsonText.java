@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A minimal JSON parser. Objects become maps, arrays lists, and integers {@code Long}. Fractions and {@code null} do not occur in the judge's input and are rejected.
+ * A minimal JSON parser. Objects become maps, arrays lists, and integers {@code Long}. Fractions
+ * and {@code null} do not occur in the judge's input and are rejected.
  */
 final class JsonText {
   private static final int HEX = 16;
@@ -20,6 +21,7 @@ final class JsonText {
 
   /**
    * Parses a JSON object.
+   *
    * @throws IllegalArgumentException if the text is not exactly one object
    */
   static Map<String, Object> object(String text) {
@@ -51,7 +53,9 @@ final class JsonText {
     while (at < text.length() && "-0123456789".indexOf(text.charAt(at)) >= 0) {
       at++;
     }
-    return Long.valueOf(text.substring(begin, at)); // A NumberFormatException is an IllegalArgumentException, as documented.
+    return Long.valueOf(
+        text.substring(
+            begin, at)); // A NumberFormatException is an IllegalArgumentException, as documented.
   }
 
   private Map<String, Object> object() {

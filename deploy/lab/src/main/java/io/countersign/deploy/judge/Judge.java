@@ -12,17 +12,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks a chaos drill's output directory for requests that were lost, signed twice or signed without their approvals.
+ * Checks a chaos drill's output directory for requests that were lost, signed twice or signed
+ * without their approvals.
  */
 public final class Judge {
-  /**
-   * The name of the history file.
-   */
+  /** The name of the history file. */
   public static final String HISTORY = "history.jsonl";
 
   private final Path folder;
   private final Logs logs;
-  private final People people;
+  private final QuorumChecker quorums;
   private final List<Finding> findings;
 
   private Judge(Path folder, History history, RingFacts ring, List<Finding> findings)
@@ -30,12 +29,10 @@ public final class Judge {
     this.folder = folder;
     this.findings = findings;
     this.logs = Logs.read(folder.resolve("logs"), ring, findings);
-    this.people = new People(ring, history, logs);
+    this.quorums = new QuorumChecker(ring, history, logs);
   }
 
-  /**
-   * Runs the judge without the rest of the program: {@code java -cp JAR ...judge.Judge FOLDER}.
-   */
+  /** Runs the judge without the rest of the program: {@code java -cp JAR ...judge.Judge FOLDER}. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Verdict verdict = judge(Path.of(args[0]));
     verdict.lines().forEach(System.out::println);
@@ -44,6 +41,7 @@ public final class Judge {
 
   /**
    * Judges a drill and writes {@code report.html} into its directory.
+   *
    * @throws IllegalArgumentException if the directory is not a drill's output
    */
   public static Verdict judge(Path folder) throws IOException, InterruptedException {
@@ -51,35 +49,39 @@ public final class Judge {
     RingFacts ring = RingFacts.of(Files.readString(folder.resolve("ring.jws")), history.key);
     Judge judge = new Judge(folder, history, ring, new ArrayList<>());
     judge.logs.compareHeads(judge.findings);
-    for (Asked asked : history.requests.values()) {
+    for (RequestHistory asked : history.requests.values()) {
       judge.check(asked);
     }
     for (String request : judge.logs.requests("signature-released")) {
       if (!history.requests.containsKey(request)) {
         judge.findings.add(
-            new Finding(Kind.UNRECORDED, request, "a signature was released that no client had requested"));
+            new Finding(
+                Kind.UNRECORDED, request, "a signature was released that no client had requested"));
       }
     }
-    Verdict verdict = Verdict.of(history, judge.people, judge.findings);
-    Files.writeString(folder.resolve("report.html"), new Page(history, verdict).html());
+    Verdict verdict = Verdict.of(history, judge.quorums, judge.findings);
+    Files.writeString(folder.resolve("report.html"), new HtmlReport(history, verdict).html());
     return verdict;
   }
 
-  private void check(Asked asked) throws IOException, InterruptedException {
+  private void check(RequestHistory asked) throws IOException, InterruptedException {
     if (asked.accepted > 0 && logs.about(asked.id, "request-accepted").isEmpty()) {
-      add(Kind.UNRECORDED, asked, "a client was told that it was accepted, but no log records that");
+      add(
+          Kind.UNRECORDED,
+          asked,
+          "a client was told that it was accepted, but no log records that");
     }
-    if (asked.accepted > 0 && !asked.isSigned() && people.haveAgreed(asked)) {
+    if (asked.accepted > 0 && !asked.isSigned() && quorums.isApproved(asked)) {
       add(Kind.LOST, asked, "accepted and approved, but its final state is: " + asked.state);
     }
-    if (asked.isSigned() && !people.mayHaveAgreed(asked)) {
+    if (asked.isSigned() && !quorums.mayBeApproved(asked)) {
       add(Kind.UNQUORATE, asked, "signed with too few approvals: " + asked.decisions);
     }
     if (new HashSet<>(asked.answers).size() > 1) {
       add(Kind.DIFFERING, asked, "signatures " + new HashSet<>(asked.answers));
     }
     checkReleases(asked);
-    checkPromises(asked);
+    checkVotes(asked);
     OpenSsl openssl = new OpenSsl(folder.resolve("public.pem"));
     for (String answer : new HashSet<>(asked.answers)) {
       Path signature = folder.resolve("signatures").resolve(answer);
@@ -91,11 +93,11 @@ public final class Judge {
     }
   }
 
-  private void checkReleases(Asked asked) {
+  private void checkReleases(RequestHistory asked) {
     Set<String> released = new HashSet<>();
     for (LogLine release : logs.about(asked.id, "signature-released")) {
       released.add(release.body().text("signature"));
-      people.check(asked, release, findings);
+      quorums.check(asked, release, findings);
     }
     if (released.size() > 1) {
       add(Kind.DUPLICATE, asked, "coordinators released signatures " + released);
@@ -107,10 +109,8 @@ public final class Judge {
     }
   }
 
-  /**
-   * Checks that each device voted for only one header in each attempt, despite any faults.
-   */
-  private void checkPromises(Asked asked) {
+  /** Checks that each device voted for only one header in each attempt, despite any faults. */
+  private void checkVotes(RequestHistory asked) {
     Map<String, String> promised = new HashMap<>();
     for (LogLine vote : logs.about(asked.id, "vote")) {
       String attempt = vote.node() + " at attempt " + vote.body().number("attempt");
@@ -122,7 +122,7 @@ public final class Judge {
     }
   }
 
-  private void add(Kind kind, Asked asked, String detail) {
+  private void add(Kind kind, RequestHistory asked, String detail) {
     findings.add(new Finding(kind, asked.id, detail));
   }
 }

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * One copy of a node's audit log, with its hash chain and seals verified (format 1 in docs/reference/audit-log.md). Entries after the last seal were never acknowledged and are ignored.
+ * One copy of a node's audit log, with its hash chain and seals verified (format 1 in
+ * docs/reference/audit-log.md). Entries after the last seal were never acknowledged and are
+ * ignored.
  */
 final class LogCopy {
   private static final String NOTHING_BEFORE = "0".repeat(64);
@@ -36,6 +38,7 @@ final class LogCopy {
 
   /**
    * Reads and verifies a log.
+   *
    * @param folder the directory of the log's segments
    * @throws IllegalArgumentException if the log is damaged or was altered
    */
@@ -98,25 +101,23 @@ final class LogCopy {
     return enc(
         what.getBytes(StandardCharsets.US_ASCII),
         HexFormat.of().parseHex(Crypto.serial(key)),
-        octets(n),
+        bytes(n),
         HexFormat.of().parseHex(hash),
-        octets(at));
+        bytes(at));
   }
 
-  /**
-   * Verifies a node's signature on a log head.
-   */
+  /** Verifies a node's signature on a log head. */
   static boolean isHead(PublicKey key, long n, String hash, String signature) {
     byte[] message =
         enc(
             "countersign/log-head".getBytes(StandardCharsets.US_ASCII),
             HexFormat.of().parseHex(Crypto.serial(key)),
-            octets(n),
+            bytes(n),
             HexFormat.of().parseHex(hash));
     return Crypto.isSigned(key, message, HexFormat.of().parseHex(signature));
   }
 
-  private static byte[] octets(long value) {
+  private static byte[] bytes(long value) {
     return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
   }
 
@@ -136,16 +137,12 @@ final class LogCopy {
     return node;
   }
 
-  /**
-   * Returns the sealed entries, without the seals themselves.
-   */
+  /** Returns the sealed entries, without the seals themselves. */
   List<LogLine> lines() {
     return lines;
   }
 
-  /**
-   * Returns true if line {@code n} is a seal with this hash.
-   */
+  /** Returns true if line {@code n} is a seal with this hash. */
   boolean hasHead(long n, String hash) {
     return hash.equals(heads.get(n));
   }

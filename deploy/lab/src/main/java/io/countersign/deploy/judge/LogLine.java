@@ -2,6 +2,7 @@ package io.countersign.deploy.judge;
 
 /**
  * One sealed entry of a node's audit log.
+ *
  * @param at the node's wall clock in epoch milliseconds, which a drill may have shifted
  * @param request the request id, or empty
  */

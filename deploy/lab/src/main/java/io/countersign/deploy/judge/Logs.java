@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The audit logs of all nodes. A node may have several copies, such as {@code NODE} and {@code NODE~1}: entries written while it ran from an outdated disk are missing from its final log, but still count.
+ * The audit logs of all nodes. A node may have several copies, such as {@code NODE} and {@code
+ * NODE~1}: entries written while it ran from an outdated disk are missing from its final log, but
+ * still count.
  */
 final class Logs {
   private final List<LogCopy> copies = new ArrayList<>();
@@ -47,25 +49,19 @@ final class Logs {
     return logs;
   }
 
-  /**
-   * Returns the ids of requests that have an entry of this kind.
-   */
+  /** Returns the ids of requests that have an entry of this kind. */
   List<String> requests(String kind) {
     return byRequest.keySet().stream().filter(id -> !about(id, kind).isEmpty()).sorted().toList();
   }
 
-  /**
-   * Returns all nodes' entries of one kind about a request.
-   */
+  /** Returns all nodes' entries of one kind about a request. */
   List<LogLine> about(String request, String kind) {
     return byRequest.getOrDefault(request, List.of()).stream()
         .filter(line -> line.kind().equals(kind))
         .toList();
   }
 
-  /**
-   * Checks that every signed log head recorded by a peer is still in its node's log.
-   */
+  /** Checks that every signed log head recorded by a peer is still in its node's log. */
   void compareHeads(List<Finding> findings) {
     for (LogLine line : byRequest.getOrDefault("", List.of())) {
       if (!line.kind().equals("witness")) {

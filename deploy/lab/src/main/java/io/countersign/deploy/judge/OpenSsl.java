@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Verifies signatures with the {@code openssl} command, as a third party would.
- */
+/** Verifies signatures with the {@code openssl} command, as a third party would. */
 final class OpenSsl {
   private static final long SECONDS = 30;
 
@@ -21,6 +19,7 @@ final class OpenSsl {
 
   /**
    * Returns true if the signature is valid for the document.
+   *
    * @param algorithm a name such as {@code RSASSA-PSS-SHA256}
    * @throws IOException if openssl is missing or times out
    */

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The parts of the configuration record that the judge needs: parties, agents and the rules of the document key.
+ * The parts of the configuration record that the judge needs: parties, agents and the rules of the
+ * document key.
+ *
  * @param pin the hex SHA-256 of the record's payload
  * @param parties each party's identity key, by name
  * @param threshold the number of devices needed for a signature
@@ -19,13 +21,12 @@ record RingFacts(
     Map<String, Agent> agents,
     int threshold,
     Map<String, Integer> quorums) {
-  /**
-   * A card holder registered at one device.
-   */
+  /** A card holder registered at one device. */
   record Agent(String name, String device, PublicKey card) {}
 
   /**
    * Parses a configuration record.
+   *
    * @param record a compact JWS
    * @param key the name of the document key
    */
@@ -46,7 +47,8 @@ record RingFacts(
             .map(entry -> Fields.ofJws(entry.text("record")))
             .filter(found -> found.text("name").equals(key))
             .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException("the configuration record has no key " + key));
+            .orElseThrow(
+                () -> new IllegalArgumentException("the configuration record has no key " + key));
     Map<String, Integer> quorums = new LinkedHashMap<>();
     Fields needed = rules.object("quorums");
     needed.all().keySet().forEach(one -> quorums.put(one, (int) needed.number(one)));
@@ -66,9 +68,7 @@ record RingFacts(
     return quorums.getOrDefault(device, Integer.MAX_VALUE);
   }
 
-  /**
-   * Returns the names of a device's agents.
-   */
+  /** Returns the names of a device's agents. */
   List<String> agentsOf(String device) {
     return agents.values().stream()
         .filter(one -> one.device().equals(device))

@@ -4,9 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Percentiles of durations in milliseconds; all 0 if there are no samples.
- */
+/** Percentiles of durations in milliseconds; all 0 if there are no samples. */
 public record Times(int n, long median, long p90, long p99, long most) {
   static Times of(Collection<Long> values) {
     List<Long> sorted = values.stream().sorted().toList();
@@ -21,9 +19,7 @@ public record Times(int n, long median, long p90, long p99, long most) {
         sorted.get(sorted.size() - 1));
   }
 
-  /**
-   * Returns a percentile by the nearest-rank method.
-   */
+  /** Returns a percentile by the nearest-rank method. */
   private static long rank(List<Long> sorted, int percent) {
     return sorted.get((sorted.size() * percent + 99) / 100 - 1);
   }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The judge's result.
+ *
  * @param accepted the number of requests acknowledged to a client
  * @param signed the number of requests with a signature, each verified by openssl
  * @param unagreed the number of requests correctly left unsigned for lack of approvals
@@ -33,15 +34,13 @@ public record Verdict(
     Map<String, Times> latency,
     Map<String, Times> recovery,
     long longestSilence) {
-  /**
-   * A request that takes more milliseconds than this counts as late.
-   */
+  /** A request that takes more milliseconds than this counts as late. */
   static final long LIMIT = 30_000;
 
-  static Verdict of(History history, People people, List<Finding> findings) {
-    List<Asked> wanted =
+  static Verdict of(History history, QuorumChecker quorums, List<Finding> findings) {
+    List<RequestHistory> wanted =
         history.requests.values().stream()
-            .filter(asked -> asked.accepted > 0 && people.haveAgreed(asked))
+            .filter(asked -> asked.accepted > 0 && quorums.isApproved(asked))
             .toList();
     List<String> late =
         wanted.stream()
@@ -62,7 +61,7 @@ public record Verdict(
           .min()
           .ifPresent(time -> add(recovery, fault.kind(), time));
     }
-    Collection<Asked> all = history.requests.values();
+    Collection<RequestHistory> all = history.requests.values();
     int accepted = (int) all.stream().filter(asked -> asked.accepted > 0).count();
     return new Verdict(
         accepted,
@@ -103,23 +102,17 @@ public record Verdict(
     return Math.max(longest, history.healed - before);
   }
 
-  /**
-   * Returns true if at least one request was signed and there are no findings.
-   */
+  /** Returns true if at least one request was signed and there are no findings. */
   public boolean isGood() {
     return signed > 0 && findings.isEmpty();
   }
 
-  /**
-   * Returns the number of findings of a kind.
-   */
+  /** Returns the number of findings of a kind. */
   long count(Finding.Kind kind) {
     return findings.stream().filter(finding -> finding.kind() == kind).count();
   }
 
-  /**
-   * Returns a human-readable summary.
-   */
+  /** Returns a human-readable summary. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(

@@ -14,19 +14,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A simulated agents' node that hosts the cards of one device's agents.
- */
+/** A simulated agents' node that hosts the cards of one device's agents. */
 final class AgentsNode extends Node {
   private static final long RESIDENT = 4096;
 
-  AgentsNode(World world, Network network, String name, Witness witness) {
-    super(world, network, name, witness);
+  AgentsNode(World world, Network network, String name, InvariantChecker checker) {
+    super(world, network, name, checker);
   }
 
   @Override
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
-    KnownRing known = world().known();
+    FixtureRing known = world().known();
     Ring ring = ring(files);
     List<AgentSetup.Seat> seats =
         ring.agentsAt(name()).stream()
@@ -34,7 +32,7 @@ final class AgentsNode extends Node {
             .toList();
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock());
     NodeLog log =
-        NodeLog.open(new SimulatedLog(name(), files), owner(), clock(), segmentOctets(), history);
+        NodeLog.open(new SimulatedLog(name(), files), owner(), clock(), segmentBytes(), history);
     log.remember(history);
     return AgentNode.create(
         new AgentSetup(

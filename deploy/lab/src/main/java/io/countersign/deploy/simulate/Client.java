@@ -31,13 +31,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated client that wants one document signed. It submits the request until it is accepted, polls until it is signed, and retries after every failure. Checks that the signature verifies and that no answer ever changes (I4, I6).
+ * A simulated client that wants one document signed. It submits the request until it is accepted,
+ * polls until it is signed, and retries after every failure. Checks that the signature verifies and
+ * that no answer ever changes (I4, I6).
  */
 final class Client {
   static final String KEY = "main";
   private static final String NAME = "operator";
   private static final long VALID_SECONDS = 3600;
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
   private static final Duration WAIT = Duration.ofSeconds(4);
   private static final Duration PAUSE = Duration.ofMillis(700);
   private static final List<String> MODES = List.of("parallel", "serial", "any");
@@ -55,14 +57,10 @@ final class Client {
   private final ActorRef<Reply> line;
   private int questions;
 
-  /**
-   * The coordinator incarnation that owes a reply; 0 once it has replied.
-   */
+  /** The coordinator incarnation that owes a reply; 0 once it has replied. */
   private int asked;
 
-  /**
-   * The content of a request: the document, the key and the signing options.
-   */
+  /** The content of a request: the document, the key and the signing options. */
   private record Order(
       String key,
       String purpose,
@@ -73,6 +71,7 @@ final class Client {
 
   /**
    * Creates a client with a generated document.
+   *
    * @param lied true for devices that misbehaved and may therefore be blamed
    */
   static Client ofDocument(
@@ -89,7 +88,8 @@ final class Client {
   }
 
   /**
-   * Creates an administrator client that has the next configuration record signed with the admin key.
+   * Creates an administrator client that has the next configuration record signed with the admin
+   * key.
    */
   static Client ofRecord(
       World world, CoordinatorNode coordinator, Predicate<String> lied, RingRecord next) {
@@ -159,9 +159,7 @@ final class Client {
     }
   }
 
-  /**
-   * Returns the id of its request.
-   */
+  /** Returns the id of its request. */
   Octets request() {
     return request.id();
   }
@@ -170,23 +168,17 @@ final class Client {
     return Octets.of(document);
   }
 
-  /**
-   * Returns true once its request has reached a final state.
-   */
+  /** Returns true once its request has reached a final state. */
   boolean isDone() {
     return settled;
   }
 
-  /**
-   * Expects the request to be refused, because all cards have expired.
-   */
+  /** Expects the request to be refused, because all cards have expired. */
   void expectRefusal() {
     cardsExpired = true;
   }
 
-  /**
-   * Fetches the result again, which must not have changed.
-   */
+  /** Fetches the result again, which must not have changed. */
   void askAgain() {
     settled = false;
     begin();
@@ -196,9 +188,7 @@ final class Client {
     return name;
   }
 
-  /**
-   * Submits the request, or polls its state once it is accepted.
-   */
+  /** Submits the request, or polls its state once it is accepted. */
   void begin() {
     if (accepted) {
       ask(replyTo -> new CoordinatorCommand.Show(request.id(), NAME, WAIT, replyTo));
@@ -214,8 +204,8 @@ final class Client {
       return;
     }
     int question = ++questions;
-    asked = coordinator.life();
-    world.timeline().after(PATIENCE, () -> timedOut(question));
+    asked = coordinator.incarnation();
+    world.timeline().after(TIMEOUT, () -> timedOut(question));
     api.tell(command.apply(line));
   }
 
@@ -225,11 +215,9 @@ final class Client {
     }
   }
 
-  /**
-   * Handles a reply, unless the coordinator incarnation that sent it has ended.
-   */
+  /** Handles a reply, unless the coordinator incarnation that sent it has ended. */
   private void heard(Reply reply) {
-    if (asked == coordinator.life() && coordinator.isUp()) {
+    if (asked == coordinator.incarnation() && coordinator.isUp()) {
       questions++;
       asked = 0;
       answered(reply);
@@ -286,9 +274,7 @@ final class Client {
     settled = true;
   }
 
-  /**
-   * Verifies the signature with the JDK.
-   */
+  /** Verifies the signature with the JDK. */
   private boolean verifies(Octets given) {
     return JavaVerifier.verifies(
         world.known().ring().key(request.request().key()).orElseThrow().publicKey(),

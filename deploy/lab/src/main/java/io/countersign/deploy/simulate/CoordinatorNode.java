@@ -47,14 +47,14 @@ final class CoordinatorNode extends Node {
 
   private @Nullable ActorRef<CoordinatorCommand> coordinator;
 
-  CoordinatorNode(World world, Network network, String name, Witness witness) {
-    super(world, network, name, witness);
+  CoordinatorNode(World world, Network network, String name, InvariantChecker checker) {
+    super(world, network, name, checker);
   }
 
   @Override
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
     coordinator = null;
-    KnownRing known = world().known();
+    FixtureRing known = world().known();
     Ring ring = ring(files);
     SyncedJournal journal = SyncedJournal.get(world().actors());
     journal.openAgain(new SimulatedJournal(files), clock());
@@ -96,9 +96,7 @@ final class CoordinatorNode extends Node {
         });
   }
 
-  /**
-   * Returns the actor that clients talk to, if the coordinator is up.
-   */
+  /** Returns the actor that clients talk to, if the coordinator is up. */
   Optional<ActorRef<CoordinatorCommand>> api() {
     return isUp() ? Optional.ofNullable(coordinator) : Optional.empty();
   }

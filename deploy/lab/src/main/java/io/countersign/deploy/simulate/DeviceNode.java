@@ -30,20 +30,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A simulated signing device with its guard.
- */
+/** A simulated signing device with its guard. */
 final class DeviceNode extends Node {
   private static final int PREPARING_ONE_IN = 10;
 
   private @Nullable Consumer<byte[]> beats;
-  private final Witness witness;
+  private final InvariantChecker checker;
   private boolean destroyed;
   private Duration stalledUntil = Duration.ZERO;
 
-  DeviceNode(World world, Network network, String name, Witness witness) {
-    super(world, network, name, witness);
-    this.witness = witness;
+  DeviceNode(World world, Network network, String name, InvariantChecker checker) {
+    super(world, network, name, checker);
+    this.checker = checker;
   }
 
   @Override
@@ -58,8 +56,8 @@ final class DeviceNode extends Node {
 
   @Override
   Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox) throws IOException {
-    witness.begins(name());
-    KnownRing known = world().known();
+    checker.begins(name());
+    FixtureRing known = world().known();
     Ring ring = ring(files);
     DeviceLog log =
         DeviceLog.open(
@@ -67,14 +65,15 @@ final class DeviceNode extends Node {
             name(),
             known.identity(name()),
             clock(),
-            segmentOctets());
+            segmentBytes());
     log.agree(ring);
     ShareVault vault = ShareVault.closed(Engines.best());
     GuardSetup guard =
         new GuardSetup(
             name(),
             ring,
-            new Heartbeat(ring.guard(name()).orElseThrow().heartbeat(), PulseNode.SOFTWARE),
+            new Heartbeat(
+                ring.guard(name()).orElseThrow().heartbeat(), HeartbeatSourceNode.SOFTWARE),
             opener(),
             clock()::reading,
             new SimulatedMarks(name(), files),
@@ -119,7 +118,8 @@ final class DeviceNode extends Node {
       };
 
   /**
-   * Enables proof precomputation on only a few devices: most proofs are never requested, and precomputing them all costs a seventh of a run's time.
+   * Enables proof precomputation on only a few devices: most proofs are never requested, and
+   * precomputing them all costs a seventh of a run's time.
    */
   private DeviceLimits limits() {
     boolean prepares = world().random("proofs of " + name()).nextInt(PREPARING_ONE_IN) == 0;
@@ -127,7 +127,7 @@ final class DeviceNode extends Node {
   }
 
   private BeatOpener opener() {
-    KnownRing known = world().known();
+    FixtureRing known = world().known();
     BeatOpener opener = new BeatOpener(name());
     for (Ring.Party source : known.ring().parties(Role.HEARTBEAT)) {
       opener.add(
@@ -140,13 +140,13 @@ final class DeviceNode extends Node {
     if (destroyed) {
       throw new IllegalStateException("the shares of " + name() + " were destroyed");
     }
-    witness.arms(name());
+    checker.arms(name());
     return world().known().vault(name());
   }
 
   private List<String> destroy() {
     destroyed = true;
-    witness.destroys(name());
+    checker.destroys(name());
     return List.of();
   }
 
@@ -184,21 +184,21 @@ final class DeviceNode extends Node {
   }
 
   /**
-   * Withholds ticks and heartbeats from the guard for a while as the device keeps running, so that only the gate can stop it from signing (I5).
+   * Withholds ticks and heartbeats from the guard for a while as the device keeps running, so that
+   * only the gate can stop it from signing (I5).
    */
   void stallGuard(Duration lasts) {
     stalledUntil = world().timeline().now().plus(lasts);
   }
 
-  /**
-   * Returns true if the device is up and its guard is not stalled.
-   */
+  /** Returns true if the device is up and its guard is not stalled. */
   boolean isGuarded() {
     return isUp() && world().timeline().now().compareTo(stalledUntil) >= 0;
   }
 
   /**
    * Delivers a heartbeat datagram.
+   *
    * @return true if the guard was listening
    */
   boolean beat(byte[] datagram) {

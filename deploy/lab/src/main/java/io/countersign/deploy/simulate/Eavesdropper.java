@@ -10,31 +10,30 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decrypts every message for the invariant checks, using all parties' keys, and detects nonce reuse.
+ * Decrypts every message for the invariant checks, using all parties' keys, and detects nonce
+ * reuse.
  */
 final class Eavesdropper implements AutoCloseable {
   private static final Set<Role> SPEAKERS = Set.of(Role.COORDINATOR, Role.DEVICE, Role.AGENTS);
 
-  private final KnownRing known;
+  private final FixtureRing known;
   private final Trace trace;
   private final Map<String, EnvelopeOpener> openers = new HashMap<>();
   private final Set<String> nonces = new HashSet<>();
 
-  Eavesdropper(Trace trace, KnownRing known) {
+  Eavesdropper(Trace trace, FixtureRing known) {
     this.trace = trace;
     this.known = known;
   }
 
-  /**
-   * Decrypts a node's message. Call in the order of sending.
-   */
+  /** Decrypts a node's message. Call in the order of sending. */
   WireMessage hear(Node from, String to, SealedEnvelope envelope) {
     if (!nonces.add(envelope.sequence() + " " + envelope.opening().sha256())) {
       trace.broken("I1", from.name(), "seals two messages under one nonce");
     }
     return openers
         .computeIfAbsent(
-            from.name() + "-" + from.life() + ">" + to,
+            from.name() + "-" + from.incarnation() + ">" + to,
             line ->
                 new EnvelopeOpener(to, known.ring(), SPEAKERS, known.agreement(to), from.clock()))
         .open(envelope)

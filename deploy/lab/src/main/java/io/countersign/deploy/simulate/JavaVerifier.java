@@ -8,9 +8,7 @@ import java.security.Signature;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 
-/**
- * Verifies RSA signatures with the JDK, independently of the product's code.
- */
+/** Verifies RSA signatures with the JDK, independently of the product's code. */
 final class JavaVerifier {
   private JavaVerifier() {}
 

@@ -6,20 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/**
- * Injects faults chosen by the seed, and repairs each after a while.
- */
+/** Injects faults chosen by the seed, and repairs each after a while. */
 final class Nemesis {
   private static final int WRONG_CLOCK_SECONDS = 8;
 
-  /**
-   * Longer than a device may keep signing without heartbeats.
-   */
+  /** Longer than a device may keep signing without heartbeats. */
   private static final Duration LEAST_STALL = Duration.ofSeconds(8);
 
-  /**
-   * Long enough for the coordinator to notice that the node is down, even on a lossy network.
-   */
+  /** Long enough for the coordinator to notice that the node is down, even on a lossy network. */
   private static final Duration RESTORING = Duration.ofSeconds(14);
 
   private static final Duration POWERING_UP = Duration.ofSeconds(5);
@@ -28,7 +22,7 @@ final class Nemesis {
   private final World world;
   private final Network network;
   private final List<Node> nodes;
-  private final List<PulseNode> pulses;
+  private final List<HeartbeatSourceNode> sources;
   private final Random random;
 
   /** The backups that have not been restored yet, by node. */
@@ -50,17 +44,15 @@ final class Nemesis {
     RESTORE
   }
 
-  Nemesis(World world, Network network, List<Node> nodes, List<PulseNode> pulses) {
+  Nemesis(World world, Network network, List<Node> nodes, List<HeartbeatSourceNode> sources) {
     this.world = world;
     this.network = network;
     this.nodes = nodes;
-    this.pulses = pulses;
+    this.sources = sources;
     this.random = world.random("nemesis");
   }
 
-  /**
-   * Schedules the given number of faults at random times in an interval.
-   */
+  /** Schedules the given number of faults at random times in an interval. */
   void plan(int faults, Duration from, Duration to) {
     world.timeline().after(from, this::backUp);
     for (int i = 0; i < faults; i++) {
@@ -69,7 +61,8 @@ final class Nemesis {
   }
 
   /**
-   * Backs up every node except the coordinator, whose journal is the only copy of its accepted requests.
+   * Backs up every node except the coordinator, whose journal is the only copy of its accepted
+   * requests.
    */
   private void backUp() {
     nodes.stream()
@@ -108,7 +101,7 @@ final class Nemesis {
       }
       case STORM -> {
         say("storm");
-        network.weather(
+        network.degrade(
             random.nextDouble() / 3, random.nextDouble() / 3, part(Duration.ofSeconds(3)));
         then(lasts, network::calm);
       }
@@ -123,13 +116,13 @@ final class Nemesis {
         then(lasts, () -> node.disk().fill(false));
       }
       case PULSES -> {
-        PulseNode pulse = any(pulses);
-        pulse.stop();
-        then(lasts, pulse::start);
+        HeartbeatSourceNode source = any(sources);
+        source.stop();
+        then(lasts, source::start);
       }
       case DEAF -> {
         Node device = anyDevice();
-        pulses.forEach(pulse -> cut(pulse.name(), device.name(), lasts.multipliedBy(8)));
+        sources.forEach(source -> cut(source.name(), device.name(), lasts.multipliedBy(8)));
       }
       case STALL -> {
         DeviceNode device = anyDevice();
@@ -155,24 +148,22 @@ final class Nemesis {
   private void cut(String from, String to, Duration lasts) {
     say("cut " + from + " > " + to);
     network.cut(from, to);
-    then(lasts, () -> network.mend(from, to));
+    then(lasts, () -> network.restoreLink(from, to));
   }
 
-  private void then(Duration pause, Runnable mended) {
-    world.timeline().after(pause, mended);
+  private void then(Duration pause, Runnable repair) {
+    world.timeline().after(pause, repair);
   }
 
   private void say(String what) {
     world.trace().say("nemesis", what);
   }
 
-  /**
-   * Powers off every machine for the given time, then restarts them all within a few seconds.
-   */
+  /** Powers off every machine for the given time, then restarts them all within a few seconds. */
   void outage(Duration lasts) {
     say("the whole site is off for " + lasts.toDays() + " days");
     nodes.forEach(node -> node.kill(true));
-    pulses.forEach(PulseNode::stop);
+    sources.forEach(HeartbeatSourceNode::stop);
     Timeline timeline = world.timeline();
     while (timeline.step(timeline.now())) {
       // Let the processes stop.
@@ -182,12 +173,10 @@ final class Nemesis {
       node.clock().boot();
       then(part(POWERING_UP), node::start);
     }
-    pulses.forEach(pulse -> then(part(POWERING_UP), pulse::start));
+    sources.forEach(source -> then(part(POWERING_UP), source::start));
   }
 
-  /**
-   * Repairs all faults. Erased devices stay erased.
-   */
+  /** Repairs all faults. Erased devices stay erased. */
   void rest() {
     say("rests");
     network.heal();
@@ -197,6 +186,6 @@ final class Nemesis {
       node.disk().fill(false);
       node.start();
     }
-    pulses.forEach(PulseNode::start);
+    sources.forEach(HeartbeatSourceNode::start);
   }
 }

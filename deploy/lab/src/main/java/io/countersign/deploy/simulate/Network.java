@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The simulated network. It delays, drops, duplicates and reorders messages, and its links can be cut in one direction or both.
+ * The simulated network. It delays, drops, duplicates and reorders messages, and its links can be
+ * cut in one direction or both.
  */
 final class Network {
-  private static final Set<Class<? extends WireMessage>> SMALL_TALK =
+  private static final Set<Class<? extends WireMessage>> UNTRACED =
       Set.of(
           DeviceProtocol.Probe.class,
           DeviceProtocol.DeviceState.class,
@@ -27,20 +28,17 @@ final class Network {
           AgentProtocol.AgentHeads.class,
           AgentProtocol.AgentHeadTold.class);
 
-  /**
-   * A man in the middle that sees every message.
-   */
+  /** A man in the middle that sees every message. */
   @FunctionalInterface
   interface Interceptor {
     /**
      * Inspects a message in transit.
+     *
      * @return true to suppress its delivery
      */
     boolean takes(String from, String to, WireMessage message);
 
-    /**
-     * Called when a node starts or restarts.
-     */
+    /** Called when a node starts or restarts. */
     default void starts(String node) {}
   }
 
@@ -49,8 +47,8 @@ final class Network {
   private final Timeline timeline;
   private final Trace trace;
   private final Random random;
-  private final Eavesdropper ears;
-  private final Witness witness;
+  private final Eavesdropper eavesdropper;
+  private final InvariantChecker checker;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Set<String> cut = new HashSet<>();
   private double lost;
@@ -59,96 +57,84 @@ final class Network {
   private boolean ordered = true;
   private Interceptor interceptor = (from, to, message) -> false;
 
-  /**
-   * The arrival time of the last message on each link.
-   */
+  /** The arrival time of the last message on each link. */
   private final Map<String, Long> latest = new HashMap<>();
 
-  Network(Timeline timeline, Trace trace, Random random, Eavesdropper ears, Witness witness) {
+  Network(
+      Timeline timeline,
+      Trace trace,
+      Random random,
+      Eavesdropper eavesdropper,
+      InvariantChecker checker) {
     this.timeline = timeline;
     this.trace = trace;
     this.random = random;
-    this.ears = ears;
-    this.witness = witness;
+    this.eavesdropper = eavesdropper;
+    this.checker = checker;
   }
 
   void add(Node node) {
     nodes.put(node.name(), node);
   }
 
-  /**
-   * Routes all messages through an interceptor.
-   */
+  /** Routes all messages through an interceptor. */
   void pass(Interceptor through) {
     interceptor = through;
   }
 
-  /**
-   * Makes delivery fast, ordered and exactly once, except on cut links.
-   */
+  /** Makes delivery fast, ordered and exactly once, except on cut links. */
   void calm() {
-    weather(0, 0, CALM);
+    degrade(0, 0, CALM);
     ordered = true;
   }
 
   /**
    * Makes delivery unreliable and unordered.
+   *
    * @param loss the fraction of messages dropped
    * @param doubles the fraction of messages duplicated
    * @param slowest the maximum delay
    */
-  void weather(double loss, double doubles, Duration slowest) {
+  void degrade(double loss, double doubles, Duration slowest) {
     lost = loss;
     doubled = doubles;
     slowestNanos = slowest.toNanos();
     ordered = false;
   }
 
-  /**
-   * Cuts a link in one direction.
-   */
+  /** Cuts a link in one direction. */
   void cut(String from, String to) {
     cut.add(from + ">" + to);
   }
 
-  /**
-   * Restores a link in one direction.
-   */
-  void mend(String from, String to) {
+  /** Restores a link in one direction. */
+  void restoreLink(String from, String to) {
     cut.remove(from + ">" + to);
   }
 
-  /**
-   * Restores all links.
-   */
+  /** Restores all links. */
   void heal() {
     cut.clear();
   }
 
-  /**
-   * Tells the interceptor that a node has started.
-   */
+  /** Tells the interceptor that a node has started. */
   void starts(Node node) {
     interceptor.starts(node.name());
   }
 
-  /**
-   * Sends a node's message, after showing it to the invariant checker and the interceptor.
-   */
+  /** Sends a node's message, after showing it to the invariant checker and the interceptor. */
   void send(Node from, String to, SealedEnvelope envelope) {
-    WireMessage message = ears.hear(from, to, envelope);
-    witness.left(from.name(), to, message);
+    WireMessage message = eavesdropper.hear(from, to, envelope);
+    checker.left(from.name(), to, message);
     if (!interceptor.takes(from.name(), to, message)) {
       carry(from.name(), to, message, envelope);
     }
   }
 
-  /**
-   * Schedules a message's delivery, bypassing the interceptor and the checks on the sender.
-   */
+  /** Schedules a message's delivery, bypassing the interceptor and the checks on the sender. */
   void carry(String from, String to, WireMessage message, SealedEnvelope envelope) {
     int copies = copies(from, to);
-    if (!SMALL_TALK.contains(message.getClass())) {
+    if (!UNTRACED.contains(message.getClass())) {
       String why =
           message instanceof DeviceProtocol.Refused m ? " (" + m.refusal().check() + ")" : "";
       String what = message.getClass().getSimpleName() + why + " to " + to;
@@ -183,14 +169,12 @@ final class Network {
     Node node = nodes.get(to);
     if (node != null && node.isUp()) {
       trace.mix(to.hashCode());
-      witness.arrives(to, from, message);
+      checker.arrives(to, from, message);
       node.deliver(envelope);
     }
   }
 
-  /**
-   * Sends a heartbeat datagram.
-   */
+  /** Sends a heartbeat datagram. */
   void beat(String from, String to, byte[] datagram) {
     Duration issued = timeline.now();
     for (int i = copies(from, to); i > 0; i--) {
@@ -198,7 +182,7 @@ final class Network {
           delay(from + ">" + to),
           () -> {
             if (nodes.get(to) instanceof DeviceNode device && device.beat(datagram)) {
-              witness.beats(to, from, issued);
+              checker.beats(to, from, issued);
             }
           });
     }

@@ -19,7 +19,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated machine: its clocks, its disk, and a node process that is restarted as the real supervisor would restart it. Once a process is killed, its remaining sends and writes have no effect.
+ * One simulated machine: its clocks, its disk, and a node process that is restarted as the real
+ * supervisor would restart it. Once a process is killed, its remaining sends and writes have no
+ * effect.
  */
 abstract class Node {
   private static final Duration SUPERVISOR = Duration.ofSeconds(1);
@@ -28,10 +30,10 @@ abstract class Node {
   private final World world;
   private final Network network;
   private final String name;
-  private final Witness witness;
+  private final InvariantChecker checker;
   private final SimulatedClock clock;
   private final SimulatedDisk disk;
-  private int life;
+  private int incarnation;
   private boolean erased;
   private boolean takesRecords;
   private boolean held;
@@ -39,27 +41,26 @@ abstract class Node {
   private @Nullable ActorRef<Object> process;
   private SimulatedDisk.@Nullable Mount mount;
 
-  Node(World world, Network network, String name, Witness witness) {
+  Node(World world, Network network, String name, InvariantChecker checker) {
     this.world = world;
     this.network = network;
     this.name = name;
-    this.witness = witness;
+    this.checker = checker;
     this.clock = new SimulatedClock(world.timeline());
     this.disk =
         new SimulatedDisk(
-            world.timeline(), world.random("disk of " + name), line -> witness.logged(name, line));
+            world.timeline(), world.random("disk of " + name), line -> checker.logged(name, line));
   }
 
   /**
    * Creates the node's behavior for a new process.
+   *
    * @throws IOException if its disk prevents it from starting
    */
   abstract Behavior<SealedEnvelope> open(SimulatedDisk.Mount files, Outbox outbox)
       throws IOException;
 
-  /**
-   * Writes the files that a node needs before its first start.
-   */
+  /** Writes the files that a node needs before its first start. */
   void install() {
     try {
       NodeLog.create(new SimulatedLog(name, disk.mount()), owner(), clock, LogLimits.SEGMENT_OCTETS)
@@ -70,9 +71,10 @@ abstract class Node {
   }
 
   /**
-   * Returns a small log segment size, so that many restarts recover from the state saved at the start of a segment.
+   * Returns a small log segment size, so that many restarts recover from the state saved at the
+   * start of a segment.
    */
-  final long segmentOctets() {
+  final long segmentBytes() {
     return SHORT_SEGMENT << world.random("segments of " + name).nextInt(4);
   }
 
@@ -80,16 +82,12 @@ abstract class Node {
     return LogOwners.of(name, world.known().identity(name));
   }
 
-  /**
-   * Returns the ring configuration that a process starting now would load.
-   */
+  /** Returns the ring configuration that a process starting now would load. */
   final Ring ring(SimulatedDisk.Mount files) {
     return takesRecords ? world.known().ownRing(files.records().values()) : world.known().ring();
   }
 
-  /**
-   * Lets the node apply configuration records from its next start on, which makes starts slow.
-   */
+  /** Lets the node apply configuration records from its next start on, which makes starts slow. */
   final void takeRecords() {
     takesRecords = true;
   }
@@ -110,11 +108,9 @@ abstract class Node {
     return disk;
   }
 
-  /**
-   * Returns the number of the current incarnation, counted from 1.
-   */
-  final int life() {
-    return life;
+  /** Returns the number of the current incarnation, counted from 1. */
+  final int incarnation() {
+    return incarnation;
   }
 
   final boolean isUp() {
@@ -126,18 +122,16 @@ abstract class Node {
   }
 
   final SeededRandom secureRandom() {
-    return new SeededRandom(world.random(name + life).nextLong());
+    return new SeededRandom(world.random(name + incarnation).nextLong());
   }
 
-  /**
-   * Starts the process, unless it is running, erased or being restored.
-   */
+  /** Starts the process, unless it is running, erased or being restored. */
   final void start() {
     if (isUp() || erased || held) {
       return;
     }
-    life++;
-    int own = life;
+    incarnation++;
+    int own = incarnation;
     SimulatedDisk.Mount files = disk.mount();
     mount = files;
     Outbox outbox =
@@ -156,16 +150,14 @@ abstract class Node {
                   name + "-" + own,
                   Props.empty());
       world.trace().say(name, "starts");
-      witness.rollbacks().started(name);
+      checker.rollbacks().started(name);
       network.starts(this);
     } catch (IOException | RuntimeException e) {
       ended(files, e);
     }
   }
 
-  /**
-   * Handles a process that exited on its own, as the supervisor or an operator would.
-   */
+  /** Handles a process that exited on its own, as the supervisor or an operator would. */
   private void ended(SimulatedDisk.Mount files, Throwable cause) {
     if (files.isEnded()) {
       return;
@@ -176,10 +168,10 @@ abstract class Node {
     switch (exit) {
       case ERASED -> {
         erased = true;
-        witness.rollbacks().erased(name);
+        checker.rollbacks().erased(name);
       }
       case INTEGRITY -> {
-        witness.rollbacks().halts(name);
+        checker.rollbacks().halts(name);
         // The operator tries a plain restart first.
         world.timeline().after(SUPERVISOR, ++halts % 2 == 1 ? this::start : this::acceptRollback);
       }
@@ -201,14 +193,12 @@ abstract class Node {
     start();
   }
 
-  /**
-   * Powers off the machine, restores its disk from a backup, and starts it after a delay.
-   */
+  /** Powers off the machine, restores its disk from a backup, and starts it after a delay. */
   final void restore(SimulatedDisk.Backup backup, Duration takes) {
     kill(true);
     world.trace().say(name, "is restored from a copy with " + backup.entries() + " entries");
     disk.restore(backup);
-    witness.restored(name, backup.entries());
+    checker.restored(name, backup.entries());
     held = true;
     world
         .timeline()
@@ -220,15 +210,14 @@ abstract class Node {
             });
   }
 
-  /**
-   * Returns true while its disk is being restored.
-   */
+  /** Returns true while its disk is being restored. */
   final boolean isHeld() {
     return held;
   }
 
   /**
    * Kills the process, if it is running.
+   *
    * @param power true to cut the machine's power too
    */
   final void kill(boolean power) {
@@ -246,9 +235,7 @@ abstract class Node {
     world.trace().say(name, power ? "loses power" : "is killed");
   }
 
-  /**
-   * Kills the process at the given number of disk operations from now, and restarts it later.
-   */
+  /** Kills the process at the given number of disk operations from now, and restarts it later. */
   final void killAtDisk(int steps, boolean power, Duration backAfter) {
     if (mount != null) {
       mount.endAt(
@@ -260,9 +247,7 @@ abstract class Node {
     }
   }
 
-  /**
-   * Delivers an envelope if the process is running.
-   */
+  /** Delivers an envelope if the process is running. */
   final void deliver(SealedEnvelope envelope) {
     if (process != null && isUp()) {
       process.tell(envelope);

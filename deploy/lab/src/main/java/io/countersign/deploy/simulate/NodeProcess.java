@@ -9,21 +9,18 @@ import io.countersign.protocol.wire.SealedEnvelope;
 import java.util.function.Consumer;
 
 /**
- * The actor that stands for a node's process: it forwards envelopes to the node and stops when the node does.
+ * The actor that stands for a node's process: it forwards envelopes to the node and stops when the
+ * node does.
  */
 final class NodeProcess {
-  /**
-   * The kill signal, sent by the supervisor or a fault.
-   */
+  /** The kill signal, sent by the supervisor or a fault. */
   enum Signal {
     END
   }
 
   private NodeProcess() {}
 
-  /**
-   * Wraps a node; {@code failed} receives the cause if the node fails on its own.
-   */
+  /** Wraps a node; {@code failed} receives the cause if the node fails on its own. */
   static Behavior<Object> of(Behavior<SealedEnvelope> node, Consumer<Throwable> failed) {
     return Behaviors.setup(
         context -> {

@@ -28,7 +28,7 @@ final class RenewalRecord {
 
   private RenewalRecord() {}
 
-  static RingRecord of(KnownRing known, Instant now) {
+  static RingRecord of(FixtureRing known, Instant now) {
     Ring ring = known.ring();
     Instant until = now.plus(VALIDITY);
     RingChange change = RingChange.of(ring);
@@ -40,7 +40,8 @@ final class RenewalRecord {
   }
 
   /**
-   * Extends a certificate but keeps its old signature. A new one would differ in each run, and the simulator has no TLS to check it.
+   * Extends a certificate but keeps its old signature. A new one would differ in each run, and the
+   * simulator has no TLS to check it.
    */
   @SuppressWarnings("JavaUtilDate") // BouncyCastle's builder requires Date.
   private static X509Certificate extended(Ring.Party party, Instant until) {

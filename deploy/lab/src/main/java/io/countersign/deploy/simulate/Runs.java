@@ -13,6 +13,7 @@ import java.util.function.LongConsumer;
 
 /**
  * The result of simulating a range of seeds.
+ *
  * @param from the first seed
  * @param seeds the number of seeds run
  * @param signed the total number of documents signed
@@ -27,6 +28,7 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
 
   /**
    * Runs seeds on several threads until all are done, the time is up, or too many have failed.
+   *
    * @param mostBroken the number of failed seeds after which no more are started
    * @param done receives the number of finished seeds, from any thread
    */

@@ -4,9 +4,7 @@ import java.security.SecureRandom;
 import java.security.SecureRandomSpi;
 import java.util.Random;
 
-/**
- * A deterministic {@link SecureRandom} for simulated nodes. It provides no security.
- */
+/** A deterministic {@link SecureRandom} for simulated nodes. It provides no security. */
 final class SeededRandom extends SecureRandom {
   private static final long serialVersionUID = 1L;
 

@@ -13,9 +13,7 @@ import java.time.ZoneOffset;
 final class SimulatedClock extends NodeClock {
   private static final Instant BEGIN = Instant.parse("2026-06-01T08:00:00Z");
 
-  /**
-   * Each machine's uptime when the simulation starts.
-   */
+  /** Each machine's uptime when the simulation starts. */
   private static final Duration UPTIME = Duration.ofHours(3);
 
   private final Timeline timeline;
@@ -27,30 +25,22 @@ final class SimulatedClock extends NodeClock {
     this.timeline = timeline;
   }
 
-  /**
-   * Returns the true wall-clock time at a point on the timeline.
-   */
+  /** Returns the true wall-clock time at a point on the timeline. */
   static Instant rightAt(Duration now) {
     return BEGIN.plus(now);
   }
 
-  /**
-   * Sets the wall clock's offset from the true time.
-   */
+  /** Sets the wall clock's offset from the true time. */
   void set(Duration wrongBy) {
     off = wrongBy;
   }
 
-  /**
-   * Simulates a reboot.
-   */
+  /** Simulates a reboot. */
   void boot() {
     moveToHost(Duration.ZERO);
   }
 
-  /**
-   * Switches to the clocks of another machine with the given uptime.
-   */
+  /** Switches to the clocks of another machine with the given uptime. */
   void moveToHost(Duration uptime) {
     booted = timeline.now().minus(uptime);
     boots++;

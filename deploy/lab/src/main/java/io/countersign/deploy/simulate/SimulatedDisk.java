@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one simulated machine, holding log segments, the journal and the guard's mark. Unsynced writes survive {@code kill -9} but may be lost in a power cut. The disk can be full or slow, and can kill a process at a chosen operation.
+ * The disk of one simulated machine, holding log segments, the journal and the guard's mark.
+ * Unsynced writes survive {@code kill -9} but may be lost in a power cut. The disk can be full or
+ * slow, and can kill a process at a chosen operation.
  */
 final class SimulatedDisk {
   private static final int SLOW_ONE_IN = 200;
@@ -24,46 +26,39 @@ final class SimulatedDisk {
   private final Timeline timeline;
   private final Random random;
   private final Consumer<String> recorded;
-  private final Map<Integer, Medium> segments = new TreeMap<>();
+  private final Map<Integer, SimulatedFile> segments = new TreeMap<>();
   private final Map<Integer, Integer> told = new TreeMap<>();
-  private final Medium journal = new Medium();
+  private final SimulatedFile journal = new SimulatedFile();
   private final Map<Long, String> records = new TreeMap<>();
   private @Nullable Mark mark;
   private boolean full;
 
-  /**
-   * The number of durable log entries.
-   */
+  /** The number of durable log entries. */
   private long entries;
 
-  /**
-   * A copy of the log and the guard's mark. It can be restored only once.
-   */
+  /** A copy of the log and the guard's mark. It can be restored only once. */
   record Backup(
-      Map<Integer, Medium> segments,
+      Map<Integer, SimulatedFile> segments,
       Map<Integer, Integer> told,
       long entries,
       @Nullable Mark mark) {}
 
-  /**
-   * Creates an empty disk; {@code recorded} receives each log line once it is durable.
-   */
+  /** Creates an empty disk; {@code recorded} receives each log line once it is durable. */
   SimulatedDisk(Timeline timeline, Random random, Consumer<String> recorded) {
     this.timeline = timeline;
     this.random = random;
     this.recorded = recorded;
   }
 
-  /**
-   * One process's access to the disk. Its operations fail once the process has ended.
-   */
+  /** One process's access to the disk. Its operations fail once the process has ended. */
   final class Mount {
     private int stepsLeft = -1;
     private @Nullable Runnable end;
     private boolean ended;
 
     /**
-     * Ends the process at the given number of disk steps from now, just before or after a write or sync.
+     * Ends the process at the given number of disk steps from now, just before or after a write or
+     * sync.
      */
     void endAt(int steps, Runnable then) {
       stepsLeft = steps;
@@ -78,24 +73,20 @@ final class SimulatedDisk {
       return ended;
     }
 
-    Map<Integer, Medium> segments() {
+    Map<Integer, SimulatedFile> segments() {
       return segments;
     }
 
-    Medium journal() {
+    SimulatedFile journal() {
       return journal;
     }
 
-    /**
-     * Returns the configuration records after record 0, by sequence number.
-     */
+    /** Returns the configuration records after record 0, by sequence number. */
     Map<Long, String> records() {
       return records;
     }
 
-    /**
-     * Counts one disk step, and throws if the process has ended or a write meets a full disk.
-     */
+    /** Counts one disk step, and throws if the process has ended or a write meets a full disk. */
     void require(boolean writes) throws IOException {
       step();
       if (ended) {
@@ -113,9 +104,7 @@ final class SimulatedDisk {
       }
     }
 
-    /**
-     * Called after a log segment is synced.
-     */
+    /** Called after a log segment is synced. */
     void synced(int segment) {
       tell(segment);
     }
@@ -129,9 +118,7 @@ final class SimulatedDisk {
       mark = next;
     }
 
-    /**
-     * Returns an executor that runs write tasks after a simulated disk delay.
-     */
+    /** Returns an executor that runs write tasks after a simulated disk delay. */
     Executor writer() {
       return task -> {
         if (ended) {
@@ -144,11 +131,9 @@ final class SimulatedDisk {
     }
   }
 
-  /**
-   * Reports the log lines that have become durable.
-   */
+  /** Reports the log lines that have become durable. */
   private void tell(int segment) {
-    Medium medium = segments.get(segment);
+    SimulatedFile medium = segments.get(segment);
     if (medium == null) {
       return;
     }
@@ -168,14 +153,12 @@ final class SimulatedDisk {
   }
 
   Backup backUp() {
-    Map<Integer, Medium> copies = new TreeMap<>();
+    Map<Integer, SimulatedFile> copies = new TreeMap<>();
     segments.forEach((number, medium) -> copies.put(number, medium.durableCopy()));
     return new Backup(copies, Map.copyOf(told), entries, mark);
   }
 
-  /**
-   * Replaces the log and the mark with a backup. No process may be running.
-   */
+  /** Replaces the log and the mark with a backup. No process may be running. */
   void restore(Backup backup) {
     segments.clear();
     segments.putAll(backup.segments());
@@ -185,22 +168,18 @@ final class SimulatedDisk {
     mark = backup.mark();
   }
 
-  /**
-   * Sets whether the disk is full.
-   */
+  /** Sets whether the disk is full. */
   void fill(boolean isFull) {
     full = isFull;
   }
 
-  /**
-   * Simulates a power cut: only a random prefix of each file's unsynced tail survives.
-   */
+  /** Simulates a power cut: only a random prefix of each file's unsynced tail survives. */
   void loseUnsynced() {
     segments.values().forEach(this::lose);
     lose(journal);
   }
 
-  private void lose(Medium medium) {
+  private void lose(SimulatedFile medium) {
     int unsynced = medium.length() - medium.durable();
     medium.cut(medium.durable() + (unsynced == 0 ? 0 : random.nextInt(unsynced + 1)));
   }

@@ -7,12 +7,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/**
- * A coordinator's journal on its simulated disk.
- */
+/** A coordinator's journal on its simulated disk. */
 final class SimulatedJournal implements JournalStore {
   private final SimulatedDisk.Mount disk;
-  private final Medium medium;
+  private final SimulatedFile medium;
 
   SimulatedJournal(SimulatedDisk.Mount disk) {
     this.disk = disk;

@@ -9,13 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/**
- * A node's audit log on its simulated disk.
- */
+/** A node's audit log on its simulated disk. */
 final class SimulatedLog implements LogStore {
   private final String node;
   private final SimulatedDisk.Mount disk;
-  private final Map<Integer, Medium> segments;
+  private final Map<Integer, SimulatedFile> segments;
   private int tail;
 
   SimulatedLog(String node, SimulatedDisk.Mount disk) {
@@ -24,8 +22,8 @@ final class SimulatedLog implements LogStore {
     this.segments = disk.segments();
   }
 
-  private Medium segment(int number) throws IOException {
-    Medium medium = segments.get(number);
+  private SimulatedFile segment(int number) throws IOException {
+    SimulatedFile medium = segments.get(number);
     if (medium == null) {
       throw new IOException(name(number) + " is not there");
     }
@@ -50,7 +48,7 @@ final class SimulatedLog implements LogStore {
   @Override
   public void begin(int segment) throws IOException {
     disk.require(true);
-    segments.put(segment, new Medium());
+    segments.put(segment, new SimulatedFile());
     tail = segment;
   }
 

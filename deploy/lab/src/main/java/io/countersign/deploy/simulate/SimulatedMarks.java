@@ -5,9 +5,7 @@ import io.countersign.protocol.guard.Mark;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 
-/**
- * Stores a guard's mark (its persisted heartbeat state) on the simulated disk.
- */
+/** Stores a guard's mark (its persisted heartbeat state) on the simulated disk. */
 final class SimulatedMarks implements MarkStore {
   private final String device;
   private final SimulatedDisk.Mount disk;

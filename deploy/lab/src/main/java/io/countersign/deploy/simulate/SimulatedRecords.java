@@ -5,9 +5,7 @@ import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * Stores the configuration records after record 0 on a node's simulated disk.
- */
+/** Stores the configuration records after record 0 on a node's simulated disk. */
 record SimulatedRecords(SimulatedDisk.Mount disk) implements RecordTaker.Keeper {
   @Override
   public void keep(Ring.Next next) throws IOException {

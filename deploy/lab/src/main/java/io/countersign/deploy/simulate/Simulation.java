@@ -11,12 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One deterministic run of a whole ring. Clients request signatures while the {@link Nemesis} injects faults; then all faults end, and every accepted request must be signed soon (I6). Some runs continue with a site-wide outage, after which the ring must sign again (I9).
+ * One deterministic run of a whole ring. Clients request signatures while the {@link Nemesis}
+ * injects faults; then all faults end, and every accepted request must be signed soon (I6). Some
+ * runs continue with a site-wide outage, after which the ring must sign again (I9).
  */
 public final class Simulation {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration FIRST = Duration.ofSeconds(1);
-  private static final Duration MENDED = Duration.ofSeconds(30);
+  private static final Duration FAULTS_END = Duration.ofSeconds(30);
   private static final Duration DEADLINE = Duration.ofSeconds(100);
   private static final Duration ASKED_AGAIN = Duration.ofSeconds(130);
   private static final Duration SETTLING = Duration.ofSeconds(20);
@@ -33,52 +35,53 @@ public final class Simulation {
   private static final String COORDINATOR = "coordinator";
 
   private final World world;
-  private final Eavesdropper ears;
+  private final Eavesdropper eavesdropper;
   private final CoordinatorNode coordinator;
   private final List<DeviceNode> devices = new ArrayList<>();
   private final List<Node> nodes = new ArrayList<>();
-  private final List<PulseNode> pulses = new ArrayList<>();
+  private final List<HeartbeatSourceNode> sources = new ArrayList<>();
   private final List<Client> clients = new ArrayList<>();
   private final Nemesis nemesis;
-  private final SilenceWitness silence;
-  private final Witness witness;
-  private final Impostor impostor;
+  private final HeartbeatChecker silence;
+  private final InvariantChecker checker;
+  private final ByzantineCoordinator impostor;
 
   private Simulation(long seed, @Nullable Consumer<String> reader) {
     Timeline timeline = new Timeline(World.random(seed, "order"));
     Trace trace = new Trace(timeline, reader);
-    KnownRing known = KnownRing.get();
+    FixtureRing known = FixtureRing.get();
     SimulatedDisk empty = new SimulatedDisk(timeline, new Random(seed), line -> {});
     ActorSystem<Void> actors = Threadless.start(timeline, new SimulatedJournal(empty.mount()));
     world = new World(seed, timeline, trace, known, actors);
-    ears = new Eavesdropper(trace, known);
-    silence = new SilenceWitness(trace, timeline, known);
-    witness =
-        new Witness(
-            new ActWitness(trace, known.ring(), COORDINATOR),
+    eavesdropper = new Eavesdropper(trace, known);
+    silence = new HeartbeatChecker(trace, timeline, known);
+    checker =
+        new InvariantChecker(
+            new ActionChecker(trace, known.ring(), COORDINATOR),
             silence,
-            new RollbackWitness(trace, COORDINATOR));
-    Network network = new Network(timeline, trace, world.random("network"), ears, witness);
+            new RollbackChecker(trace, COORDINATOR));
+    Network network = new Network(timeline, trace, world.random("network"), eavesdropper, checker);
     for (String name : known.names(Role.DEVICE)) {
-      devices.add(new DeviceNode(world, network, name, witness));
+      devices.add(new DeviceNode(world, network, name, checker));
     }
     nodes.addAll(devices);
     for (String name : known.names(Role.AGENTS)) {
-      nodes.add(new AgentsNode(world, network, name, witness));
+      nodes.add(new AgentsNode(world, network, name, checker));
     }
-    coordinator = new CoordinatorNode(world, network, COORDINATOR, witness);
+    coordinator = new CoordinatorNode(world, network, COORDINATOR, checker);
     nodes.add(coordinator);
     nodes.forEach(network::add);
     for (String name : known.names(Role.HEARTBEAT)) {
-      pulses.add(new PulseNode(world, network, name, known.names(Role.DEVICE)));
+      sources.add(new HeartbeatSourceNode(world, network, name, known.names(Role.DEVICE)));
     }
-    nemesis = new Nemesis(world, network, nodes, pulses);
-    impostor = new Impostor(world, network);
+    nemesis = new Nemesis(world, network, nodes, sources);
+    impostor = new ByzantineCoordinator(world, network);
     network.pass(impostor);
   }
 
   /**
    * Runs one seed.
+   *
    * @param reader receives the trace line by line; may be null
    */
   public static Outcome run(long seed, @Nullable Consumer<String> reader) {
@@ -94,23 +97,23 @@ public final class Simulation {
   private void play() {
     nodes.forEach(Node::install);
     nodes.forEach(Node::start);
-    pulses.forEach(PulseNode::start);
+    sources.forEach(HeartbeatSourceNode::start);
     look();
     Random random = world.random("plan");
     int wanted = 1 + random.nextInt(MOST_CLIENTS);
     for (int i = 1; i <= wanted; i++) {
       int number = i;
-      long at = (long) (random.nextDouble() * MENDED.minus(FIRST.multipliedBy(2)).toNanos());
+      long at = (long) (random.nextDouble() * FAULTS_END.minus(FIRST.multipliedBy(2)).toNanos());
       world.timeline().after(FIRST.toNanos() + at, () -> begin(number));
     }
-    nemesis.plan(random.nextInt(MOST_FAULTS + 1), FIRST, MENDED);
-    until(MENDED, false);
+    nemesis.plan(random.nextInt(MOST_FAULTS + 1), FIRST, FAULTS_END);
+    until(FAULTS_END, false);
     nemesis.rest();
     impostor.rest();
     until(DEADLINE, true);
     requireSigned();
     if (isSound()) {
-      witness.rollbacks().requireSettled();
+      checker.rollbacks().requireSettled();
     }
     if (isSound() && random.nextBoolean()) {
       coordinator.kill(true);
@@ -150,9 +153,7 @@ public final class Simulation {
     }
   }
 
-  /**
-   * Checks that expired cards can approve their own renewal and nothing else.
-   */
+  /** Checks that expired cards can approve their own renewal and nothing else. */
   private void renew() {
     begin(MOST_CLIENTS + 2).expectRefusal();
     runFor(RECOVERY, true);
@@ -180,7 +181,7 @@ public final class Simulation {
 
   private void begin(Client client) {
     clients.add(client);
-    witness.asks(client.request(), client.document());
+    checker.asks(client.request(), client.document());
     client.begin();
   }
 
@@ -201,7 +202,7 @@ public final class Simulation {
 
   private boolean isDone() {
     return clients.stream().allMatch(Client::isDone)
-        && !witness.rollbacks().isPending()
+        && !checker.rollbacks().isPending()
         && nodes.stream().noneMatch(Node::isHeld);
   }
 
@@ -222,7 +223,8 @@ public final class Simulation {
               client ->
                   world
                       .trace()
-                      .broken("I6", client.name(), "has no signature although all faults are over"));
+                      .broken(
+                          "I6", client.name(), "has no signature although all faults are over"));
     }
   }
 
@@ -231,17 +233,15 @@ public final class Simulation {
     return new Outcome(world.seed(), world.trace().digest(), signed, world.trace().broken());
   }
 
-  /**
-   * Stops all nodes, which wipes their off-heap memory.
-   */
+  /** Stops all nodes, which wipes their off-heap memory. */
   private void end() {
     Duration now = world.timeline().now();
     nodes.forEach(node -> node.kill(false));
-    pulses.forEach(PulseNode::stop);
+    sources.forEach(HeartbeatSourceNode::stop);
     while (world.timeline().step(now)) {
       // Let the processes stop.
     }
     impostor.close();
-    ears.close();
+    eavesdropper.close();
   }
 }

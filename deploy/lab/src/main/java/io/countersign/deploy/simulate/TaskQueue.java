@@ -5,20 +5,18 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * An executor without threads that hands each task to a consumer, which runs it later.
- */
+/** An executor without threads that hands each task to a consumer, which runs it later. */
 final class TaskQueue extends AbstractExecutorService {
-  private final Consumer<Runnable> doer;
+  private final Consumer<Runnable> runner;
   private boolean shut;
 
-  TaskQueue(Consumer<Runnable> doer) {
-    this.doer = doer;
+  TaskQueue(Consumer<Runnable> runner) {
+    this.runner = runner;
   }
 
   @Override
   public void execute(Runnable task) {
-    doer.accept(task);
+    runner.accept(task);
   }
 
   @Override

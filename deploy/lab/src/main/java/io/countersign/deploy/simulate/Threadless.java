@@ -21,7 +21,8 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Creates an actor system without threads, whose dispatchers and scheduler run on a {@link Timeline}.
+ * Creates an actor system without threads, whose dispatchers and scheduler run on a {@link
+ * Timeline}.
  */
 final class Threadless {
   private static final Config CONFIG =
@@ -30,7 +31,8 @@ final class Threadless {
           .resolve();
 
   /**
-   * Passes the timeline to the scheduler, which Akka constructs during start-up without access to the system's setup.
+   * Passes the timeline to the scheduler, which Akka constructs during start-up without access to
+   * the system's setup.
    */
   private static final ThreadLocal<Timeline> STARTING = new ThreadLocal<>();
 
@@ -44,9 +46,7 @@ final class Threadless {
     }
   }
 
-  /**
-   * Starts an actor system on the timeline, with the given initial journal store.
-   */
+  /** Starts an actor system on the timeline, with the given initial journal store. */
   static ActorSystem<Void> start(Timeline timeline, JournalStore journal) {
     STARTING.set(timeline);
     try {
@@ -62,9 +62,7 @@ final class Threadless {
     }
   }
 
-  /**
-   * The executor of every dispatcher, named in threadless.conf.
-   */
+  /** The executor of every dispatcher, named in threadless.conf. */
   public static final class Queue extends ExecutorServiceConfigurator {
     private final Timeline timeline;
 
@@ -81,7 +79,8 @@ final class Threadless {
     }
 
     /**
-     * Runs tasks inline during start-up, when the creating thread blocks on the first actors and no other thread could run them.
+     * Runs tasks inline during start-up, when the creating thread blocks on the first actors and no
+     * other thread could run them.
      */
     private void take(Runnable task) {
       if (STARTING.get() == timeline) {
@@ -92,9 +91,7 @@ final class Threadless {
     }
   }
 
-  /**
-   * The scheduler, named in threadless.conf.
-   */
+  /** The scheduler, named in threadless.conf. */
   public static final class Timers extends AbstractScheduler {
     private static final double PER_SECOND = 1e9;
 
@@ -114,7 +111,7 @@ final class Threadless {
     @Override
     public Cancellable scheduleOnce(
         FiniteDuration pause, Runnable task, ExecutionContext executor) {
-      Timeline.Later later = timeline.after(pause.toNanos(), () -> executor.execute(task));
+      Timeline.ScheduledTask later = timeline.after(pause.toNanos(), () -> executor.execute(task));
       return new Cancellable() {
         private boolean cancelled;
 

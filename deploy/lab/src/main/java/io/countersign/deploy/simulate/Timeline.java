@@ -8,32 +8,29 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time and its task queue. Ready tasks run one at a time in an order drawn from the seed, like threads on a busy machine. Time advances only when no task is ready. Not thread-safe.
+ * Virtual time and its task queue. Ready tasks run one at a time in an order drawn from the seed,
+ * like threads on a busy machine. Time advances only when no task is ready. Not thread-safe.
  */
 final class Timeline {
   private final Random order;
   private final List<Runnable> ready = new ArrayList<>();
-  private final PriorityQueue<Later> later = new PriorityQueue<>();
+  private final PriorityQueue<ScheduledTask> later = new PriorityQueue<>();
   private long now;
   private long number;
 
-  /**
-   * A task that runs at its scheduled time unless it is cancelled first.
-   */
-  static final class Later implements Comparable<Later> {
+  /** A task that runs at its scheduled time unless it is cancelled first. */
+  static final class ScheduledTask implements Comparable<ScheduledTask> {
     private final long at;
     private final long number;
     private @Nullable Runnable task;
 
-    private Later(long at, long number, Runnable task) {
+    private ScheduledTask(long at, long number, Runnable task) {
       this.at = at;
       this.number = number;
       this.task = task;
     }
 
-    /**
-     * Cancels the task. Returns false if it has already run or been cancelled.
-     */
+    /** Cancels the task. Returns false if it has already run or been cancelled. */
     boolean cancel() {
       boolean waits = task != null;
       task = null;
@@ -45,7 +42,7 @@ final class Timeline {
     }
 
     @Override
-    public int compareTo(Later other) {
+    public int compareTo(ScheduledTask other) {
       return at == other.at ? Long.compare(number, other.number) : Long.compare(at, other.at);
     }
   }
@@ -54,9 +51,7 @@ final class Timeline {
     this.order = order;
   }
 
-  /**
-   * Returns the nanoseconds since the simulation started.
-   */
+  /** Returns the nanoseconds since the simulation started. */
   long nanos() {
     return now;
   }
@@ -65,32 +60,29 @@ final class Timeline {
     return Duration.ofNanos(now);
   }
 
-  /**
-   * Queues a task to run at the current virtual time.
-   */
+  /** Queues a task to run at the current virtual time. */
   void ready(Runnable task) {
     ready.add(task);
   }
 
-  Later after(Duration pause, Runnable task) {
+  ScheduledTask after(Duration pause, Runnable task) {
     return after(pause.toNanos(), task);
   }
 
-  Later after(long nanos, Runnable task) {
-    Later entry = new Later(now + Math.max(0, nanos), number++, task);
+  ScheduledTask after(long nanos, Runnable task) {
+    ScheduledTask entry = new ScheduledTask(now + Math.max(0, nanos), number++, task);
     later.add(entry);
     return entry;
   }
 
-  /**
-   * Jumps ahead in one step. Tasks that were due meanwhile run late, and only once.
-   */
+  /** Jumps ahead in one step. Tasks that were due meanwhile run late, and only once. */
   void skip(Duration time) {
     now += time.toNanos();
   }
 
   /**
    * Runs the next task.
+   *
    * @param end the latest time, on the scale of {@link #now}, at which a task may be due
    * @return false if no task is due by then; time has then advanced to {@code end}
    */
@@ -102,7 +94,7 @@ final class Timeline {
       task.run();
       return true;
     }
-    Later next = later.peek();
+    ScheduledTask next = later.peek();
     while (next != null && next.isOver()) {
       later.remove();
       next = later.peek();

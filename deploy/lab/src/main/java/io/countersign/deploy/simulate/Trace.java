@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The event trace of one run: readable lines, and a digest that identical runs share.
- */
+/** The event trace of one run: readable lines, and a digest that identical runs share. */
 final class Trace {
   private static final long PRIME = 0x100000001b3L;
 
@@ -17,17 +15,13 @@ final class Trace {
   private long digest = 0xcbf29ce484222325L;
   private @Nullable String broken;
 
-  /**
-   * Creates a trace; {@code reader}, if not null, receives each line.
-   */
+  /** Creates a trace; {@code reader}, if not null, receives each line. */
   Trace(Timeline timeline, @Nullable Consumer<String> reader) {
     this.timeline = timeline;
     this.reader = reader;
   }
 
-  /**
-   * Adds an event to the readable trace and the digest.
-   */
+  /** Adds an event to the readable trace and the digest. */
   void say(String who, String what) {
     mix(who.hashCode());
     mix(what.hashCode());
@@ -37,17 +31,13 @@ final class Trace {
     }
   }
 
-  /**
-   * Adds an event to the digest only.
-   */
+  /** Adds an event to the digest only. */
   void mix(long what) {
     digest = (digest ^ what ^ timeline.nanos()) * PRIME;
     digest ^= digest >>> 29;
   }
 
-  /**
-   * Reports an invariant violation. The first one ends the run.
-   */
+  /** Reports an invariant violation. The first one ends the run. */
   void broken(String invariant, String who, String what) {
     if (broken == null) {
       broken = invariant + ": " + who + " " + what;

@@ -1,11 +1,17 @@
 /**
- * A deterministic simulator: the real nodes of a whole ring run in one thread on virtual time, over a network and disks that fail as a seed dictates. Invariants are checked at every message, and a seed always gives the same run. See docs/chaos-testing.md.
+ * A deterministic simulator: the real nodes of a whole ring run in one thread on virtual time, over
+ * a network and disks that fail as a seed dictates. Invariants are checked at every message, and a
+ * seed always gives the same run. See docs/chaos-testing.md.
+ *
  * <ul>
- * <li>{@code Simulation} runs one seed, {@code Runs} many.
- * <li>{@code Timeline} and {@code Threadless} replace time and threads; {@code Network} and the {@code Simulated...} classes replace the network, disks and clocks.
- * <li>{@code Node} and its subclasses host the real actors with the keys of {@code FixtureRing}; {@code Client} requests signatures.
- * <li>{@code Nemesis} injects faults; {@code ByzantineCoordinator} and {@code ByzantineDevice} forge messages.
- * <li>{@code InvariantChecker} and the other checkers report violations to {@code Trace}.
+ *   <li>{@code Simulation} runs one seed, {@code Runs} many.
+ *   <li>{@code Timeline} and {@code Threadless} replace time and threads; {@code Network} and the
+ *       {@code Simulated...} classes replace the network, disks and clocks.
+ *   <li>{@code Node} and its subclasses host the real actors with the keys of {@code FixtureRing};
+ *       {@code Client} requests signatures.
+ *   <li>{@code Nemesis} injects faults; {@code ByzantineCoordinator} and {@code ByzantineDevice}
+ *       forge messages.
+ *   <li>{@code InvariantChecker} and the other checkers report violations to {@code Trace}.
  * </ul>
  */
 @NullMarked

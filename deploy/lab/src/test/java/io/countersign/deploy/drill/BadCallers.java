@@ -36,8 +36,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A load program for the acceptance script. Opens thousands of idle connections to a running ring's {@code /v1}, plus some with trickling bodies, and measures the effect on an honest client.
- * <p>Arguments: the ring's directory, the number of idle connections, and the number of documents to sign before and during the load. Exits with 1 if one is not signed, or if signing takes more than twice as long plus 100 ms.
+ * A load program for the acceptance script. Opens thousands of idle connections to a running ring's
+ * {@code /v1}, plus some with trickling bodies, and measures the effect on an honest client.
+ *
+ * <p>Arguments: the ring's directory, the number of idle connections, and the number of documents
+ * to sign before and during the load. Exits with 1 if one is not signed, or if signing takes more
+ * than twice as long plus 100 ms.
  */
 public final class BadCallers {
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
@@ -94,9 +98,7 @@ public final class BadCallers {
     }
   }
 
-  /**
-   * Opens requester connections that each send one byte of a 100-byte body.
-   */
+  /** Opens requester connections that each send one byte of a 100-byte body. */
   private AutoCloseable trickle(Endpoint there) {
     RingTls tls =
         new RingTls(

@@ -15,9 +15,7 @@ class TimingDrillTest {
     assertThat(report(500, 500).isGood()).isTrue();
   }
 
-  /**
-   * Evaluates synthetic rounds of 100,000 ± 1,000 ns with occasional outliers.
-   */
+  /** Evaluates synthetic rounds of 100,000 ± 1,000 ns with occasional outliers. */
   private static TimingDrill.Report report(int control, int leak) {
     Random random = new Random(1);
     List<double[]> rounds = new ArrayList<>();

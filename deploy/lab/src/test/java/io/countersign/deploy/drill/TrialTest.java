@@ -121,7 +121,7 @@ class TrialTest {
         List.of(trial),
         0,
         Optional.of(
-            new Steady.Result(
+            new SteadyStateDrill.Result(
                 Optional.of(new Loss(1, 60, 1, 100, 30, 900, falseDisarms)),
                 new Cost(10, 100, 50, cost))),
         List.of());

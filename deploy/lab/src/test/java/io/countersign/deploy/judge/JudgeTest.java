@@ -14,9 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Plants one defect at a time in a drill's output and checks that the judge names it.
- */
+/** Plants one defect at a time in a drill's output and checks that the judge names it. */
 class JudgeTest {
   @TempDir private Path folder = Path.of("");
   private SmallDrill drill;

@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The output of a one-request drill, written with the product's own log and evidence classes: a 2-of-3 ring with two agents per device, in which amber and basalt signed. Tests alter one thing before judging it.
+ * The output of a one-request drill, written with the product's own log and evidence classes: a
+ * 2-of-3 ring with two agents per device, in which amber and basalt signed. Tests alter one thing
+ * before judging it.
  */
 final class SmallDrill {
   static final String ID = "5f".repeat(32);
@@ -82,9 +84,7 @@ final class SmallDrill {
     return Map.of("attempt", 1, "devices", List.of("amber", "basalt"), "signature", signature);
   }
 
-  /**
-   * Writes a signature received by a client and returns its file name.
-   */
+  /** Writes a signature received by a client and returns its file name. */
   String answer(byte[] signature) throws IOException {
     String hash = Crypto.sha256(signature);
     Files.write(folder.resolve("signatures").resolve(hash), signature);
@@ -106,9 +106,7 @@ final class SmallDrill {
     logs.computeIfAbsent(node, name -> new ArrayList<>()).add(LogEntry.of(kind, ID, body));
   }
 
-  /**
-   * Returns a vote entry with these agents' approvals.
-   */
+  /** Returns a vote entry with these agents' approvals. */
   static Map<String, Object> vote(String device, String... agents) {
     List<String> approvals = new ArrayList<>();
     for (String agent : agents) {
@@ -116,7 +114,7 @@ final class SmallDrill {
           new Approval(
               1, ID, device, "0".repeat(32), DIGEST, "main", "document", agent, 1, 9_999_999_999L);
       approvals.add(
-          SignedApproval.sign(approval, "card", octets -> sign("SHA256withRSA", CARD, octets))
+          SignedApproval.sign(approval, "card", bytes -> sign("SHA256withRSA", CARD, bytes))
               .jws()
               .text());
     }
@@ -124,12 +122,10 @@ final class SmallDrill {
     return Map.of("attempt", 1, "header", "h1", "signed", asked, "approvals", approvals);
   }
 
-  /**
-   * Returns the entry with which a peer would record a node's log head.
-   */
+  /** Returns the entry with which a peer would record a node's log head. */
   static Map<String, Object> witness(String node, LogHead head) {
     NodeIdentity identity = new NodeIdentity(node, Crypto.serial(key(node).getPublic()));
-    HeadStatement said = HeadStatement.sign(identity, head, octets -> identity(node, octets));
+    HeadStatement said = HeadStatement.sign(identity, head, bytes -> identity(node, bytes));
     return Map.of(
         "node",
         node,
@@ -141,15 +137,13 @@ final class SmallDrill {
         said.signature().hex());
   }
 
-  /**
-   * Writes a node's log, replacing any existing one.
-   */
+  /** Writes a node's log, replacing any existing one. */
   LogHead write(String node) throws IOException {
     Path log = Files.createDirectories(folder.resolve("logs")).resolve(node);
     LogOwner owner =
         new LogOwner(
             new NodeIdentity(node, Crypto.serial(key(node).getPublic())),
-            octets -> identity(node, octets),
+            bytes -> identity(node, bytes),
             (message, signature) -> Crypto.isSigned(key(node).getPublic(), message, signature));
     try (NodeLog open = NodeLog.create(log, owner, Clock.systemUTC())) {
       for (LogEntry entry : logs.getOrDefault(node, List.of())) {
@@ -216,7 +210,7 @@ final class SmallDrill {
   }
 
   private static String jws(byte[] payload) {
-    return Jws.sign("RS256", "any", "any", payload, octets -> new byte[1]).text();
+    return Jws.sign("RS256", "any", "any", payload, bytes -> new byte[1]).text();
   }
 
   private static String hex(KeyPair pair) {
@@ -252,15 +246,15 @@ final class SmallDrill {
     }
   }
 
-  private static byte[] identity(String node, byte[] octets) {
-    return sign("SHA256withECDSAinP1363Format", key(node), octets);
+  private static byte[] identity(String node, byte[] bytes) {
+    return sign("SHA256withECDSAinP1363Format", key(node), bytes);
   }
 
-  static byte[] sign(String how, KeyPair pair, byte[] octets) {
+  static byte[] sign(String how, KeyPair pair, byte[] bytes) {
     try {
       Signature signer = Signature.getInstance(how);
       signer.initSign(pair.getPrivate());
-      signer.update(octets);
+      signer.update(bytes);
       return signer.sign();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);

@@ -1,0 +1,131 @@
+package io.countersign.deploy.chaos;
+
+import io.countersign.deploy.ceremony.RingMaking;
+import io.countersign.deploy.drill.FakeTime;
+import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.LocalPlan;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Sets up a drill: a fresh ring, virtual hosts and disks for its nodes, and the faults that these
+ * make possible.
+ */
+final class DrillEnvironment implements Closeable {
+  private static final Pattern LISTEN = Pattern.compile("(?m)^listen \\{ host = \"([^\"]*)\"");
+
+  private final Settings settings;
+  private final Path work;
+  private final Hosts hosts = new Hosts();
+  private final Optional<FakeTime> fakeTime = FakeTime.find();
+
+  /** Creates the environment in the empty directory {@code work}. */
+  DrillEnvironment(Settings settings, Path work) {
+    this.settings = settings;
+    this.work = work;
+  }
+
+  private boolean isOwn() {
+    return settings.shared().isEmpty();
+  }
+
+  /** Returns the directory of the human approvers' cards. */
+  Path cards() {
+    return work.resolve("people");
+  }
+
+  /** Creates the ring, or copies an unused one cached by an earlier drill. */
+  RingFolder ring(Consumer<String> progress, Clock clock) throws IOException, InterruptedException {
+    if (isOwn()) {
+      SystemCommand.run("ip", "link", "set", "lo", "up");
+    }
+    String shape = settings.plan().threshold().t() + "-of-" + settings.plan().threshold().n();
+    Path spare = work.resolveSibling("spare-" + shape + (isOwn() ? "-apart" : "-together"));
+    RingFolder ring = RingFolder.of(work, settings.plan().ring());
+    if (RingFolder.of(spare, settings.plan().ring()).exists()) {
+      SystemCommand.run("cp", "-a", spare + "/.", work.toString());
+      for (String node : ring.nodeNames()) {
+        Matcher listen = LISTEN.matcher(Files.readString(ring.node(node).config()));
+        if (listen.find()) {
+          hosts.add(node, listen.group(1));
+        }
+      }
+    } else {
+      RingMaking making = new RingMaking(work, progress, clock);
+      (isOwn() ? making.at(hosts::address) : making)
+          .make(settings.plan(), LocalPlan.Main.fresh(settings.plan()));
+      SystemCommand.run("cp", "-a", work.toString(), spare + ".new");
+      PrivateFiles.move(Path.of(spare + ".new"), spare);
+    }
+    Approvers.take(settings.plan(), ring, cards());
+    return ring;
+  }
+
+  /**
+   * Registers the available faults and returns the hook that starts each node on its host with its
+   * clock.
+   *
+   * @param forks the directory for logs that a node wrote while running from an outdated disk
+   */
+  JavaCommand.Surroundings prepare(RingFolder ring, FaultCatalog faults, Path forks)
+      throws IOException, InterruptedException {
+    ProcessFaults processes = new ProcessFaults(ring, PrivateFiles.folder(work.resolve("clocks")));
+    faults.add(Optional.empty(), Map.of("kill", processes::kill, "pause", processes::pause));
+    faults.add(
+        fakeTime.isPresent()
+            ? Optional.empty()
+            : Optional.of("libfaketime is missing (Debian: apt-get install libfaketime)"),
+        Map.of("clock", processes::jump));
+    links(faults);
+    disks(ring, faults, forks);
+    return (node, process) -> {
+      if (isOwn()) {
+        process.command().addAll(0, hosts.enter(node.name()));
+      }
+      if (faults.has("clock") && fakeTime.isPresent()) {
+        process.environment().putAll(processes.clock(fakeTime.get(), node.name()));
+      }
+    };
+  }
+
+  private void links(FaultCatalog faults) throws IOException, InterruptedException {
+    if (isOwn()) {
+      hosts.open();
+    }
+    NetworkFaults links = new NetworkFaults(hosts, PrivateFiles.folder(work.resolve("wires")));
+    faults.add(
+        settings.shared(),
+        Map.of("deaf", links::deaf, "cut", links::cut, "split", links::split, "loss", links::loss));
+    faults.add(
+        settings.shared().or(() -> SystemCommand.missing(NetworkFaults.SLOW_NEEDS)),
+        Map.of("delay", links::slow));
+  }
+
+  private void disks(RingFolder ring, FaultCatalog faults, Path forks)
+      throws IOException, InterruptedException {
+    DiskFaults disks = new DiskFaults(ring, PrivateFiles.folder(work.resolve("disks")), forks);
+    Map<String, FaultInjector> kinds =
+        Map.of("disk-full", disks::full, "power-cut", disks::cut, "old-disk", disks::old);
+    Optional<String> whyNot = settings.shared().or(() -> SystemCommand.missing(DiskFaults.NEEDS));
+    if (whyNot.isEmpty() && settings.kinds().stream().anyMatch(kinds::containsKey)) {
+      disks.place();
+    }
+    faults.add(whyNot, kinds);
+    faults.add(SystemCommand.missing(DiskFaults.ERROR_NEEDS), Map.of("io-error", disks::failing));
+  }
+
+  @Override
+  public void close() {
+    hosts.close();
+  }
+}

@@ -1,0 +1,75 @@
+package io.countersign.deploy.chaos;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.client.ApiException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Queries every request once more after the ring has recovered and records its final state, whether
+ * or not that matches earlier responses.
+ */
+final class FinalCheck {
+  private static final long POLL_MILLIS = 500;
+  private static final int NOT_FOUND = 404;
+
+  private final ChaosRing ring;
+  private final HistoryWriter history;
+
+  FinalCheck(ChaosRing ring, HistoryWriter history) {
+    this.ring = ring;
+    this.history = history;
+  }
+
+  /**
+   * Records each request's final state, waiting up to {@code patience} for those that should be
+   * signed and are not yet.
+   */
+  void settle(List<Client.Open> all, Duration patience) throws IOException, InterruptedException {
+    List<Client.Open> left = new ArrayList<>(all);
+    long end = System.nanoTime() + patience.toNanos();
+    while (!left.isEmpty()) {
+      boolean last = System.nanoTime() > end;
+      for (Iterator<Client.Open> each = left.iterator(); each.hasNext(); ) {
+        Client.Open open = each.next();
+        String state = state(open.request().id().hex());
+        boolean settled =
+            state.equals(RequestView.SIGNED)
+                || state.equals(RequestView.REFUSED)
+                || state.equals(RequestView.EXPIRED)
+                || state.equals("unknown");
+        if (settled || last || open.scenario() == ApprovalScenario.REFUSED && !state.isEmpty()) {
+          note(open.request().id().hex(), state);
+          each.remove();
+        }
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  private void note(String id, String state) throws IOException, InterruptedException {
+    if (state.equals(RequestView.SIGNED)) {
+      history.answered(id, ring.api().signature(id));
+    }
+    history.add("state", Map.of("request", id, "state", state));
+  }
+
+  /** Returns the request's state, or an empty string if no coordinator answered. */
+  private String state(String id) throws InterruptedException {
+    try {
+      return ring.api().show(id, Duration.ZERO).state();
+    } catch (ApiException e) {
+      if (e.status() == NOT_FOUND) {
+        return "unknown";
+      } else if (e.transientFailure()) {
+        return "";
+      }
+      throw e;
+    }
+  }
+}

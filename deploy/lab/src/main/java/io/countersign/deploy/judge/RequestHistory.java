@@ -1,0 +1,41 @@
+package io.countersign.deploy.judge;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** One request as its client and approvers saw it. Times are epoch milliseconds; 0 means never. */
+final class RequestHistory {
+  final String id;
+  final String mode;
+  final String algorithm;
+  final long at;
+  long accepted;
+  long answered;
+
+  /** The hex SHA-256 of each signature received, which is also the name of its file. */
+  final List<String> answers = new ArrayList<>();
+
+  /** The final state reported by the coordinator after the ring recovered. */
+  String state = "";
+
+  /** Each agent's last decision that the ring acknowledged. */
+  final Map<String, String> decisions = new HashMap<>();
+
+  /** Agents whose last decision was neither acknowledged nor rejected. */
+  final Set<String> unsure = new HashSet<>();
+
+  RequestHistory(String id, String mode, String algorithm, long at) {
+    this.id = id;
+    this.mode = mode;
+    this.algorithm = algorithm;
+    this.at = at;
+  }
+
+  boolean isSigned() {
+    return !answers.isEmpty() || state.equals("signed");
+  }
+}
