@@ -9,7 +9,7 @@ undo() { [ "${status:-0}" -eq 0 ] || tail -n 25 "$work/up.log" >&3; }
 
 begin() {
   : >"$work/up.log"
-  "$countersign" up "${shape[@]}" 2>"$work/up.log" &
+  "$countersign" up --verbose "${shape[@]}" 2>"$work/up.log" &
   victim=$!
 }
 said() { grep -q "$wanted" "$work/up.log"; }
@@ -32,7 +32,7 @@ for signal in TERM KILL; do
 done
 
 # 2. The next time it is made, and it signs.
-expect 0 "$countersign" up "${shape[@]}" --wait 300 2>"$work/up.log"
+expect 0 "$countersign" up --verbose "${shape[@]}" --wait 300 2>"$work/up.log"
 left=$(find "$rings" -maxdepth 1 -name '.local.making-*')
 [ -z "$left" ] || fail "up leaves $left"
 echo "a contract" >"$work/contract"

@@ -41,7 +41,7 @@ refused() {
   shift 2
   expect 1 "$countersign" ring create --ring bad --bits 2048 --threshold 2 --devices 2 --import-key "$file" "$@" 2>"$work/err"
   grep -q "$words" "$work/err" || fail "want '$words', got: $(cat "$work/err")"
-  grep -q 'fault of this program' "$work/err" && fail "no clear sentence: $(cat "$work/err")"
+  grep -q 'internal error' "$work/err" && fail "no clear sentence: $(cat "$work/err")"
   [ ! -e "$COUNTERSIGN_HOME/rings/bad" ] || fail "a ring was made of $file"
   say "$(tail -1 "$work/err" | sed "s,$work/,,g")"
 }

@@ -32,7 +32,7 @@ say "accepted, exit 4: $(grep -o 'waits for.*' "$work/status" | head -1)"
 
 for person in ada alan; do
   at $person inbox >"$work/$person.list"
-  grep -q "^$id  open  .*charter.pdf, 3000 octets" "$work/$person.list" || fail "$(cat "$work/$person.list")"
+  grep -q "^$id  open  .*charter.pdf, 3000 bytes" "$work/$person.list" || fail "$(cat "$work/$person.list")"
   expect 0 at $person inbox "$id" --output "$work/$person/read.pdf" >"$work/$person.sheet" 2>/dev/null
   cmp "$work/$person/read.pdf" "$work/charter.pdf" || fail "$person read another document"
 done

@@ -12,7 +12,7 @@ others=(--witness "$work/witness-1" --witness "$work/witness-2")
 expect 0 "$countersign" audit verify "$work/log" "${keys[@]}" "${others[@]}" >"$work/sound.txt"
 grep -q '^the log of device-1 .*: sound$' "$work/sound.txt" || fail "$(cat "$work/sound.txt")"
 expect 0 "$countersign" audit verify "$work/edited" "${keys[@]}" >"$work/alone.txt"
-grep -q 'witness   none asked' "$work/alone.txt" || fail "$(cat "$work/alone.txt")"
+grep -q 'witness   none given' "$work/alone.txt" || fail "$(cat "$work/alone.txt")"
 expect 6 "$countersign" audit verify "$work/edited" --format json "${keys[@]}" "${others[@]}" >"$work/edited.json"
 grep -Eq '"kind" : "(forked|truncated)"' "$work/edited.json" || fail "$(cat "$work/edited.json")"
 say "the command: exit 0 for the log, 6 for the fork with its witnesses, 0 for the fork alone"

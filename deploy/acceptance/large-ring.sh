@@ -79,12 +79,12 @@ expect 0 "$countersign" admin formats --confirm "$(IFS=, && echo "cobalt,${idle[
 expect 0 "$countersign" admin add-key "$work/keys.conf" --wait 180 2>"$work/said.log"
 said 'record 1 and 1 more have to be approved'
 expect 0 "$countersign" admin revoke d12 --wait 180 2>"$work/said.log"
-said 'record 3 of ring local is in force'
+said 'record 3 of ring local is active'
 [ "$(wc -c <"$ring/client/records/000003.jws")" -lt 8192 ] || fail "the revocation is not small"
 expect 0 "$countersign" admin add-key "$work/keys.conf" 2>"$work/said.log"
-said 'already so in record 3'
+said 'record 3 of ring local already has this'
 expect 0 "$countersign" admin revoke d12 2>"$work/said.log"
-said 'already so in record 3'
+said 'record 3 of ring local already has this'
 say "four keys in two records, a revocation in $(wc -c <"$ring/client/records/000003.jws") bytes; repeated, both exit 0"
 
 # 3. A device that was absent catches up and signs with a new key; evidence and its log are verified offline.
