@@ -1,5 +1,6 @@
 package io.countersign.coordinator;
 
+import io.countersign.coordinator.journal.internal.OfflineActorSystem;
 import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import com.typesafe.config.Config;
@@ -23,9 +24,6 @@ import java.util.Optional;
  * a copy.
  */
 public final class ArchivedRequest {
-  private static final Config QUIET =
-      ConfigFactory.parseString("akka { loglevel = OFF, stdout-loglevel = OFF }");
-
   private ArchivedRequest() {}
 
   /**
@@ -50,19 +48,14 @@ public final class ArchivedRequest {
   public static Optional<EvidenceFile> evidence(
       Path journal, Octets id, Ring ring, RecordTaker.Keeper records) throws IOException {
     RequestState[] stored = {RequestState.EMPTY};
-    // Akka's Jackson serializer needs an actor system. This one is local and has no actors of ours.
-    ActorSystem system = ActorSystem.create("archive", QUIET);
-    try {
-      EventSerializer serializer = new EventSerializer((ExtendedActorSystem) system);
+    try (OfflineActorSystem system = new OfflineActorSystem()) {
+      EventSerializer serializer = new EventSerializer(system.get());
       JournalArchive.read(
           journal,
           RequestDirectory.PREFIX + id.hex(),
           (manifest, octets) ->
               stored[0] =
                   stored[0].apply((RequestEvent) serializer.fromBinary(octets, manifest), ring));
-    } finally {
-      system.terminate();
-      system.getWhenTerminated().toCompletableFuture().join();
     }
     return stored[0].signature().isEmpty()
         ? Optional.empty()
