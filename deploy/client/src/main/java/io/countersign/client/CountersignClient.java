@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CountersignClient implements AutoCloseable {
   private static final Duration VALIDITY = Duration.ofDays(1);
+  private static final int NOT_FOUND = 404;
 
   private final Clock clock = Clock.systemUTC();
   private final Ring ring;
@@ -164,28 +165,27 @@ public final class CountersignClient implements AutoCloseable {
     identity.close();
   }
 
-  /** Looks up a key. An unknown one may be newer than the local records, so those are updated. */
-  private synchronized Ring.KeySet key(String name) throws IOException, InterruptedException {
-    while (ring.key(name).isEmpty()) {
-      byte[] answer;
-      try {
-        answer = coordinators.get("/v1/records/" + (ring.sequence() + 1), Duration.ZERO);
-      } catch (ClientException e) {
-        if (e.status() != 404) {
-          throw e;
-        }
-        break;
+  /** Applies newer configuration records, which may have added, changed or deleted a key. */
+  private void refresh() throws IOException, InterruptedException {
+    try {
+      records.apply(ring, stored -> {});
+      while (true) {
+        long wanted = ring.sequence() + 1;
+        byte[] answer = coordinators.get("/v1/records/" + wanted, Duration.ZERO);
+        records.add(ring, wanted, CoordinatorConnection.RecordBody.of(answer).record());
       }
-      // The connection fetches records itself when a certificate has changed.
-      if (records.apply(ring, stored -> {}) == 0 && ring.key(name).isEmpty()) {
-        Ring.Next next =
-            ring.next(
-                Json.readIgnoringUnknown("api", answer, CoordinatorConnection.RecordBody.class)
-                    .record());
-        records.keep(next.sequence(), next.text());
-        ring.take(next);
+    } catch (ClientException e) {
+      // 404: there is no newer record. Without a coordinator, the local records have to do.
+      if (e.status() != NOT_FOUND && !e.transientFailure()) {
+        throw e;
       }
+    } catch (EvidenceException e) {
+      throw new IOException("a configuration record is not valid: " + e.getMessage(), e);
     }
+  }
+
+  private Ring.KeySet key(String name) throws IOException, InterruptedException {
+    refresh();
     return ring.key(name)
         .filter(key -> !key.deleted())
         .orElseThrow(

@@ -95,7 +95,11 @@ public final class CoordinatorConnection {
   }
 
   /** The JSON body that carries a configuration record, in requests and responses. */
-  public record RecordBody(String record) {}
+  public record RecordBody(String record) {
+    public static RecordBody of(byte[] json) {
+      return Json.readIgnoringUnknown("api", json, RecordBody.class);
+    }
+  }
 
   record Answer(int status, Octets body) {}
 
@@ -159,12 +163,12 @@ public final class CoordinatorConnection {
     long before = ring.sequence();
     try {
       if (records.apply(ring, next -> {}) == 0) {
-        for (Answer next = next(any); next.status() == OK; next = next(any)) {
-          String record =
-              Json.readIgnoringUnknown("api", next.body().toByteArray(), RecordBody.class).record();
-          Ring.Next found = ring.next(record);
-          records.keep(found.sequence(), found.text());
-          ring.take(found);
+        for (long wanted = ring.sequence() + 1; ; wanted++) {
+          Answer answer = fetch(any, wanted);
+          if (answer.status() != OK) {
+            break;
+          }
+          records.add(ring, wanted, RecordBody.of(answer.body().toByteArray()).record());
         }
       }
     } catch (IOException | EvidenceException e) {
@@ -174,8 +178,8 @@ public final class CoordinatorConnection {
     return ring.sequence() > before;
   }
 
-  private Answer next(HttpClient any) throws InterruptedException, IOException {
-    String path = "/v1/records/" + (ring.sequence() + 1);
+  private Answer fetch(HttpClient any, long sequence) throws InterruptedException, IOException {
+    String path = "/v1/records/" + sequence;
     return exchange(
         any, HttpRequest.newBuilder(URI.create(base + path)).timeout(ANSWER).GET().build());
   }

@@ -54,7 +54,7 @@ public final class RecordFiles {
    *
    * @throws EvidenceException naming the file, if it is not the next record
    */
-  public int apply(Ring ring, BeforeApply before) throws IOException {
+  public synchronized int apply(Ring ring, BeforeApply before) throws IOException {
     int applied = 0;
     Optional<String> next = text(ring.sequence() + 1);
     while (next.isPresent()) {
@@ -69,6 +69,19 @@ public final class RecordFiles {
       next = text(ring.sequence() + 1);
     }
     return applied;
+  }
+
+  /**
+   * Verifies, stores and applies a fetched record, unless another thread has applied it meanwhile.
+   *
+   * @throws EvidenceException if it is not the next record
+   */
+  public synchronized void add(Ring ring, long sequence, String text) throws IOException {
+    if (ring.sequence() < sequence) {
+      Ring.Next next = ring.next(text);
+      keep(next.sequence(), next.text());
+      ring.take(next);
+    }
   }
 
   /** Returns a stored record, unverified. */
