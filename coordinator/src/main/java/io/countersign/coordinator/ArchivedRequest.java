@@ -1,15 +1,11 @@
 package io.countersign.coordinator;
 
-import io.countersign.coordinator.journal.internal.OfflineActorSystem;
-import akka.actor.ActorSystem;
-import akka.actor.ExtendedActorSystem;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.journal.JournalArchive;
+import io.countersign.coordinator.journal.internal.OfflineActorSystem;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  *
  * @param name its name in the configuration record
  * @param ring the ring's configuration
- * @param identity signs the openings of its channels with the coordinator's identity key
+ * @param identity signs with the coordinator's identity key
  * @param agreement the agreement key named in the configuration record; the caller keeps ownership
  * @param outbox sends sealed messages
  * @param clock wall clock

@@ -22,7 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Carries out the guard's decisions on the share vault and the gate (I5).
+ * Carries out the guard's decisions on the share vault and the gate (I5). The mark is the guard's
+ * saved state.
  *
  * <pre>
  *   arm      sync the log entry, load the shares, open the gate; again if a key is added or deleted

@@ -96,7 +96,7 @@ public final class TranscriptCheck {
             key.tOfN(),
             key.bits(),
             key.existed()
-                ? ", which existed whole before: whoever kept a copy signs without the ring"
+                ? ", which existed whole before: anyone who kept a copy can sign without the ring"
                 : "");
   }
 

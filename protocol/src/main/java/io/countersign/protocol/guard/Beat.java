@@ -12,7 +12,7 @@ import java.time.Instant;
  * @param kind the authentication method
  * @param life 16 bytes that identify one incarnation of the source
  * @param counter higher than in any earlier heartbeat from this source to this device
- * @param epoch {@link #EPOCH}; devices ignore it
+ * @param epoch always {@link #EPOCH}; only older devices read it
  * @param issued epoch milliseconds by the source's clock
  * @param software SHA-256 of the software that the source expects the device to run
  */

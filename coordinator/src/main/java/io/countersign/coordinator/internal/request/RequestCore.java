@@ -28,9 +28,9 @@ import java.util.Optional;
  *   3    any open    approval, does not verify          same          note
  *   4    collecting  approval, device's quorum full     collecting    ApprovalsGathered after a while
  *   5    collecting  approval, t quorums full           voting        ApprovalsGathered, AttemptPlanned; Prepare to t
- *   6    collecting  decline, for now                   collecting    asked again after a pause
- *   7    collecting  decline, for good                  collecting    AgentDeclined
- *   8    collecting  decline, t can no more agree       refused       AgentDeclined, Failed
+ *   6    collecting  temporary decline                  collecting    asked again after a pause
+ *   7    collecting  permanent decline                  collecting    AgentDeclined
+ *   8    collecting  decline, too few quorums           refused       AgentDeclined, Failed
  *   9    waiting     tick, t devices are there again    voting        AttemptPlanned; Prepare to t
  *  10    voting      vote                               voting        nothing
  *  11    voting      last vote, parallel                releasing     SignPartially to t
@@ -69,11 +69,11 @@ import java.util.Optional;
  *  38    any open    answer of another attempt, phase   same          nothing
  *                    or device
  *  39    ended       anything                           same          nothing
- *  40    any idle    t quorums full, no slot free       same          wants a slot
- *  41    any open    agents to be sent the document,    same          wants to ask
+ *  40    any idle    t quorums full, no slot free       same          queues for a signing slot
+ *  41    any open    agents to be sent the document,    same          queues to send it
  *                    too many copies on their way
  *  42    any open    requester revoked, or what is to   refused       Failed
- *                    be signed is no next record
+ *                    be signed is out of sequence
  *  43    any open    a person approved                  as 4 to 5     ApprovalsGathered at once
  *  44    any open    a person refused                   as 7 to 8     Dissented
  *  45    collecting  a person withdrew an approval      collecting    Dissented; they are not asked again

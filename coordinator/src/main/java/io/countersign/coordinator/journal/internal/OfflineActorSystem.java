@@ -10,7 +10,8 @@ import com.typesafe.config.ConfigFactory;
  */
 public final class OfflineActorSystem implements AutoCloseable {
   private final ActorSystem system =
-      ActorSystem.create("archive", ConfigFactory.parseString("akka { loglevel = OFF, stdout-loglevel = OFF }"));
+      ActorSystem.create(
+          "archive", ConfigFactory.parseString("akka { loglevel = OFF, stdout-loglevel = OFF }"));
 
   public ExtendedActorSystem get() {
     return (ExtendedActorSystem) system;

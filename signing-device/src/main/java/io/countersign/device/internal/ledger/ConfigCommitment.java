@@ -11,9 +11,9 @@ import java.util.Set;
  * A device's commitment to one configuration record among all candidates with the same number (I3).
  * A vote commits it until the request expires, a partial signature permanently.
  *
- * <p>Safety: two signed records with one number would split the ring. Signing needs more than half
- * of the devices, so the signers of one record block any other, provided that no faulty device
- * signs both.
+ * <p>Safety: two signed records with one number would split the ring. If the admin key's threshold
+ * exceeds half of the devices, the signers of one record block any other, provided that no faulty
+ * device signs both.
  *
  * <p>Liveness: a device releases a partial signature only while all voters are committed to the
  * same record. So enough devices always remain for the record that was committed to last.

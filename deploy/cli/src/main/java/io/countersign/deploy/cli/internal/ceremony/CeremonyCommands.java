@@ -51,13 +51,13 @@ public final class CeremonyCommands {
   @Command(
       name = "plan",
       description = {
-        "Check a ring description and print the ceremony's steps.",
+        "Check a ring file and print the ceremony's steps.",
         "Every problem in the file is reported. With --output, the command also writes the"
             + " plan that all parties of the ceremony share."
       },
       mixinStandardHelpOptions = true)
   int plan(
-      @Parameters(paramLabel = "FILE", description = "A ring description or a plan.") Path file,
+      @Parameters(paramLabel = "FILE", description = "A ring file or a plan.") Path file,
       @Option(names = "--output", paramLabel = "PLAN", description = "Where to write the plan.")
           Optional<Path> output)
       throws IOException, InterruptedException {

@@ -35,9 +35,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class CeremonyRehearseCommand implements Callable<Integer> {
-  @Parameters(
-      paramLabel = "FILE",
-      description = "A ring description or a plan; see docs/ceremony.md.")
+  @Parameters(paramLabel = "FILE", description = "A ring file or a plan; see docs/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(

@@ -37,7 +37,7 @@ final class CeremonyRunCommand implements Callable<Integer> {
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
 
-  @Parameters(paramLabel = "FILE", description = "The ring description; see docs/ceremony.md.")
+  @Parameters(paramLabel = "FILE", description = "The ring file; see docs/ceremony.md.")
   private Path file = Path.of("");
 
   @Option(

@@ -48,7 +48,7 @@ final class CeremonyVerifyCommand implements Callable<Integer> {
       names = "--plan",
       paramLabel = "PLAN",
       description =
-          "Require the transcript to match this plan or ring description. To confirm whose"
+          "Require the transcript to match this plan or ring file. To confirm whose"
               + " keys it holds, also compare the record hash that all parties saw.")
   private Optional<Path> plan = Optional.empty();
 
