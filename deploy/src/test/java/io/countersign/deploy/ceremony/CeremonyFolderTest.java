@@ -79,7 +79,9 @@ class CeremonyFolderTest {
     assertThat(folder.path()).doesNotExist();
   }
 
-  /** He who is told to abort what a crash left must not lose the node that signs. */
+  /**
+   * Aborting a crashed ceremony must not destroy an installed node.
+   */
   @Test
   void abortingWhereTheTableIsElsewhereKeepsWhoIsInstalled() throws Exception {
     folder.begin(plan);

@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A whole ceremony as {@link LocalCeremony} has it, but that no process is started for it. */
+/**
+ * A whole ceremony like {@link LocalCeremony}, without child processes.
+ */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 final class CeremonyInOneProcess {
   private static final Octets SOFTWARE = Octets.ofHex("07".repeat(32));
@@ -31,7 +33,9 @@ final class CeremonyInOneProcess {
 
   private CeremonyInOneProcess() {}
 
-  /** Makes the ring of a plan with three keys of 2048 bits at most; the primes are well known. */
+  /**
+   * Creates the ring of a plan with at most three 2048-bit keys, from well-known primes.
+   */
   static Optional<Fault> make(Path home, Plan plan) throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());

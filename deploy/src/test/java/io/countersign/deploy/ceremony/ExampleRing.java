@@ -3,13 +3,17 @@ package io.countersign.deploy.ceremony;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The shipped examples, found from the project's folder and from that of this module. */
+/**
+ * The shipped example files, found from the project's directory or this module's.
+ */
 public final class ExampleRing {
   private static final Path FOLDER = Path.of("docs/examples");
 
   private ExampleRing() {}
 
-  /** The ring of one owner. */
+  /**
+   * Returns the file of the single-owner ring.
+   */
   public static Path file() {
     return file("ring.conf");
   }

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Keys of several owners on the same devices (M30, M31), as the shipped examples have them: each is
- * used by its own people alone, and lies nowhere but on the devices that its owner chose.
+ * Checks the shipped examples with keys of several owners on shared devices: only a key's own approvers can use it, and only the devices that its owner chose hold its shares.
  */
 class OwnersTest {
   private final Map<String, Set<String>> holders = new TreeMap<>();
@@ -50,7 +49,9 @@ class OwnersTest {
         .trial();
   }
 
-  /** Of which keys a device has shares on its disk. */
+  /**
+   * Records the keys of which a device has shares on disk.
+   */
   private void noteShares(RingFolder ring, String device) throws IOException {
     try (Stream<Path> shares = Files.list(ring.node(device).path().resolve("shares"))) {
       shares

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A rehearsal says by name what its ring can do, and what it cannot, and leaves nothing. */
+/**
+ * Checks that a rehearsal reports what its ring can and cannot do, and leaves nothing behind.
+ */
 class RehearsalTest {
   private static final String RING =
       """
@@ -46,7 +48,9 @@ class RehearsalTest {
     plan = Optional.of(RingFileReader.read(file, "ab".repeat(16), Clock.systemUTC().instant()));
   }
 
-  /** What happens between the ceremony and the trial. */
+  /**
+   * Damage done between the ceremony and the trial.
+   */
   private interface Harm {
     void to(RingFolder ring) throws IOException;
   }
@@ -79,7 +83,9 @@ class RehearsalTest {
     assertThat(places).singleElement().satisfies(place -> assertThat(place).doesNotExist());
   }
 
-  /** As keys of more than 16 devices have it; there is no serial signing with them. */
+  /**
+   * Keys on more than 16 devices use this family, which has no serial mode.
+   */
   @Test
   void aKeyThatIsSharedByAPolynomialSignsWithEverySetOfDevices() throws Exception {
     Path file =

@@ -37,7 +37,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ring of {@code up}: made by a ceremony, there as a whole or not at all. */
+/**
+ * Checks that the ring of {@code up} is created completely or not at all.
+ */
 class RingMakingTest {
   private static final int JOURNAL_HEADER = 16;
   private static final Threshold BOTH = new Threshold(2, 2);
@@ -88,7 +90,9 @@ class RingMakingTest {
     }
   }
 
-  /** Else the parties of the two would come to lie in one folder. */
+  /**
+   * Otherwise the parties of both ceremonies would share one directory.
+   */
   @Test
   void aRingThatACeremonyMakesIsNotMadeTwice() throws Exception {
     RingFolder ring = RingFolder.of(home, "local");

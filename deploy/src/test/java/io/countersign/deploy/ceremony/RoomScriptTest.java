@@ -40,7 +40,9 @@ class RoomScriptTest {
     assertThat(String.join("\n", RoomScript.of(plan, false))).doesNotContain(first);
   }
 
-  /** It is read on the machine of the lead, whose person has to know. */
+  /**
+   * The key is read on the lead device's machine, so its operator must be told.
+   */
   @Test
   void aKeyThatExistsIsSaidToBeRead(@TempDir Path folder) throws IOException {
     String text =

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 
-/** Rings over primes that everybody knows; all else is made as in every ring. */
+/**
+ * Test rings with well-known primes. Everything else is generated as usual.
+ */
 public final class TestRing {
   private static final ScryptCost CHEAP = new ScryptCost(14, 8, 1);
 

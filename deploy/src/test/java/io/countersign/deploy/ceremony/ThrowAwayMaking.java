@@ -19,11 +19,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes rings that are worth nothing, for drills and tests: the same ceremony with all seats in
- * this process, which deals, too, and does not end afterwards.
+ * Creates disposable rings for tests. It runs the usual ceremony, but with all participants and the dealer in this process.
  */
 public final class ThrowAwayMaking {
-  /** Nobody else takes part with whom it could be compared. */
+  /**
+   * A dummy software hash: there is no other process to compare it with.
+   */
   private static final Octets SOFTWARE = Octets.of(new byte[32]);
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -34,8 +35,8 @@ public final class ThrowAwayMaking {
   private final Clock clock;
 
   /**
-   * @param cost of opening a device's shares
-   * @param say is told what is being made, one sentence at a time
+   * @param cost scrypt cost for sealing the shares
+   * @param say receives progress messages
    */
   public ThrowAwayMaking(
       SeatWorker.PrimeSource primes, ScryptCost cost, Consumer<String> say, Clock clock) {
@@ -46,10 +47,8 @@ public final class ThrowAwayMaking {
   }
 
   /**
-   * Makes one.
-   *
-   * @param main the key for documents; without it the ring can sign none
-   * @throws InterruptedException if the caller was interrupted
+   * Creates a ring.
+   * @param main the document key; without it the ring cannot sign documents
    */
   public RingFolder make(Path home, RingPlan shape, Optional<LocalPlan.Main> main)
       throws IOException, InterruptedException {

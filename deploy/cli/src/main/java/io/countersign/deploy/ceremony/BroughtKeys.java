@@ -12,24 +12,21 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Keys that a manufacturer made and certified (M20), for parties that do not make their own. They
- * are copied to where the seats of this machine look for them.
+ * Manufacturer-generated and certified keys, for parties that do not generate their own. They are copied to where this machine's ceremony participants look for them.
  */
 public final class BroughtKeys {
   private final Path folder;
 
   /**
-   * @param folder with {@code DEVICE.pem} (PKCS#8) and {@code DEVICE.made.pem} (certificates) for
-   *     devices, {@code AGENT.p12} and {@code AGENT.pin} for cards, certificates enclosed
+   * @param folder holds {@code DEVICE.pem} (PKCS#8) and {@code DEVICE.made.pem} (certificates) for each device, and {@code AGENT.p12} (with its certificates) and {@code AGENT.pin} for each card
    */
   public BroughtKeys(Path folder) {
     this.folder = folder;
   }
 
   /**
-   * Gives each seat what is there for it; a seat that has its keys already keeps them.
-   *
-   * @throws IOException if a key is there without what belongs to it
+   * Copies the keys found for each participant. A participant that already has keys keeps them.
+   * @throws IOException if a key lacks its certificate or PIN file
    */
   public void give(CeremonyFolder ceremony, Plan plan, List<Plan.Seat> seats) throws IOException {
     for (Plan.Seat seat : seats) {

@@ -17,16 +17,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Where the things of a ceremony lie while it runs: {@code rings/.RING.ceremony}, beside the place
- * of its ring. The table and the seats of one machine share it; each has files of its own.
- *
- * @param ring the folder that the ring will have
+ * The working directory of a running ceremony: {@code rings/.RING.ceremony}, beside the ring's own directory. The relay (table) and the participants (seats) on one machine share it, each with its own files.
+ * @param ring the directory that the ring will have
  */
 public record CeremonyFolder(RingFolder ring) {
   private static final String BEGINS = ".begins-";
   private static final String ENDED = ".ended-";
 
-  /** Folder of a device's shares while they are made. */
+  /**
+   * Subdirectory that holds a device's shares during the ceremony.
+   */
   static final String SHARES = "shares";
 
   public static CeremonyFolder of(Path home, String ring) {
@@ -38,17 +38,14 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Makes the folder for a new ceremony, or finds that of the same one. What was there before the
-   * first message is never touched.
-   *
-   * @throws FileAlreadyExistsException if the ring exists and should not, or another ceremony was
-   *     not ended
-   * @throws IOException if nothing can be written there
+   * Creates the directory for a new ceremony, or reuses that of the same ceremony. Never touches an existing ring.
+   * @throws FileAlreadyExistsException if the plan creates a ring that already exists, or another ceremony is unfinished
+   * @throws IOException if the directory is not writable
    */
   public void begin(Plan plan) throws IOException {
     plan.requireRunnable();
     Path rings = PrivateFiles.folder(path().resolveSibling(""));
-    // Whoever makes a ring of this name has this lock.
+    // Every process that creates a ring of this name takes this lock.
     Path lock = rings.resolve("." + ring.path().getFileName() + ".lock");
     try (ProcessLock held = ProcessLock.acquire(lock, () -> {})) {
       begin(plan, rings, held);
@@ -63,8 +60,7 @@ public record CeremonyFolder(RingFolder ring) {
         throw new FileAlreadyExistsException(
             path().toString(),
             null,
-            "another ceremony for a ring of this name was not ended: end it with countersign"
-                + " ceremony abort, or go on with its plan");
+            "another ceremony for a ring of this name is unfinished: end it with countersign" + " ceremony abort, or continue with its plan");
       }
       return;
     }
@@ -79,7 +75,9 @@ public record CeremonyFolder(RingFolder ring) {
     PrivateFiles.move(fresh, path());
   }
 
-  /** What a crash has left of earlier ceremonies. */
+  /**
+   * Destroys the temporary directories that earlier ceremonies left in a crash.
+   */
   private void sweep(Path rings) throws IOException {
     String name = "." + ring.path().getFileName();
     for (String left : List.of(name + BEGINS, name + ENDED)) {
@@ -92,8 +90,7 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Seats that are over leave nothing behind; nor does the ceremony, if no seat and no table of
-   * this machine needs its folder any more.
+   * Destroys the files of finished participants, and the whole directory once no participant or relay on this machine needs it.
    */
   public void leave(List<Plan.Seat> seats) throws IOException {
     for (Plan.Seat seat : seats) {
@@ -105,11 +102,8 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Parties of this machine whose table is elsewhere, and who are installed, need nothing of the
-   * ceremony any more. Nor do those who were to get further keys: a device that has not installed
-   * them said no word for them, and the ring does not get them.
-   *
-   * @return whether that were all
+   * Cleans up after participants whose relay is on another machine: those that are installed or, in a ceremony that adds keys, all of them. (A device that has not installed the new shares has not confirmed them, so the ring does not get the keys.) Skips running participants.
+   * @return true if nothing is left of the ceremony
    */
   boolean leaveInstalled(Plan plan) throws IOException {
     for (Plan.Seat seat : plan.seats()) {
@@ -125,20 +119,26 @@ public record CeremonyFolder(RingFolder ring) {
     return Files.notExists(path());
   }
 
-  /** Whether parties are made in this folder, and not on machines of their own. */
+  /**
+   * Returns true if any participant keeps its files in this directory.
+   */
   public boolean hasSeats() throws IOException {
     try (DirectoryStream<Path> seats = Files.newDirectoryStream(path().resolve("seats"))) {
       return seats.iterator().hasNext();
     }
   }
 
-  /** The table is over, and what it keeps is kept; seats of this machine go when they are over. */
+  /**
+   * Destroys the relay's working transcript, after it was archived. Local participants clean up when they finish.
+   */
   void leaveTable() throws IOException {
     Destruction.ofTree(transcript());
     leave(List.of());
   }
 
-  /** The ceremony is over: nothing is left of what it needed. */
+  /**
+   * Destroys the working directory of a finished ceremony.
+   */
   void end() throws IOException {
     if (Files.exists(path())) {
       Path rings = path().resolveSibling("");
@@ -148,7 +148,9 @@ public record CeremonyFolder(RingFolder ring) {
     }
   }
 
-  /** The ceremony has stopped: of a ring that it began to make nothing is left either. */
+  /**
+   * Destroys the working directory of a stopped ceremony, and the ring that it began to create.
+   */
   void destroy(Plan plan) throws IOException {
     if (!plan.addsKeys()) {
       Destruction.ofTree(ring.path());
@@ -156,54 +158,74 @@ public record CeremonyFolder(RingFolder ring) {
     end();
   }
 
-  /** The plan of the ceremony that was begun here. */
+  /**
+   * Returns the plan of the ceremony that was started here, if any.
+   */
   public Optional<Plan> known() throws IOException {
     return Files.exists(plan())
         ? Optional.of(Plan.read(Files.readAllBytes(plan())))
         : Optional.empty();
   }
 
-  /** Held by the one process that is the table. */
+  /**
+   * Returns the lock file that the relay's process holds.
+   */
   Path lock() {
     return path().resolve("lock");
   }
 
-  /** Written by who wants the table to end the ceremony: why. */
+  /**
+   * Returns the file that asks the relay to abort. It contains the reason.
+   */
   Path abort() {
     return path().resolve("abort");
   }
 
-  /** The plan in the form in which plans are written. */
+  /**
+   * Returns the file with the encoded plan.
+   */
   public Path plan() {
     return path().resolve("plan");
   }
 
-  /** The transcript: first the plan, then a line for each record. */
+  /**
+   * Returns the transcript file: the plan, then one line for each message.
+   */
   public Path transcript() {
     return path().resolve("transcript");
   }
 
-  /** The temporary administrator's private key. */
+  /**
+   * Returns the file with the temporary administrator's private key.
+   */
   Path administrator() {
     return path().resolve("administrator.pem");
   }
 
-  /** What one seat keeps until the end. */
+  /**
+   * Returns a participant's working directory.
+   */
   Path seat(String name) {
     return path().resolve("seats").resolve(name);
   }
 
-  /** Where a party is made. */
+  /**
+   * Returns the staging directory of a party's files.
+   */
   Path making(String name) {
     return seat(name).resolve("party");
   }
 
-  /** What a seat's party is to have destroyed at the end, or before. */
+  /**
+   * Returns the file with a participant's ephemeral secrets, which is destroyed by the end of the ceremony.
+   */
   Path secrets(String name) {
     return seat(name).resolve("secrets");
   }
 
-  /** Where a device's secrets lie while it is made, or gets further keys. */
+  /**
+   * Returns the paths of a device's secrets during the ceremony.
+   */
   SeatWorker.Places places(Plan plan, String device) throws IOException {
     Path party = making(device);
     Path passphrase =
@@ -213,7 +235,9 @@ public record CeremonyFolder(RingFolder ring) {
     return new SeatWorker.Places(device, secrets(device), party.resolve(SHARES), passphrase);
   }
 
-  /** The folder that a party will have; where it has one, what says that it has its shares. */
+  /**
+   * Returns the party's final directory or, when keys are added, the marker that its new shares are installed.
+   */
   Path place(Plan plan, Plan.Seat seat) {
     if (plan.addsKeys()) {
       return seat(seat.name()).resolve("installed");

@@ -14,17 +14,23 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLSocket;
 
 /**
- * One connection between a seat and the table: lines of ASCII in both directions, one message each;
- * an empty line says that the speaker is there. Thread: one hears, one speaks, any closes.
+ * A TLS connection between a participant and the relay. It carries one ASCII line for each message in both directions; an empty line is a keep-alive.
+ * <p>One thread reads, one writes, and any may close.
  */
 final class Conversation implements AutoCloseable {
-  /** Who has nothing to say for so long says that he is there. */
+  /**
+   * Idle time after which a keep-alive is sent.
+   */
   static final Duration SAY_HERE = Duration.ofSeconds(5);
 
-  /** Who says nothing for so long is gone. */
+  /**
+   * Silence after which the peer counts as gone.
+   */
   static final Duration GONE = Duration.ofSeconds(40);
 
-  /** Longest message in either direction: any evidence object. */
+  /**
+   * Maximum message length, enough for any signed object.
+   */
   static final int MOST_OCTETS = Jws.MAX_CHARS;
 
   private static final int FIRST_BUFFER = 8 * 1024;
@@ -33,7 +39,9 @@ final class Conversation implements AutoCloseable {
   private final InputStream in;
   private final OutputStream out;
 
-  /** Shakes hands. */
+  /**
+   * Performs the TLS handshake.
+   */
   Conversation(SSLSocket socket) throws IOException {
     this.socket = socket;
     socket.setSoTimeout((int) GONE.toMillis());
@@ -43,7 +51,7 @@ final class Conversation implements AutoCloseable {
   }
 
   /**
-   * Says all of a mailbox, and goes on until the connection ends, which the side that hears tells.
+   * Sends the queue's messages from the first on, until the connection closes. The reading thread reports the closure.
    */
   void speak(Mailbox mailbox) {
     try (this) {
@@ -56,13 +64,15 @@ final class Conversation implements AutoCloseable {
         next += message.isPresent() ? 1 : 0;
       }
     } catch (IOException e) {
-      // Closed, here or there.
+      // Either side closed the connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Hears whatever comes, until the other side ends. */
+  /**
+   * Passes each incoming message to the consumer until the peer closes the connection.
+   */
   void hear(Consumer<String> message) throws IOException {
     for (Optional<String> line = line(); line.isPresent(); line = line()) {
       if (!line.get().isEmpty()) {
@@ -72,10 +82,8 @@ final class Conversation implements AutoCloseable {
   }
 
   /**
-   * The next line.
-   *
-   * @return empty at the end
-   * @throws IOException if it is too long, or no line at all
+   * Reads the next line, or returns empty at the end of the stream.
+   * @throws IOException if the line is too long or not printable ASCII
    */
   private Optional<String> line() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream(FIRST_BUFFER);
@@ -84,10 +92,10 @@ final class Conversation implements AutoCloseable {
         return Optional.empty();
       }
       if (octet < ' ' || octet > '~') {
-        throw new IOException("octet " + octet + " in a line, which has printable ASCII alone");
+        throw new IOException("byte " + octet + " in a line, where only printable ASCII is allowed");
       }
       if (line.size() == MOST_OCTETS) {
-        throw new IOException("a line of more than " + MOST_OCTETS + " octets");
+        throw new IOException("a line of more than " + MOST_OCTETS + " bytes");
       }
       line.write(octet);
     }

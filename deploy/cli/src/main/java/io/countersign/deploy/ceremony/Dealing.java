@@ -4,14 +4,14 @@ import io.countersign.device.ceremony.SeatInput;
 import io.countersign.device.ceremony.SeatTask;
 import java.io.IOException;
 
-/** Deals the keys for the lead's seat, where memory that has seen a whole key is not kept (I1). */
+/**
+ * The dealer of a lead device. It generates and splits the keys in memory that is discarded afterwards, because it has held a whole key (I1).
+ */
 @FunctionalInterface
 public interface Dealing {
   /**
-   * Has the keys dealt; returns once that memory is gone.
-   *
-   * @throws IOException if it failed: the seat stops, and goes on when it is started again
-   * @throws InterruptedException if the caller was interrupted
+   * Deals the keys, and returns once the dealer's memory is gone.
+   * @throws IOException if dealing failed; the participant stops, and resumes when restarted
    */
   SeatInput deal(String lead, SeatTask task) throws IOException, InterruptedException;
 }

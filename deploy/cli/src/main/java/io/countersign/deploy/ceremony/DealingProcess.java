@@ -22,24 +22,26 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Dealing in a process of its own, which has ended before anybody hears of what it dealt: memory
- * that has seen a whole key is not kept (I1). The task comes on its standard input, which stays
- * open as long as the seat's process lives; the result goes to its standard output.
+ * Deals keys in a child process that exits before its result is used, so that no memory that held a whole key survives (I1). The child reads the task from standard input, which stays open as long as the parent lives, and writes the result to standard output.
  */
 public final class DealingProcess implements Dealing {
   private static final int HEAP = 256;
 
-  /** What the process is given: all that was said before. */
+  /**
+   * The child's input: all ceremony messages so far.
+   */
   record Task(List<String> texts) {}
 
-  /** What the process answers: one of the two lists has one element, the other none. */
+  /**
+   * The child's output. One list has one element, and the other is empty.
+   */
   record Result(List<CeremonyMessage.Dealt> dealt, List<Fault> fault) {}
 
   private final Path home;
   private final String ring;
 
   /**
-   * @param home in which the ceremony of this ring has its folder
+   * @param home the home directory that holds this ring's ceremony
    */
   public DealingProcess(Path home, String ring) {
     this.home = home;
@@ -70,7 +72,7 @@ public final class DealingProcess implements Dealing {
       byte[] answer = process.getInputStream().readAllBytes();
       int exit = process.waitFor();
       if (exit != 0) {
-        throw new IOException("the process that deals ended with exit code " + exit);
+        throw new IOException("the dealer process ended with exit code " + exit);
       }
       Result result = result(answer);
       return result.fault().isEmpty()
@@ -81,7 +83,9 @@ public final class DealingProcess implements Dealing {
     }
   }
 
-  /** The command of a process that will hold a whole key. */
+  /**
+   * Returns the command line for a process that will hold a whole key.
+   */
   static List<String> command(int heapMegabytes, List<String> arguments) {
     List<String> command = new ArrayList<>(JavaCommand.self(heapMegabytes, arguments));
     command.addAll(1, SecretProcess.JAVA_OPTIONS);
@@ -93,23 +97,24 @@ public final class DealingProcess implements Dealing {
     return ("\n" + json + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Java writes its own warnings to the standard output too, as do agents that watch it. */
+  /**
+   * Extracts the result line. The JVM and Java agents also write warnings to standard output.
+   */
   static Result result(byte[] output) throws IOException {
     String answer =
         new String(output, StandardCharsets.UTF_8)
             .lines()
             .filter(line -> line.startsWith("{\"dealt\":"))
             .findFirst()
-            .orElseThrow(() -> new IOException("the process that deals ended without an answer"));
+            .orElseThrow(() -> new IOException("the dealer process ended without an answer"));
     return Json.read("ceremony:dealing", answer.getBytes(StandardCharsets.UTF_8), Result.class);
   }
 
   /**
-   * What that process does.
-   *
-   * @param task the line that came
-   * @param say is told how the search for primes goes
-   * @return what it answers
+   * Runs the child's side of the dealing.
+   * @param task the line read from standard input
+   * @param say receives the progress of the prime search
+   * @return the bytes for standard output
    */
   public static byte[] run(
       Plan plan, CeremonyFolder folder, String lead, byte[] task, Consumer<String> say)
@@ -130,6 +135,6 @@ public final class DealingProcess implements Dealing {
     if (input instanceof SeatInput.Failed failed) {
       return line(new Result(List.of(), List.of(failed.fault())));
     }
-    throw new IllegalStateException("dealing gave " + input.getClass());
+    throw new IllegalStateException("unexpected result of dealing: " + input.getClass());
   }
 }

@@ -18,8 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a plan has to say of a key that users have already. It is read in a process that ends
- * afterwards, for memory that has seen a whole key is not kept (I1); the lead reads it again.
+ * Inspects an existing RSA key that a plan imports. A short-lived child process reads the key, so that no memory that held it survives (I1). The lead device reads it again when it deals.
  */
 public final class ExistingKey {
   private static final int HEAP = 64;
@@ -27,15 +26,16 @@ public final class ExistingKey {
   private ExistingKey() {}
 
   /**
-   * What can be known of it.
-   *
-   * @param bits of its modulus
-   * @param modes in which a ring can sign with it
-   * @param refused why no ring takes it; else empty
+   * The public properties of the key.
+   * @param bits modulus length
+   * @param modes signing modes that the key supports
+   * @param refused the reason why the key cannot be imported, or empty
    */
   record View(int bits, List<SigningMode> modes, String refused) {}
 
-  /** What that process does: the answer for its standard output. */
+  /**
+   * Runs the child's side of the inspection, and returns the bytes for standard output.
+   */
   public static byte[] run(PlanKey.Existing existing) throws IOException {
     try {
       ImportedKey key = read(existing);
@@ -47,7 +47,9 @@ public final class ExistingKey {
     }
   }
 
-  /** Reads the key; the caller's process ends soon. */
+  /**
+   * Reads the private key. Only a process that exits soon may call this.
+   */
   static ImportedKey read(PlanKey.Existing existing) throws IOException {
     return RsaKeyFile.read(
         Path.of(existing.file()),
@@ -55,9 +57,8 @@ public final class ExistingKey {
   }
 
   /**
-   * The key for documents that a ring of this machine gets.
-   *
-   * @throws IllegalArgumentException if no ring takes it, saying why
+   * Describes the key as the document key of a local ring.
+   * @throws IllegalArgumentException with the reason, if the key cannot be imported
    */
   public static LocalPlan.Main main(PlanKey.Existing existing)
       throws IOException, InterruptedException {
@@ -66,10 +67,8 @@ public final class ExistingKey {
   }
 
   /**
-   * Looks at every key that a plan imports, so that what is wrong is known before anybody takes
-   * part.
-   *
-   * @throws IllegalArgumentException if no ring takes one, or the plan says something else of it
+   * Checks every key that a plan imports, so that problems show before the ceremony starts.
+   * @throws IllegalArgumentException if a key cannot be imported or does not match the plan
    */
   public static void require(Plan plan) throws IOException, InterruptedException {
     for (PlanKey key : plan.keys()) {
@@ -78,7 +77,7 @@ public final class ExistingKey {
         List<String> modes = seen.modes().stream().map(SigningMode::label).toList();
         if (key.bits() != seen.bits() || !modes.containsAll(key.algorithms().keySet())) {
           throw new IllegalArgumentException(
-              "%s has %d bits and can sign in modes %s: say so of key %s in the plan"
+              "%s has %d bits and can sign in modes %s: change key %s in the plan to match"
                   .formatted(key.existing().file(), seen.bits(), modes, key.name()));
         }
       }
@@ -96,7 +95,7 @@ public final class ExistingKey {
       }
       if (!Files.isRegularFile(Path.of(file))) {
         throw new IllegalArgumentException(
-            file + " is a pipe or a folder, and a ceremony reads it twice: name a regular file");
+            file + " is a pipe or a directory, and a ceremony reads it twice: name a regular file");
       }
     }
     Process process =
@@ -108,7 +107,7 @@ public final class ExistingKey {
       byte[] answer = process.getInputStream().readAllBytes();
       int exit = process.waitFor();
       if (exit != 0) {
-        throw new IOException(existing.file() + " was not read, see above");
+        throw new IOException(existing.file() + " could not be read, see above");
       }
       View key = Json.read("ceremony:import", answer, View.class);
       if (!key.refused().isEmpty()) {

@@ -15,11 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Further keys for a ring that exists (M26): planned from a file, dealt by a {@link LocalCeremony}
- * while the devices run, read from its transcript. They count once they are in the ring's record.
+ * Adds keys to an existing ring: plans them from a file, deals them in a {@link LocalCeremony} while the devices keep running, and reads the result from the transcript. The keys become usable once a configuration record lists them.
  */
 public final class FurtherKeys {
-  /** Who takes part stands in the ring's record, and nobody has another key than there. */
+  /**
+   * Accepts the roster unasked: the configuration record already fixes the participants and their keys.
+   */
   private static final Person KNOWN = roster -> CompletableFuture.completedFuture(Optional.empty());
 
   private final Path home;
@@ -28,9 +29,9 @@ public final class FurtherKeys {
   private final Clock clock;
 
   /**
-   * @param home in which the ring is
-   * @param ring with the record in force
-   * @param say is told what happens, one sentence at a time
+   * @param home the home directory that holds the ring
+   * @param ring the ring at its current configuration record
+   * @param say receives progress messages
    */
   public FurtherKeys(Path home, Ring ring, Consumer<String> say, Clock clock) {
     this.home = home;
@@ -40,9 +41,8 @@ public final class FurtherKeys {
   }
 
   /**
-   * The plan of a new ceremony, or of the same one if it was begun here and did not end.
-   *
-   * @throws io.countersign.deploy.config.ConfigException naming everything that is wrong with it
+   * Returns the plan of a new ceremony, or of the unfinished one that was started here.
+   * @throws io.countersign.deploy.config.ConfigException listing all problems of the file
    */
   public Plan plan(Path file) throws IOException {
     Optional<Plan> begun = CeremonyFolder.of(home, ring.name()).known().filter(Plan::addsKeys);
@@ -54,10 +54,9 @@ public final class FurtherKeys {
   }
 
   /**
-   * Has them dealt to devices of this machine.
-   *
-   * @return why it stopped, or empty if the devices have their shares
-   * @throws IOException if something of this machine failed: called again it goes on
+   * Deals the keys to the devices on this machine.
+   * @return the fault that stopped the ceremony, or empty if the devices have their shares
+   * @throws IOException on a local failure; calling again resumes
    */
   public Optional<Fault> deal(Plan plan) throws IOException, InterruptedException {
     try (LocalCeremony ceremony = new LocalCeremony(home, plan, KNOWN, say, clock)) {
@@ -65,16 +64,17 @@ public final class FurtherKeys {
     }
   }
 
-  /** Where the transcript of such a ceremony is kept. */
+  /**
+   * Returns the path of the ceremony's archived transcript.
+   */
   public Path transcript(Plan plan) {
     return Records.folder(home, plan).resolve("transcript");
   }
 
   /**
-   * The keys of a ceremony, whose transcript is checked as anybody can.
-   *
-   * @throws EvidenceException {@code ceremony:transcript} if it made no keys for a ring that exists
-   * @throws io.countersign.protocol.ceremony.CeremonyException if it was changed
+   * Verifies a transcript and returns the keys that its ceremony added.
+   * @throws EvidenceException {@code ceremony:transcript} if the ceremony is unfinished, or added no keys to an existing ring
+   * @throws io.countersign.protocol.ceremony.CeremonyException if the transcript was altered
    */
   public static Outcome ofTranscript(Path transcript) throws IOException {
     Outcome made =
@@ -86,11 +86,11 @@ public final class FurtherKeys {
                 () ->
                     new EvidenceException(
                         "ceremony:transcript",
-                        transcript + " is of no ceremony that made further keys for a ring"));
+                        transcript + " is not the transcript of a ceremony that added keys to a ring"));
     if (!made.isHeld()) {
       throw new EvidenceException(
           "ceremony:transcript",
-          transcript + " is not at its end: not all devices have their shares in place yet");
+          transcript + " is incomplete: not all devices have installed their shares yet");
     }
     return made;
   }

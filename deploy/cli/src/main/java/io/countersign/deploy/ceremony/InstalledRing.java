@@ -31,11 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A ring all of whose parties lie on this machine, opened for a trial as its nodes would open
- * themselves: each by its own {@code node.conf}, record and keys. No node may run.
- *
- * <p>Secrets: every share of the ring, in the engine, and every person's card. Only a ring whose
- * keys are thrown away may ever be opened like this. Thread: one.
+ * A ring whose parties are all on this machine, loaded for a signing trial. Each node is loaded from its own {@code node.conf}, configuration record and keys, as at startup. No node may be running.
+ * <p>Secrets: every share and every card of the ring. Use it only for a ring whose keys will be discarded. Not thread-safe.
  */
 final class InstalledRing implements AutoCloseable {
   private final SecretArithmetic engine;
@@ -47,9 +44,8 @@ final class InstalledRing implements AutoCloseable {
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * Whose share it is.
-   *
-   * @param device its index in the key
+   * Identifies a share.
+   * @param device the device's index in the key
    */
   private record Place(KeyId key, int device) {}
 
@@ -95,7 +91,7 @@ final class InstalledRing implements AutoCloseable {
       throws IOException {
     List<Ring.KeySet> held = ring.keysOf(device);
     if (held.isEmpty()) {
-      return; // It waits for a key that comes later.
+      return; // This device will only hold keys that are added later.
     }
     Ring.KeySet any = held.get(0);
     PublicRecord first = any.families().values().iterator().next();
@@ -140,7 +136,9 @@ final class InstalledRing implements AutoCloseable {
     }
   }
 
-  /** The record by which its requester goes; every node was opened with the one that it has. */
+  /**
+   * Returns the ring as the requester knows it. Each node was loaded with its own copy of the record.
+   */
   Ring ring() {
     return requester.ring();
   }
@@ -149,22 +147,30 @@ final class InstalledRing implements AutoCloseable {
     return engine;
   }
 
-  /** What could not be opened, by name. */
+  /**
+   * Returns one message for each share or card that could not be opened.
+   */
   List<String> problems() {
     return List.copyOf(problems);
   }
 
-  /** The share of a device by its index in the key; empty if it is a problem. */
+  /**
+   * Returns the share of the device with this index, or empty if it could not be opened.
+   */
   Optional<KeyShare> share(PublicRecord record, int device) {
     return Optional.ofNullable(shares.get(new Place(record.keyId(), device)));
   }
 
-  /** A person's card; empty if it is a problem. */
+  /**
+   * Returns an agent's card, or empty if it could not be opened.
+   */
   Optional<Card> card(String agent) {
     return Optional.ofNullable(cards.get(agent));
   }
 
-  /** Requests as the ring's requester makes them. */
+  /**
+   * Returns a request builder for the ring's requester.
+   */
   Requests requests() {
     return new Requests(
         client.folder().resolve("requests"),

@@ -25,11 +25,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A device of a ring that exists, which gets shares of further keys (M26). Its node may run
- * meanwhile: it finds the shares in its folder once the ring's record has the keys, and until then
- * they are worth nothing.
- *
- * <p>Secrets: its identity and agreement key, until {@link #close}; shares only as they are sealed.
+ * A device of an existing ring that receives shares of added keys. Its node may keep running: it loads the new shares once a configuration record lists the keys, and cannot use them before.
+ * <p>Secrets: the identity and agreement keys, until {@link #close}. Shares are handled only in sealed form.
  */
 final class KnownDevice implements SeatParty {
   private final NodeKeys keys;
@@ -50,11 +47,10 @@ final class KnownDevice implements SeatParty {
   }
 
   /**
-   * @param made folder in which the ceremony leaves its shares
-   * @param place folder that says that they are where the device signs with them
-   * @param begins whether it has said nothing yet; a ring may change while it gets keys
-   * @throws CeremonyException {@code ceremony:record} if a device that begins obeys another record
-   *     of the ring than the plan names, or the plan's excerpt of it is not what it says
+   * @param made directory in which the ceremony stages the shares
+   * @param place marker directory that exists once the shares are installed
+   * @param begins true if the device has sent nothing yet; the configuration may change later in the ceremony
+   * @throws CeremonyException {@code ceremony:record} if, at the start, the device's current configuration record differs from the plan's hash or excerpt
    */
   static KnownDevice open(
       Plan plan, NodeConfig config, Path made, Path place, boolean begins, Clock clock)
@@ -66,13 +62,13 @@ final class KnownDevice implements SeatParty {
       throw new CeremonyException(
           "ceremony:record",
           config.node(),
-          "it obeys record %d of the ring with hash %s, and the plan is for record %d with hash %s, or tells it wrongly:"
+          "it is at configuration record %d with hash %s, but the plan is for record %d with hash %s, or misquotes it:"
                   .formatted(
                       ring.sequence(),
                       ring.hash().hex(),
                       plan.before().sequence(),
                       plan.before().hash())
-              + " let it catch up, or make another plan");
+              + " let the device catch up, or create a new plan");
     }
     if (Files.notExists(place)) {
       PrivateFiles.folder(made);
@@ -86,16 +82,14 @@ final class KnownDevice implements SeatParty {
         plan.keys().stream().anyMatch(key -> key.devices().contains(config.node())));
   }
 
-  /** The configuration of a device's node on this machine. */
+  /**
+   * Reads the configuration of a device's node on this machine.
+   */
   static NodeConfig config(CeremonyFolder folder, String name) throws IOException {
     Path file = folder.ring().node(name).config();
     if (Files.notExists(file)) {
       throw new IOException(
-          "the node of "
-              + name
-              + " is not here, there is no "
-              + file
-              + ": take its seat on its own machine, with --home naming its folder");
+          "the node of " + name + " is not on this machine, there is no " + file + ": run countersign join on its own machine, with --home naming its directory");
     }
     return NodeConfigReader.read(file);
   }
@@ -104,7 +98,7 @@ final class KnownDevice implements SeatParty {
     if (config.part() instanceof NodeConfig.DevicePart device) {
       return device;
     }
-    throw new CeremonyException("ceremony:record", config.node(), "its node is no device");
+    throw new CeremonyException("ceremony:record", config.node(), "its node is not a device");
   }
 
   @Override
@@ -137,9 +131,8 @@ final class KnownDevice implements SeatParty {
   }
 
   /**
-   * Each file appears whole; what a crash left out comes the next time. A lead may have no share.
-   *
-   * @throws FileAlreadyExistsException if another share has the name of one: none is ever replaced
+   * Installs each share file atomically; a repeated call completes what a crash interrupted. A lead device may have no share.
+   * @throws FileAlreadyExistsException if a different share has the same file name; shares are never replaced
    */
   @Override
   public void install(Outcome outcome, Clock clock) throws IOException {
@@ -168,8 +161,7 @@ final class KnownDevice implements SeatParty {
         throw new FileAlreadyExistsException(
             target.toString(),
             null,
-            "a share of another key has this name, and stays: end this ceremony, and let another"
-                + " device deal");
+            "a share of another key has this name and is not replaced: abort this ceremony, and let another" + " device deal");
       }
       return;
     }
@@ -179,7 +171,9 @@ final class KnownDevice implements SeatParty {
     Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** The device stays as it was before the ceremony. */
+  /**
+   * Discards the staged shares, leaving the device as it was before the ceremony.
+   */
   @Override
   public void destroy() throws IOException {
     keys.close();

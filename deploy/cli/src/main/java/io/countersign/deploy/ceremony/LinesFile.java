@@ -12,8 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lines of ASCII that are only ever added to, each synced before it counts. A last line that a
- * crash has cut short never counted, and is taken away. Thread: one.
+ * An append-only file of ASCII lines, synced after each line. Opening it discards a last line that a crash left incomplete. Not thread-safe.
  */
 final class LinesFile implements AutoCloseable {
   private final FileChannel channel;
@@ -24,7 +23,9 @@ final class LinesFile implements AutoCloseable {
     this.before = before;
   }
 
-  /** Opens the file, made with mode 0600 if it is not there. */
+  /**
+   * Opens the file, creating it with mode 0600 if necessary.
+   */
   static LinesFile open(Path file) throws IOException {
     if (Files.notExists(file)) {
       PrivateFiles.create(file, "");
@@ -40,12 +41,16 @@ final class LinesFile implements AutoCloseable {
     return new LinesFile(channel, List.copyOf(lines));
   }
 
-  /** Those that were there when it was opened. */
+  /**
+   * Returns the lines that the file held when it was opened.
+   */
   List<String> before() {
     return before;
   }
 
-  /** Adds a line and syncs it. */
+  /**
+   * Appends a line and syncs it.
+   */
   void append(String line) throws IOException {
     ByteBuffer left = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
     while (left.hasRemaining()) {

@@ -20,10 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A whole ceremony on one machine, for a new ring or for further keys of one. Devices share a
- * process of their own, and all other parties that of the table, so that none ever holds shares and
- * the cards of those who open them; the lead needs none of its own, for what deals is always a
- * process that ends. Thread: one runs it, any closes.
+ * Runs a whole ceremony on one machine, for a new ring or to add keys to one. The devices share a child process and all other parties run in the relay's process, so no process holds both shares and approvers' cards. Dealing always happens in a further, short-lived process.
+ * <p>One thread runs the ceremony; any thread may close it.
  */
 public final class LocalCeremony implements AutoCloseable {
   private final Path home;
@@ -37,19 +35,21 @@ public final class LocalCeremony implements AutoCloseable {
   private Optional<String> answer = Optional.empty();
   private boolean closed;
 
-  /** Takes all seats of a ceremony, somewhere on this machine. */
+  /**
+   * Starts all participants of a ceremony on this machine.
+   */
   @FunctionalInterface
   interface Hosts {
     /**
-     * @param empty board with which the table began; those of its process can, too
-     * @param port at which the table listens
+     * @param empty the relay's initial board, which participants in its process may share
+     * @param port the relay's port
      */
     List<Seats> take(Board empty, int port) throws IOException;
   }
 
   /**
-   * @param person is asked once, for all seats
-   * @param say is told what happened, one sentence at a time
+   * @param person confirms the roster once, for all participants
+   * @param say receives progress messages
    */
   public LocalCeremony(Path home, Plan plan, Person person, Consumer<String> say, Clock clock) {
     this.home = home;
@@ -62,11 +62,10 @@ public final class LocalCeremony implements AutoCloseable {
   }
 
   /**
-   * Carries it out, or goes on with it.
-   *
-   * @param apart whether each seat gets a process of its own
-   * @return why it stopped, or empty if the ring, or its devices' shares, are there
-   * @throws IOException if something of this machine failed: run again it goes on
+   * Runs or resumes the ceremony.
+   * @param apart true to give each participant its own process
+   * @return the fault that stopped the ceremony, or empty if the ring or the new shares are installed
+   * @throws IOException on a local failure; running again resumes
    */
   public Optional<Fault> run(boolean apart) throws IOException, InterruptedException {
     return run(apart ? this::apart : this::together);
@@ -74,7 +73,7 @@ public final class LocalCeremony implements AutoCloseable {
 
   Optional<Fault> run(Hosts hosts) throws IOException, InterruptedException {
     if (!plan.addsKeys() && folder.ring().exists() && folder.known().isPresent()) {
-      folder.end(); // All was done but this.
+      folder.end(); // An earlier run finished everything but this cleanup.
       return Optional.empty();
     }
     InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -92,7 +91,7 @@ public final class LocalCeremony implements AutoCloseable {
         return fault;
       }
       if (!plan.addsKeys()) {
-        // Last, for with it the ring is there.
+        // Written last, because this file marks the ring as complete.
         PrivateFiles.replace(folder.ring().record(), made.orElseThrow().record());
         PrivateFiles.sync(folder.ring().path());
       }
@@ -120,14 +119,18 @@ public final class LocalCeremony implements AutoCloseable {
     }
   }
 
-  /** Ends all seats; when this returns they write nothing more, and {@link #run} fails soon. */
+  /**
+   * Stops all participants. They write nothing after this returns, and {@link #run} soon fails.
+   */
   @Override
   public synchronized void close() {
     closed = true;
     groups.forEach(Seats::close);
   }
 
-  /** One person answers for all seats of this machine. */
+  /**
+   * Asks one person to confirm the roster for all local participants.
+   */
   private void ask(RosterView roster) {
     CompletionStage<Void> unused =
         person
@@ -150,9 +153,9 @@ public final class LocalCeremony implements AutoCloseable {
     TypedAnswer told = TypedAnswer.elsewhere();
     Dealing nobody =
         (lead, task) -> {
-          throw new IllegalStateException("a device deals, in a process that ends");
+          throw new IllegalStateException("only a device deals, in a short-lived process");
         };
-    // First, for it takes a while to start.
+    // Start the child process first, because it is slow to come up.
     Seats devices = process(plan.seats(Role.DEVICE).stream().map(Plan.Seat::name).toList(), port);
     if (others.isEmpty()) {
       return List.of(devices);

@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What one party has to be told, in its order and for good: every connection reads it from the
- * first message on, so whoever comes back misses nothing and nobody keeps count of what arrived.
- * Thread: safe for concurrent use.
+ * An append-only list of outgoing messages. Every connection replays it from the start, so a peer that reconnects misses nothing and no acknowledgements are needed. Thread-safe.
  */
 final class Mailbox {
   private final List<String> messages = new ArrayList<>();
@@ -20,11 +18,10 @@ final class Mailbox {
   }
 
   /**
-   * Waits for a message.
-   *
-   * @param number counts from 0
-   * @param patience how long at most
-   * @return empty if it did not come
+   * Waits for the message with this index.
+   * @param number index, from 0
+   * @param patience the timeout
+   * @return empty on timeout
    */
   synchronized Optional<String> await(int number, Duration patience) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();

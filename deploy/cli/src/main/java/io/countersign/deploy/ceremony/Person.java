@@ -4,13 +4,14 @@ import io.countersign.protocol.ceremony.RosterView;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The person of a seat, or the flag that stands for him. */
+/**
+ * The confirmation of a ceremony's roster, by a participant's operator or a command-line flag.
+ */
 @FunctionalInterface
 public interface Person {
   /**
-   * Shows him who takes part, and asks whether it is right.
-   *
-   * @return why he refuses; empty if he agrees
+   * Shows the roster and asks whether it is correct.
+   * @return the reason for refusing, or empty if the roster is accepted
    */
   CompletionStage<Optional<String>> agrees(RosterView roster);
 }

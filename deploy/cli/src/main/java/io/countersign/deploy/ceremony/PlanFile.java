@@ -15,7 +15,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The two files that say what a ring shall be: what people wrote, and the plan of one ceremony. */
+/**
+ * Reads the two files that describe a ring to be created: the hand-written ring file (HOCON), and the plan generated from it for one ceremony (JSON).
+ */
 public final class PlanFile {
   private static final Pattern BEGIN = Pattern.compile("\\{\\s*\"v\"\\s*:");
   private static final int HEAD_BYTES = 64;
@@ -23,7 +25,9 @@ public final class PlanFile {
 
   private PlanFile() {}
 
-  /** Whether a file is the plan of one ceremony, as {@code ceremony plan --output} writes it. */
+  /**
+   * Returns true if the file is a generated plan, as written by {@code ceremony plan --output}.
+   */
   public static boolean isOfOneCeremony(Path file) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
       throw new IllegalArgumentException(
@@ -37,21 +41,21 @@ public final class PlanFile {
   }
 
   /**
-   * Reads the plan of one ceremony, which all its parties share.
-   *
-   * @throws IllegalArgumentException if it is what people wrote
+   * Reads a generated plan, which all parties of a ceremony share.
+   * @throws IllegalArgumentException if the file is a hand-written ring file
    */
   public static Plan readShared(Path file) throws IOException {
     if (!isOfOneCeremony(file)) {
       throw new IllegalArgumentException(
           file
-              + " is no plan that all parties share: make one with countersign ceremony plan FILE"
-              + " --output PLAN, and give it to everybody");
+              + " is not a shared ceremony plan: generate one with countersign ceremony plan FILE" + " --output PLAN, and give it to every party");
     }
     return shared(file);
   }
 
-  /** Reads either; of what people wrote it makes the plan of a new ceremony that begins now. */
+  /**
+   * Reads either kind of file. A ring file yields the plan of a new ceremony that starts now.
+   */
   public static Plan read(Path file, Clock clock) throws IOException {
     if (isOfOneCeremony(file)) {
       return shared(file);
@@ -59,14 +63,18 @@ public final class PlanFile {
     return RingFileReader.read(file, nonce(), clock.instant());
   }
 
-  /** Reads either; of what people wrote it makes the plan of the same ceremony as another. */
+  /**
+   * Reads either kind of file. A ring file yields a plan with the nonce and start time of {@code other}.
+   */
   public static Plan readLike(Path file, Plan other) throws IOException {
     return isOfOneCeremony(file)
         ? shared(file)
         : RingFileReader.read(file, other.nonce(), Instant.ofEpochSecond(other.issued()));
   }
 
-  /** What tells two ceremonies of one file apart. */
+  /**
+   * Returns a random nonce, which distinguishes ceremonies made from the same ring file.
+   */
   static String nonce() {
     byte[] nonce = new byte[NONCE_OCTETS];
     new SecureRandom().nextBytes(nonce);
@@ -74,9 +82,8 @@ public final class PlanFile {
   }
 
   /**
-   * Reads either; goes on with a ceremony of the same file that was begun in this home.
-   *
-   * @throws io.countersign.deploy.config.ConfigException naming everything that is wrong with it
+   * Reads either kind of file. A ring file resumes its unfinished ceremony in this home directory, if there is one.
+   * @throws io.countersign.deploy.config.ConfigException listing all problems of the file
    */
   public static Plan read(Path file, Path home, Clock clock) throws IOException {
     Plan fresh = read(file, clock);

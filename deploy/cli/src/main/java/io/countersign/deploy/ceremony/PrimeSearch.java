@@ -11,14 +11,16 @@ import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Searches safe primes on all processors, and tells how it goes; reads keys that existed. */
+/**
+ * The dealer's source of primes: searches for safe primes on all processors and reports progress, or reads an imported key.
+ */
 public final class PrimeSearch implements SeatWorker.PrimeSource {
   private static final long SAY_EVERY = 5_000;
 
   private final Consumer<String> say;
 
   /**
-   * @param say is told how it goes, one sentence at a time
+   * @param say receives progress messages
    */
   public PrimeSearch(Consumer<String> say) {
     this.say = say;

@@ -14,25 +14,25 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What the table keeps of a ceremony that is over, in {@code ceremonies/RING-ID}: the transcript,
- * and if it made a ring that ring's record and certificates. Nothing of it is secret.
+ * The archive of a finished ceremony, in {@code ceremonies/RING-ID}: the transcript and, for a new ring, its first configuration record and certificates. It holds no secrets.
  */
 public final class Records {
   private static final int ID_DIGITS = 8;
 
   private Records() {}
 
-  /** Where they lie. */
+  /**
+   * Returns the archive directory of a ceremony.
+   */
   public static Path folder(Path home, Plan plan) {
     return home.resolve("ceremonies")
         .resolve(plan.ring() + "-" + plan.id().substring(0, ID_DIGITS));
   }
 
   /**
-   * Checks the transcript as anybody can, and keeps it.
-   *
-   * @param begins the board with which that begins
-   * @return what the ceremony made, if it came to its end
+   * Verifies the transcript and archives it.
+   * @param begins supplies the initial board for the verification
+   * @return the ceremony's outcome, if it reached one
    */
   static Optional<Outcome> keep(Path home, CeremonyFolder ceremony, Function<Plan, Board> begins)
       throws IOException {

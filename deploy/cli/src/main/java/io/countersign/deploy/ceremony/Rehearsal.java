@@ -12,10 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A whole ceremony with throw-away keys in a throw-away place, and then the proof that its ring can
- * sign. Nothing is left of it.
- *
- * <p>Secrets: all of the ring's, worth nothing, until it returns.
+ * A dry run: a whole ceremony with disposable keys in a temporary directory, followed by a check that the ring can sign. Leaves nothing behind.
+ * <p>Secrets: all of the disposable ring's, until the run returns.
  */
 public final class Rehearsal {
   private static final Person AGREES =
@@ -24,21 +22,22 @@ public final class Rehearsal {
   private final Consumer<String> say;
   private final Clock clock;
 
-  /** Makes the ring of a plan in a home, or says why it stopped. */
+  /**
+   * Creates a plan's ring in a home directory, or returns the fault that stopped it.
+   */
   @FunctionalInterface
   interface Maker {
     Optional<Fault> make(Path home, Plan plan) throws IOException, InterruptedException;
   }
 
   /**
-   * What came of it.
-   *
-   * @param fault why the ceremony stopped; then nothing was tried
+   * The result of a rehearsal.
+   * @param fault the fault that stopped the ceremony, in which case no trial ran
    */
   public record Result(Optional<Fault> fault, RingTrial.Report trial) {}
 
   /**
-   * @param say is told what happens, one sentence at a time
+   * @param say receives progress messages
    */
   public Rehearsal(Consumer<String> say, Clock clock) {
     this.say = say;
@@ -46,9 +45,8 @@ public final class Rehearsal {
   }
 
   /**
-   * @param plan what is rehearsed; under another nonce, so that what the throw-away keys sign is
-   *     about no ceremony that counts
-   * @throws IOException if something of this machine failed
+   * Rehearses a plan under a fresh nonce, so that nothing signed by the disposable keys refers to the real ceremony.
+   * @throws IOException on a local failure
    */
   public Result run(Plan plan) throws IOException, InterruptedException {
     return run(

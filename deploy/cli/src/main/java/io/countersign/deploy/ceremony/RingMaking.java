@@ -20,9 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Makes the ring that {@code up}, {@code demo} and {@code ring create} want: a {@link
- * LocalCeremony} with a plan of its own. Nobody is asked about the roster, for all keys in it are
- * made here. What is interrupted leaves nothing, and the next time it begins anew.
+ * Creates the ring for {@code up}, {@code demo} and {@code ring create}, by running a {@link LocalCeremony} with a generated plan. The roster needs no confirmation, because all its keys are generated here. An interrupted run leaves nothing, and the next one starts over.
  */
 public final class RingMaking {
   private static final Person ONE_FOR_ALL =
@@ -33,19 +31,21 @@ public final class RingMaking {
   private final Clock clock;
   private final UnaryOperator<String> hosts;
 
-  /** Carries out one ceremony. */
+  /**
+   * Runs one ceremony.
+   */
   @FunctionalInterface
   interface Run {
     /**
-     * @return why it stopped, or empty if the ring is there
+     * Returns the fault that stopped the ceremony, or empty if the ring was created.
      */
     Optional<Fault> of(LocalCeremony ceremony, Path home, Plan plan)
         throws IOException, InterruptedException;
   }
 
   /**
-   * @param home in which the ring gets its place
-   * @param say is told what is being made, one sentence at a time
+   * @param home the home directory in which the ring is created
+   * @param say receives progress messages
    */
   public RingMaking(Path home, Consumer<String> say, Clock clock) {
     this(home, say, clock, LocalPlan.LOOPBACK);
@@ -58,17 +58,17 @@ public final class RingMaking {
     this.hosts = hosts;
   }
 
-  /** The same for a ring whose nodes have hosts of their own: name of a party to its address. */
+  /**
+   * Returns a copy that takes each party's host from a function of its name.
+   */
   public RingMaking at(UnaryOperator<String> addresses) {
     return new RingMaking(home, say, clock, addresses);
   }
 
   /**
-   * Makes a ring; waits while another process makes it.
-   *
+   * Creates a ring, first waiting for any other process that is creating it.
    * @throws java.nio.file.FileAlreadyExistsException if a ring of that name exists
-   * @throws CeremonyException if a party did wrong, who is named
-   * @throws InterruptedException if the caller was interrupted
+   * @throws CeremonyException naming the party, if one violated the protocol
    */
   public RingFolder make(RingPlan shape, LocalPlan.Main main)
       throws IOException, InterruptedException {
@@ -93,7 +93,7 @@ public final class RingMaking {
       making.become(target);
       return target;
     } catch (ClosedByInterruptException | FileLockInterruptionException e) {
-      InterruptedException interrupted = new InterruptedException("the making of the ring");
+      InterruptedException interrupted = new InterruptedException("interrupted while creating the ring");
       interrupted.initCause(e);
       throw interrupted;
     }

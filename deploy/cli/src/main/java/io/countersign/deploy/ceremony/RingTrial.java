@@ -35,10 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whether a ring can do what it was made for: of each key, in each of its modes, every set of t
- * devices ({@link io.countersign.protocol.thresholdrsa.Threshold#trials}) signs one document, with
- * the shares that lie on their disks; and every person's card approves it, so that each device has
- * its quorum, or is refused where the key is not his.
+ * A signing test of a newly created ring. For each key and mode, every trial set of t devices ({@link io.countersign.protocol.thresholdrsa.Threshold#trials}) signs a document with the shares on its disks. Every agent's card also approves the document: each device must reach its quorum, and agents without the right to the key must be rejected.
  */
 public final class RingTrial {
   private static final byte[] DOCUMENT = "a rehearsal".getBytes(StandardCharsets.US_ASCII);
@@ -55,13 +52,16 @@ public final class RingTrial {
   /** A signature that verified under the key. */
   public record Signed(String key, String mode, List<String> devices) {}
 
-  /** An approval of an agent at his device. */
+  /**
+   * An agent's approval at their device.
+   */
   public record Approved(String agent, String device, String key) {}
 
   /**
-   * @param approved what counts
-   * @param refused approvals for keys that are not the agent's, which do not count
-   * @param problems one sentence for each thing that does not work, by name
+   * The results of a trial.
+   * @param approved approvals that were accepted
+   * @param refused approvals that were correctly rejected, because the agent has no right to the key
+   * @param problems one sentence for each failure
    */
   public record Report(
       List<Signed> signed, List<Approved> approved, List<Approved> refused, List<String> problems) {
@@ -82,7 +82,9 @@ public final class RingTrial {
     this.problems = new ArrayList<>(installed.problems());
   }
 
-  /** Tries everything. */
+  /**
+   * Runs the trial for every key.
+   */
   static Report of(InstalledRing installed, Clock clock) throws IOException, InterruptedException {
     RingTrial trial = new RingTrial(installed, clock);
     for (Ring.KeySet key : installed.ring().keys()) {
@@ -119,13 +121,15 @@ public final class RingTrial {
       int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
       if (counted < need) {
         problems.add(
-            "key %s: %d people of %d approve at %s"
+            "key %s: only %d of the %d required agents approve at %s"
                 .formatted(key.name(), counted, need, device.name()));
       }
     }
   }
 
-  /** Everybody tries; whose key it is not must be refused (M30, M31). */
+  /**
+   * Returns true if the agent's approval counts. An agent without the right to the key must be rejected.
+   */
   private boolean approves(Ring.Agent agent, Card card, SignedRequest request) {
     String key = request.request().key();
     Approved tried = new Approved(agent.name(), agent.device(), key);
@@ -136,8 +140,8 @@ public final class RingTrial {
     } else {
       problems.add(
           wrong
-              .map(e -> "the approval of " + agent.name() + " does not count: " + e.getMessage())
-              .orElse("the approval of " + agent.name() + " counts for " + key + ", not his key"));
+              .map(e -> "the approval of " + agent.name() + " is rejected: " + e.getMessage())
+              .orElse("the approval of " + agent.name() + " is accepted for " + key + ", which that agent may not use"));
     }
     return wrong.isEmpty() && may;
   }
@@ -170,7 +174,7 @@ public final class RingTrial {
       throws IOException, InterruptedException {
     SigningMode mode = record.family().mode();
     if (!key.record().algorithms().containsKey(mode.label())) {
-      return; // A family whose mode is not allowed is never used.
+      return; // Shares for a mode that the key does not allow are never used.
     }
     SignedRequest request = request(key, mode);
     for (List<Integer> signers : record.threshold().trials()) {
@@ -181,7 +185,7 @@ public final class RingTrial {
         throw new InterruptedException("interrupted after " + signed.size() + " signatures");
       }
       if (shares.size() < signers.size()) {
-        continue; // Whose share it is that cannot be used is named among the problems.
+        continue; // The unusable share is already listed as a problem.
       }
       Optional<String> problem = sign(key, record, request, signers, shares);
       if (problem.isEmpty()) {
@@ -194,7 +198,9 @@ public final class RingTrial {
     }
   }
 
-  /** Why there is no signature, if there is none. */
+  /**
+   * Signs with these shares. Returns the reason for a failure, or empty on success.
+   */
   private Optional<String> sign(
       Ring.KeySet key,
       PublicRecord record,

@@ -16,9 +16,13 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The numbered script for the room: who does what, and what is compared aloud. */
+/**
+ * The numbered runbook of a ceremony: who runs which command, and which fingerprints are compared aloud.
+ */
 public final class RoomScript {
-  /** Where the people of a real ceremony have the plan that {@code ceremony plan} wrote. */
+  /**
+   * The runbook's name for the file that {@code ceremony plan} writes.
+   */
   private static final String FILE = "ring.plan";
 
   private final Plan plan;
@@ -30,9 +34,8 @@ public final class RoomScript {
   }
 
   /**
-   * The script, without ends of lines.
-   *
-   * @param written whether the plan is a file that people have; else its id means nothing to them
+   * Returns the lines of the runbook.
+   * @param written true if the plan is a shared file; only then is its fingerprint worth comparing
    */
   public static List<String> of(Plan plan, boolean written) {
     RoomScript script = new RoomScript(plan);
@@ -84,7 +87,7 @@ public final class RoomScript {
     }
     lines.add(
         plan.guard().equals(PlanGuard.NONE)
-            ? "  NO GUARD: its devices sign and keep their shares whatever they hear"
+            ? "  NO GUARD: its devices sign and keep their shares without needing heartbeats"
             : "  guard: %d sources must be heard; silence of %s disarms, %s"
                 .formatted(
                     plan.guard().need(),
@@ -98,7 +101,7 @@ public final class RoomScript {
   private static String erasing(Duration after) {
     return after.equals(HeartbeatPolicy.NEVER)
         ? "and never erases"
-        : "and " + Durations.text(after) + " of it while a device runs erase its shares for good";
+        : "and " + Durations.text(after) + " of silence while a device runs erases its shares for good";
   }
 
   private String existed(PlanKey key) {
@@ -106,7 +109,9 @@ public final class RoomScript {
         .formatted(key.existing().file(), plan.leadOf(key));
   }
 
-  /** M20, M5 */
+  /**
+   * Adds the line that lists the approved manufacturers of devices or of cards.
+   */
   private void make(
       String things,
       List<Plan.Manufacturer> manufacturers,
@@ -118,7 +123,7 @@ public final class RoomScript {
             .collect(Collectors.joining("; "));
     lines.add(
         approved.isEmpty()
-            ? "  NOBODY CERTIFIES THE %s: guard the places where their keys are made"
+            ? "  NOBODY CERTIFIES THE %s: secure the machines on which their keys are generated"
                 .formatted(things.toUpperCase(Locale.ROOT))
             : "  %s must be made by: %s".formatted(things, approved));
   }
@@ -147,27 +152,27 @@ public final class RoomScript {
   private void steps(boolean written) {
     if (written) {
       step("EVERYBODY runs: countersign ceremony plan " + FILE);
-      more("and reads aloud the plan's words. Who has other words says stop:");
+      more("and reads the plan's fingerprint aloud. Anyone who sees different words says stop:");
       words(plan.id());
     } else {
-      step("WHO PREPARES runs: countersign ceremony plan FILE --output " + FILE);
+      step("THE ORGANIZER runs: countersign ceremony plan FILE --output " + FILE);
       more(
           "and gives "
               + FILE
               + " to everybody. All read it with: countersign ceremony plan "
               + FILE);
     }
-    step("AT THE TABLE (any machine that all reach; it learns no secret):");
+    step("AT THE TABLE (the relay: any machine that all parties reach; it learns no secret):");
     more("countersign ceremony table " + FILE + " --listen 0.0.0.0:7400");
-    step("AT EACH PARTY, on its own machine, with its own person:");
+    step("AT EACH PARTY, on its own machine, its operator runs:");
     for (Plan.Seat seat : plan.seats()) {
       more("countersign join " + FILE + " --seat " + seat.name() + " --table TABLE:7400");
     }
     step("EVERYBODY sees the roster: parties, their keys, the hash of the software, 16 words.");
-    more(lead() + " reads the words aloud; each checks them on his own screen, then types yes.");
-    more("Who sees other words, or a party he does not know, types no: the ceremony ends.");
+    more(lead() + " reads the words aloud; everyone checks them on their own screen, then types yes.");
+    more("Anyone who sees different words or an unknown party types no, which ends the ceremony.");
     step(
-        "NOBODY does anything. %s finds primes, which takes minutes, deals, and erases."
+        "EVERYBODY waits. %s generates primes, which takes minutes, deals the shares, and erases the key."
             .formatted(String.join(", then ", plan.leads())));
     if (plan.addsKeys()) {
       furtherKeys();
@@ -175,33 +180,32 @@ public final class RoomScript {
     }
     more("The devices check their shares, then sign all certificates together.");
     step(
-        "EACH SCREEN says that its party is installed, and the hash of the ring's record: compare"
-            + " it.");
+        "EACH SCREEN shows that its party is installed, and the hash of the configuration record: compare" + " it.");
     step("AUDITORS take the transcript from the table and run, offline:");
     more("countersign ceremony verify TRANSCRIPT");
-    step("WHO DECIDES HIMSELF takes his card and its PIN, keys/AGENT.p12 and keys/AGENT.pin, away");
+    step("EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and keys/AGENT.pin,");
     more(
-        "from his agents' node, whose node.conf then says of him: { agent = AGENT, policy = ask }");
+        "from their agents' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
     more(
-        "A card that stays there says yes to everything it is asked, changes of the ring included.");
+        "A card left on the node approves every request, including changes to the ring.");
     step("EACH PARTY starts its node: countersign node run --conf .../nodes/NAME/node.conf");
     lines.add("");
     lines.add(
-        "Who wants to end it before step "
-            + (step - 3)
-            + " runs at the table: countersign ceremony abort");
+        "To cancel before step " + (step - 3) + ", run at the table: countersign ceremony abort");
     lines.add("All on one machine instead: countersign ceremony run FILE --home DIR");
   }
 
-  /** M26 */
+  /**
+   * Adds the closing steps of a ceremony that adds keys.
+   */
   private void furtherKeys() {
-    more("The devices check their shares and keep them. They run on meanwhile.");
+    more("The devices check and store their shares. They keep running meanwhile.");
     step("AUDITORS take the transcript from the table and run, offline:");
     more("countersign ceremony verify TRANSCRIPT");
-    step("A REQUESTER asks the people of the swa key for the ring's next record, with the keys:");
+    step("A REQUESTER asks the approvers of the admin key (swa) to add the keys to the ring:");
     more("countersign admin add-key TRANSCRIPT");
     lines.add("");
-    lines.add("Before that the keys sign nothing, and nothing else has changed.");
+    lines.add("Until then the new keys cannot sign, and the ring is unchanged.");
   }
 
   private String lead() {

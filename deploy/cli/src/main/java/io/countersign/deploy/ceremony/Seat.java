@@ -36,17 +36,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One party's seat in this process: carries out what its {@link SeatCore} wants, and keeps in its
- * folder what it needs to go on after a crash at any moment.
- *
- * <p>Secrets: the party's identity key; the others pass through. Thread: everything but the work on
- * {@link SeatProcess#core}.
+ * One party's participation (seat) in a ceremony. Executes the effects of its {@link SeatCore}, and persists enough to resume after a crash at any point.
+ * <p>Secrets: the party's identity key; others only pass through. Everything but long-running work runs on {@link SeatProcess#core}.
  */
 final class Seat {
-  /** Says that the seat is over, and why. */
+  /**
+   * Name of the file that marks the participant as stopped and holds the fault.
+   */
   private static final String STOPPED = "stopped";
 
-  /** How long a table may take to record why a seat stops. */
+  /**
+   * Time allowed for the relay to record this participant's objection.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final SeatProcess process;
@@ -59,7 +60,9 @@ final class Seat {
   private final CompletableFuture<Optional<Fault>> end = new CompletableFuture<>();
   private SeatState state;
 
-  /** Takes the seat, or takes it again, and says what it has said before. */
+  /**
+   * Joins or rejoins the ceremony, and queues the messages sent before a restart.
+   */
   Seat(SeatProcess process, Plan.Seat seat) throws IOException {
     this.process = process;
     this.seat = seat;
@@ -128,7 +131,9 @@ final class Seat {
     }
   }
 
-  /** Who has said hello says the same again; his secrets may be destroyed by now. */
+  /**
+   * Rebuilds the setup from the stored hello message, because the ephemeral secrets may already be destroyed.
+   */
   private SeatSetup again(String first) {
     Jws jws = Jws.parse(first, Kind.HELLO.type(), Jws.MAX_CHARS);
     CeremonyMessage.Hello hello =
@@ -137,13 +142,15 @@ final class Seat {
       throw new CeremonyException(
           "ceremony:software",
           seat.name(),
-          "it began with software %s, and this is %s: go on with the same, or abort"
+          "it started with software %s, but this is %s: continue with the original software, or abort"
               .formatted(hello.software(), process.software().hex()));
     }
     return new SeatSetup(process.plan(), seat.name(), party.identity(), hello);
   }
 
-  /** Why the seat stopped in an earlier life of this process; what was left then is destroyed. */
+  /**
+   * Returns the fault that stopped the participant in an earlier run, if any, and destroys what that run left.
+   */
   static Optional<Fault> stoppedBefore(CeremonyFolder folder, Plan plan, Plan.Seat seat)
       throws IOException {
     Path note = folder.seat(seat.name()).resolve(STOPPED);
@@ -156,12 +163,16 @@ final class Seat {
     return Optional.of(Json.read("ceremony:stopped", Files.readAllBytes(note), Fault.class));
   }
 
-  /** When it is over: why it stopped, or empty if all are installed. */
+  /**
+   * Returns a future of the fault that stopped the ceremony, or of empty once all parties are installed.
+   */
   CompletableFuture<Optional<Fault>> end() {
     return end;
   }
 
-  /** Something happened. */
+  /**
+   * Feeds an input to the state machine, on its thread.
+   */
   void step(SeatInput input) {
     run(
         process.core(),
@@ -175,8 +186,7 @@ final class Seat {
   }
 
   /**
-   * The table is gone. A party that is installed needs it no more; one that is not goes on waiting.
-   * Of further keys the table needs this party's word: it is kept, for another life of both.
+   * Handles the loss of the relay. An installed party finishes, and any other keeps waiting. When keys are added the relay still needs this party's confirmation, so the party fails and keeps its state for a later attempt.
    */
   void loseTable() {
     run(
@@ -187,14 +197,11 @@ final class Seat {
             end.completeExceptionally(
                 new IOException(
                     seat.name()
-                        + " has its shares, and the table is gone before it said that all have:"
-                        + " join again when it is back. If the ring has the key already, or never"
-                        + " will, countersign ceremony abort clears up here"));
+                        + " has its shares, but the table went away before confirming that all devices do:" + " join again when it is back. If the ring already has the key, or never" + " will, clean up here with countersign ceremony abort"));
           } else if (installed && !end.isDone()) {
             process.say(
                 seat.name()
-                    + " is installed, and the table is gone: that all others are too, its"
-                    + " transcript says");
+                    + " is installed, and the table is gone: check in its transcript that all other parties are" + " too");
             end.complete(Optional.empty());
           }
           return installed;
@@ -214,8 +221,7 @@ final class Seat {
   }
 
   /**
-   * Whoever found a fault does not depend on a table that may not record it. Once there is an
-   * outcome nothing is destroyed any more.
+   * Reports a fault, and stops after a timeout even if the relay never records it. Destroys nothing once the ceremony has an outcome.
    */
   private void object(Fault fault) {
     process.say(seat.name() + " stops: " + fault);
@@ -254,7 +260,7 @@ final class Seat {
     } else if (effect instanceof SeatEffect.Install install) {
       work(
           () -> {
-            Destruction.ofTree(secrets); // A crash may have kept it from being forgotten.
+            Destruction.ofTree(secrets); // A crash may have skipped the Forget effect.
             party.install(install.outcome(), process.clock());
             return new SeatInput.Placed();
           });
@@ -271,12 +277,16 @@ final class Seat {
     }
   }
 
-  /** What takes long, and brings news to the core. */
+  /**
+   * Runs slow work on a worker thread, and feeds its result to the state machine.
+   */
   private void work(Callable<SeatInput> work) {
     run(process.work(), work, this::step);
   }
 
-  /** Whatever fails ends the seat; started again it goes on. */
+  /**
+   * Runs a task on the executor. Any failure ends the participant, which resumes when restarted.
+   */
   private <T> void run(Executor thread, Callable<T> act, Consumer<T> then) {
     thread.execute(
         new FutureTask<>(act) {
@@ -287,7 +297,7 @@ final class Seat {
             } catch (ExecutionException e) {
               end.completeExceptionally(e.getCause());
             } catch (InterruptedException e) {
-              throw new IllegalStateException("a task that is done is waited for", e);
+              throw new IllegalStateException("interrupted while reading a completed task", e);
             }
           }
         });
@@ -299,7 +309,9 @@ final class Seat {
         : process.worker(seat.name()).run(task);
   }
 
-  /** First says that it is over, so that a crash in between begins nothing anew. */
+  /**
+   * Writes the stop marker before destroying the secrets, so that a crash in between cannot restart the participant.
+   */
   private void stop(Fault fault) throws IOException {
     PrivateFiles.replace(stopped, new String(Json.write(fault), StandardCharsets.UTF_8));
     Destruction.ofTree(secrets);

@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Seats of this machine that share a process, which is started again when it ends too early: it
- * goes on where it was. It ends with this process, for its standard input does. Thread: one of its
- * own.
+ * Participants that share a child process. The child is restarted if it exits early, and resumes where it was. It exits with this process, when its standard input closes. A dedicated thread watches it.
  */
 final class SeatGroup implements Seats {
   private static final int HEAP = 160;
@@ -34,8 +32,8 @@ final class SeatGroup implements Seats {
   private boolean closed;
 
   /**
-   * @param plan file with the plan
-   * @param port at which the table listens on this machine
+   * @param plan the plan's file
+   * @param port the relay's port on this machine
    */
   SeatGroup(Path home, Path plan, List<String> seats, int port, Consumer<String> say) {
     this.names = String.join(",", seats);
@@ -73,10 +71,7 @@ final class SeatGroup implements Seats {
       }
       over.completeExceptionally(
           new IOException(
-              "the process of "
-                  + names
-                  + " fails again and again, see above: mend it and run the same command, which"
-                  + " goes on"));
+              "the process of " + names + " keeps failing, see above: fix the cause and run the same command to" + " resume"));
     } catch (IOException e) {
       over.completeExceptionally(e);
     } catch (InterruptedException e) {
@@ -108,7 +103,7 @@ final class SeatGroup implements Seats {
       input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
       input.flush();
     } catch (IOException e) {
-      // It has ended; the next one is told.
+      // The child has exited; its successor gets the answer.
     }
   }
 

@@ -28,8 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One process with one seat or several, and its connection to the table. Thread: one for the cores
- * of all seats, two for their work.
+ * The participants (seats) that run in one process, and their shared connection to the relay (table). One thread runs all their state machines, and two run their slow work.
  */
 public final class SeatProcess implements AutoCloseable {
   private static final int WORKERS = 2;
@@ -55,10 +54,10 @@ public final class SeatProcess implements AutoCloseable {
   private final CompletableFuture<Optional<Fault>> outcome = new CompletableFuture<>();
 
   /**
-   * @param folder in which the ceremony was begun
-   * @param say is told what happened, one sentence at a time
-   * @throws CeremonyException {@code ceremony:clock}
-   * @throws IOException if the software that runs cannot be read
+   * @param folder the directory in which the ceremony was started
+   * @param say receives progress messages
+   * @throws CeremonyException {@code ceremony:clock} if the clock is outside the plan's validity
+   * @throws IOException if the running software cannot be read for hashing
    */
   public SeatProcess(
       Plan plan,
@@ -72,7 +71,7 @@ public final class SeatProcess implements AutoCloseable {
   }
 
   /**
-   * @param empty board with which others of this process begin, too
+   * @param empty the initial board, shared within this process
    */
   SeatProcess(
       Board empty,
@@ -95,9 +94,9 @@ public final class SeatProcess implements AutoCloseable {
   }
 
   /**
-   * @param patience how long the table may be out of reach before an installed party goes without
-   * @param software hash of what runs here (M9)
-   * @param cost of opening the shares later
+   * @param patience time without the relay after which an installed party finishes alone
+   * @param software hash of the running software
+   * @param cost scrypt cost for sealing the shares
    */
   SeatProcess(
       Board empty,
@@ -123,10 +122,9 @@ public final class SeatProcess implements AutoCloseable {
   }
 
   /**
-   * Takes the seats and stays until the ceremony is over.
-   *
-   * @return why it stopped, or empty if all parties are installed
-   * @throws IOException if something of this machine failed: started again it goes on
+   * Runs the given participants until the ceremony ends.
+   * @return the fault that stopped the ceremony, or empty if all parties are installed
+   * @throws IOException on a local failure; a restart resumes
    */
   public Optional<Fault> run(List<Plan.Seat> taken, Endpoint table)
       throws IOException, InterruptedException {
@@ -167,7 +165,9 @@ public final class SeatProcess implements AutoCloseable {
     }
   }
 
-  /** A clock that is wrong would make a log, and believe certificates, of another time. */
+  /**
+   * Rejects a clock outside the plan's validity. It would misdate the audit log and misjudge certificates.
+   */
   private static void requireTime(Plan plan, Instant now) {
     Instant from = Instant.ofEpochSecond(plan.issued());
     Instant to = Instant.ofEpochSecond(plan.notAfter());
@@ -175,7 +175,7 @@ public final class SeatProcess implements AutoCloseable {
       throw new CeremonyException(
           "ceremony:clock",
           "",
-          "this machine's clock says %s, and the ring is valid from %s to %s: set the clock, or make"
+          "this machine's clock says %s, and the ring is valid from %s to %s: set the clock, or create"
                   .formatted(now, from, to)
               + " a new plan");
     }
@@ -186,15 +186,17 @@ public final class SeatProcess implements AutoCloseable {
         ProcessLock.tryAcquire(PrivateFiles.folder(folder.seat(seat.name())).resolve("lock"));
     locks.add(
         lock.orElseThrow(
-            () -> new IOException("another process of this machine has the seat " + seat.name())));
+            () -> new IOException("another process on this machine has the seat " + seat.name())));
   }
 
-  /** Whatever stops one of them stops all, so the first that did is told. */
+  /**
+   * Waits for all participants and returns the first fault. A fault that stops one stops all.
+   */
   private Optional<Fault> outcome(List<Seat> seats) throws IOException, InterruptedException {
     CompletableFuture<Optional<Fault>> all = CompletableFuture.completedFuture(Optional.empty());
     for (Seat seat : seats) {
       all = all.thenCombine(seat.end(), (one, other) -> one.isPresent() ? one : other);
-      // All waits for all; a seat that failed is told at once.
+      // Report a failure at once, without waiting for the other participants.
       CompletableFuture<Void> unused =
           seat.end()
               .handle((fault, failure) -> failure == null || outcome.completeExceptionally(failure))
@@ -261,7 +263,9 @@ public final class SeatProcess implements AutoCloseable {
     say.accept(line);
   }
 
-  /** Ends all work and waits for that; {@link #run} fails then, if it has not returned. */
+  /**
+   * Stops all work and waits for it. If {@link #run} has not returned, it fails.
+   */
   @Override
   public void close() {
     core.shutdownNow();

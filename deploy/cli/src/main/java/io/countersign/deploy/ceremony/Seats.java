@@ -2,15 +2,23 @@ package io.countersign.deploy.ceremony;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Some seats of a ceremony on this machine, wherever they run. Thread: safe for concurrent use. */
+/**
+ * A group of ceremony participants on this machine, in this process or in a child. Thread-safe.
+ */
 interface Seats extends AutoCloseable {
-  /** Completes once they are over; fails if they always fail. */
+  /**
+   * Returns a future that completes when they finish, and fails if they keep failing.
+   */
   CompletableFuture<Boolean> over();
 
-  /** What the person says of the roster, for all of them, as {@link TypedAnswer} has it. */
+  /**
+   * Passes the operator's answer about the roster to all of them, in the syntax of {@link TypedAnswer}.
+   */
   void answer(String line);
 
-  /** Ends them, if they run yet; when this returns they write nothing more. */
+  /**
+   * Stops them if they are running. They write nothing after this returns.
+   */
   @Override
   void close();
 }

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Seats that share the process of the table: it calls itself as others call it. */
+/**
+ * Participants that run in the relay's process. They connect to it over TLS like any others.
+ */
 final class SeatsHere implements Seats {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -17,11 +19,10 @@ final class SeatsHere implements Seats {
   private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
   /**
-   * Takes them.
-   *
-   * @param process in which they are; closed with them
-   * @param person whom it asks
-   * @param port at which the table listens on this machine
+   * Starts the participants.
+   * @param process runs them, and is closed with this group
+   * @param person the roster confirmation that {@code process} uses
+   * @param port the relay's port on this machine
    */
   SeatsHere(SeatProcess process, TypedAnswer person, List<Plan.Seat> seats, int port) {
     this.process = process;
@@ -31,7 +32,7 @@ final class SeatsHere implements Seats {
 
   private void run(List<Plan.Seat> seats, Endpoint table) {
     try {
-      boolean unused = process.run(seats, table).isPresent(); // The table hears why.
+      boolean unused = process.run(seats, table).isPresent(); // The relay reports any fault.
       over.complete(true);
     } catch (IOException | RuntimeException e) {
       over.completeExceptionally(e);

@@ -35,11 +35,8 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /**
- * The table's process: what its {@link TableCore} records is synced to the transcript before
- * anybody hears of it, so that a table that is started again goes on.
- *
- * <p>Secrets: the temporary administrator's key (M10), in its file and here until the ceremony is
- * over. Thread: one for all that is heard.
+ * The relay (table) of a ceremony. Executes the effects of its {@link TableCore}, and syncs each message to the transcript before broadcasting it, so that it can resume after a restart.
+ * <p>Secrets: the temporary administrator's key, in its file and in memory until the ceremony ends. One thread handles all input.
  */
 final class Table implements AutoCloseable {
   private final CeremonyFolder folder;
@@ -57,12 +54,11 @@ final class Table implements AutoCloseable {
   private boolean isShown;
 
   /**
-   * Begins, or goes on.
-   *
-   * @param empty board with which others of this process begin, too
-   * @param folder in which the ceremony was begun
-   * @param shown is given the roster as soon as there is one
-   * @param say is told what happened, one sentence at a time
+   * Starts or resumes the relay.
+   * @param empty the initial board, shared within this process
+   * @param folder the directory in which the ceremony was started
+   * @param shown receives the roster as soon as it exists
+   * @param say receives progress messages
    */
   Table(
       Board empty,
@@ -115,22 +111,30 @@ final class Table implements AutoCloseable {
     }
   }
 
-  /** The port at which it is called. */
+  /**
+   * Returns the port on which the relay listens.
+   */
   int port() {
     return door.port();
   }
 
-  /** When it is over: why it stopped, or empty if all parties are installed. */
+  /**
+   * Returns a future of the fault that stopped the ceremony, or of empty once all parties are installed.
+   */
   CompletableFuture<Optional<Fault>> end() {
     return end;
   }
 
-  /** The person at the table ends the ceremony. */
+  /**
+   * Aborts the ceremony at the request of the relay's operator.
+   */
   void abort(String reason) {
     step(new TableInput.Abort(reason));
   }
 
-  /** Lets those who are still connected hear the end. */
+  /**
+   * Waits for connected participants to receive the last messages and disconnect.
+   */
   void awaitAllGone(Duration patience) throws InterruptedException {
     door.awaitAllGone(patience);
   }
@@ -143,13 +147,17 @@ final class Table implements AutoCloseable {
     run(() -> carryOut(core.step(state, input)));
   }
 
-  /** What may fail on the table's thread. */
+  /**
+   * An action on the relay's thread that may fail.
+   */
   @FunctionalInterface
   private interface Act {
     void run() throws IOException;
   }
 
-  /** Whatever fails ends the table: what it did not record nobody has heard. */
+  /**
+   * Runs an action on the relay's thread. Any failure ends the relay; an unrecorded message was never broadcast.
+   */
   private void run(Act act) {
     thread.execute(
         new FutureTask<>(
@@ -164,7 +172,7 @@ final class Table implements AutoCloseable {
             } catch (ExecutionException e) {
               end.completeExceptionally(e.getCause());
             } catch (InterruptedException e) {
-              throw new IllegalStateException("a task that is done is waited for", e);
+              throw new IllegalStateException("interrupted while reading a completed task", e);
             }
           }
         });
@@ -178,7 +186,7 @@ final class Table implements AutoCloseable {
         mail.add(record.text());
         tell(Said.read(record.text()));
       } else if (effect instanceof TableEffect.Refuse refuse) {
-        say.accept("a message is not taken: " + refuse.fault());
+        say.accept("a message was rejected: " + refuse.fault());
       } else if (effect instanceof TableEffect.Stop stop) {
         over(Optional.of(stop.fault()));
       } else if (effect instanceof TableEffect.Finish) {
@@ -195,7 +203,9 @@ final class Table implements AutoCloseable {
     }
   }
 
-  /** Where people are waited for, each who has come is named. */
+  /**
+   * Reports each arrival in the stages that wait for people.
+   */
   private void tell(Said said) {
     if (said.kind() == Kind.HELLO || said.kind() == Kind.AGREED) {
       say.accept("  " + said);
@@ -206,7 +216,7 @@ final class Table implements AutoCloseable {
     administrator.close();
     Path key = folder.administrator();
     if (Files.exists(key)) {
-      // Half destroyed under its name it would keep the table from being started again.
+      // Rename first: a half-destroyed key under its own name would prevent a restart.
       PrivateFiles.move(key, old(key));
       Destruction.ofTree(old(key));
     }

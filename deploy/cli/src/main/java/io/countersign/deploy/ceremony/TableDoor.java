@@ -15,12 +15,12 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Where seats call the table. No connection has a name or a right: each is told everything from the
- * first message on, and what it says counts for its signatures alone. Thread: its own; safe for
- * concurrent use.
+ * The relay's TLS listener. Connections are anonymous and carry no authority: each receives all messages from the first on, and incoming messages are trusted only by their signatures. Runs its own threads, and is thread-safe.
  */
 final class TableDoor implements AutoCloseable {
-  /** Connections beside one for each seat: those that were cut and are not over yet. */
+  /**
+   * Connections allowed beyond one for each participant, for broken ones that have not timed out yet.
+   */
   private static final int SPARE = 16;
 
   private static final Duration VALIDITY = Duration.ofDays(30);
@@ -33,13 +33,12 @@ final class TableDoor implements AutoCloseable {
   private final Set<Conversation> present = new HashSet<>();
 
   /**
-   * Listens.
-   *
-   * @param listen port 0 lets the system choose one
-   * @param seats how many there are
-   * @param mail what everybody is told
-   * @param said is given what seats say; nothing of it is checked
-   * @param log is told of connections that failed
+   * Starts listening.
+   * @param listen port 0 lets the system choose
+   * @param seats the number of participants
+   * @param mail the messages to broadcast
+   * @param said receives incoming messages, unverified
+   * @param log receives reports of failed connections
    */
   TableDoor(
       InetSocketAddress listen,
@@ -61,7 +60,9 @@ final class TableDoor implements AutoCloseable {
     Threads.start("table-door", this::accept);
   }
 
-  /** The port at which it listens. */
+  /**
+   * Returns the local port.
+   */
   int port() {
     return door.getLocalPort();
   }
@@ -74,11 +75,11 @@ final class TableDoor implements AutoCloseable {
           Threads.start("table-hears", () -> serve(socket));
         } else {
           socket.close();
-          log.accept("a call from " + socket.getRemoteSocketAddress() + ": no place is free");
+          log.accept("a connection from " + socket.getRemoteSocketAddress() + " was refused: too many connections");
         }
       } catch (IOException e) {
         if (!door.isClosed()) {
-          log.accept("a call failed: " + e.getMessage());
+          log.accept("accepting a connection failed: " + e.getMessage());
         }
       }
     }
@@ -112,7 +113,9 @@ final class TableDoor implements AutoCloseable {
     notifyAll();
   }
 
-  /** Waits until nobody is connected any more, or so long. */
+  /**
+   * Waits until all connections have closed, or the timeout passes.
+   */
   synchronized void awaitAllGone(Duration patience) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
     for (long left = patience.toNanos(); left > 0 && !present.isEmpty(); ) {

@@ -13,9 +13,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The connection of one process with seats to the table, made again until it is closed. On each new
- * one both sides say everything from the first message on. Thread: its own; safe for concurrent
- * use.
+ * A participant process's connection to the relay, which reconnects until closed. On each new connection both sides resend all their messages. Runs its own threads, and is thread-safe.
  */
 final class TableLine implements AutoCloseable {
   private static final Duration CONNECT = Duration.ofSeconds(5);
@@ -32,11 +30,10 @@ final class TableLine implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param outgoing what the seats have to say
-   * @param heard is given what the table says; nothing of it is checked
-   * @param log is told once why the table is not reached
-   * @param lost is run when the table was not reached for the time of {@code patience}; the line
-   *     goes on trying
+   * @param outgoing the participants' messages
+   * @param heard receives the relay's messages, unverified
+   * @param log receives the reason why the relay is unreachable, whenever it changes
+   * @param lost runs when the relay has been unreachable for {@code patience}; reconnecting continues
    */
   TableLine(
       Endpoint table,
@@ -53,7 +50,9 @@ final class TableLine implements AutoCloseable {
     this.lost = lost;
   }
 
-  /** Connects, again and again. */
+  /**
+   * Starts the thread that connects and reconnects.
+   */
   void start() {
     Threads.start("seats-hear", this::run);
   }
@@ -74,7 +73,7 @@ final class TableLine implements AutoCloseable {
       } catch (IOException e) {
         String why = String.valueOf(e.getMessage());
         if (!isClosed() && !why.equals(last)) {
-          log.accept("the table at " + table + " is not reached, trying again: " + why);
+          log.accept("the table at " + table + " is unreachable, trying again: " + why);
         }
         last = why;
       }

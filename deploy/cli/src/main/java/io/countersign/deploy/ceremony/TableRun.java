@@ -26,14 +26,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * The table from its beginning to the end of the ceremony, in one process at a time; another one
- * can ask it to abort.
+ * Runs a ceremony's relay (table) from start to end. A lock admits one process at a time; another process can ask it to abort.
  */
 public final class TableRun implements AutoCloseable {
-  /** How soon a wish to abort is seen. */
+  /**
+   * Polling interval for an abort request.
+   */
   private static final Duration LOOK = Duration.ofMillis(300);
 
-  /** How long those who are connected may take to hear the end. */
+  /**
+   * Time allowed for connected participants to receive the last messages.
+   */
   private static final Duration FAREWELL = Duration.ofSeconds(30);
 
   private final CeremonyFolder folder;
@@ -47,11 +50,10 @@ public final class TableRun implements AutoCloseable {
   }
 
   /**
-   * Begins a ceremony, or goes on with it.
-   *
-   * @param listen port 0 lets the system choose one
-   * @param shown is given the roster as soon as there is one
-   * @throws FileAlreadyExistsException if another process does it
+   * Starts or resumes a ceremony's relay.
+   * @param listen port 0 lets the system choose
+   * @param shown receives the roster as soon as it exists
+   * @throws FileAlreadyExistsException if another process runs the relay
    */
   public static TableRun begin(
       Plan plan,
@@ -65,7 +67,7 @@ public final class TableRun implements AutoCloseable {
   }
 
   /**
-   * @param empty board with which others of this process begin, too
+   * @param empty the initial board, shared within this process
    */
   static TableRun begin(
       Board empty,
@@ -83,8 +85,7 @@ public final class TableRun implements AutoCloseable {
                     new FileAlreadyExistsException(
                         folder.path().toString(),
                         null,
-                        "another process runs this ceremony: wait for it, or countersign ceremony"
-                            + " abort"));
+                        "another process runs this ceremony: wait for it, or run countersign ceremony" + " abort"));
     try {
       return new TableRun(folder, lock, new Table(empty, folder, listen, shown, say, clock));
     } catch (IOException | RuntimeException e) {
@@ -93,16 +94,17 @@ public final class TableRun implements AutoCloseable {
     }
   }
 
-  /** The port at which it is called. */
+  /**
+   * Returns the port on which the relay listens.
+   */
   public int port() {
     return table.port();
   }
 
   /**
-   * Waits for the end.
-   *
-   * @param broken completes if what the ceremony needs beside the table has failed for good
-   * @return why it stopped, or empty if all parties are installed
+   * Waits for the ceremony to end.
+   * @param broken completes if something else that the ceremony needs has failed permanently
+   * @return the fault that stopped the ceremony, or empty if all parties are installed
    */
   public Optional<Fault> await(CompletableFuture<Optional<Fault>> broken)
       throws IOException, InterruptedException {
@@ -121,30 +123,32 @@ public final class TableRun implements AutoCloseable {
     }
   }
 
-  /** Lets those who are still connected hear the end. */
+  /**
+   * Waits for connected participants to receive the last messages and disconnect.
+   */
   public void farewell() throws InterruptedException {
     table.awaitAllGone(FAREWELL);
   }
 
-  /** Keeps what is to be kept, and leaves nothing else of the table. */
+  /**
+   * Archives the transcript and removes the relay's working files.
+   */
   public void leave(Path home) throws IOException {
     Records.keep(home, folder, Board::of);
     folder.leaveTable();
   }
 
   /**
-   * Ends the ceremony whose table was begun in a folder, whether a process runs it or not.
-   *
-   * @return whether it has ended here: not if parties of other machines have to hear it, which the
-   *     next table tells them, or if parties of this machine wait for a table of another one
-   * @throws CeremonyException {@code ceremony:concluded} if it is too late
+   * Aborts the ceremony in a directory, whether or not its relay is running.
+   * @return true if the ceremony has ended here; false if a restarted relay must still notify remote parties, or local parties are waiting for a remote relay
+   * @throws CeremonyException {@code ceremony:concluded} if it is too late to abort
    */
   public static boolean abort(
       Path home, CeremonyFolder folder, String reason, Consumer<String> say, Clock clock)
       throws IOException, InterruptedException {
     PrivateFiles.replace(folder.abort(), reason);
     ProcessLock.acquire(
-            folder.lock(), () -> say.accept("the table's process is told, and waited for"))
+            folder.lock(), () -> say.accept("asked the table's process to abort; waiting for it"))
         .close();
     Optional<Plan> plan = folder.known();
     if (plan.isEmpty()) {
@@ -154,7 +158,7 @@ public final class TableRun implements AutoCloseable {
       Files.delete(folder.abort());
       return folder.leaveInstalled(plan.get());
     }
-    // Parties of a new ring come to be there only when its record is signed.
+    // The parties of a new ring are installed only after its first record is signed.
     boolean isThere = !plan.get().addsKeys() && Files.exists(folder.ring().path());
     Optional<Outcome> outcome = isThere ? Optional.empty() : outcome(folder, plan.get());
     if (isThere || outcome.filter(Outcome::isHeld).isPresent()) {
@@ -162,16 +166,14 @@ public final class TableRun implements AutoCloseable {
       throw new CeremonyException(
           "ceremony:concluded",
           "",
-          "its devices have their shares, and it cannot be ended any more: let it come to its end"
-              + " with the command that began it, or countersign ceremony resume");
+          "its devices have their shares, so it can no longer be aborted: finish it" + " with the command that started it, or with countersign ceremony resume");
     }
     if (!folder.hasSeats()) {
       if (outcome.isEmpty()) {
         return false;
       }
       say.accept(
-          "parties of other machines cannot hear it any more: where countersign join waits still,"
-              + " end it, then countersign ceremony abort there");
+          "parties on other machines can no longer be notified: where countersign join is still waiting," + " stop it and run countersign ceremony abort there");
     }
     InetSocketAddress nowhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (TableRun run = begin(plan.get(), folder, nowhere, roster -> {}, say, clock)) {

@@ -5,16 +5,22 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads of a ceremony's processes. */
+/**
+ * Thread and executor factories for a ceremony.
+ */
 final class Threads {
   private Threads() {}
 
-  /** One that waits for others; it keeps no process alive. */
+  /**
+   * Starts a daemon thread.
+   */
   static void start(String name, Runnable work) {
     Thread unused = started(name, work);
   }
 
-  /** The same, for who has to wait for its end. */
+  /**
+   * Starts a daemon thread and returns it, for a caller that will join it.
+   */
   static Thread started(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
@@ -22,7 +28,9 @@ final class Threads {
     return thread;
   }
 
-  /** So many that work; what comes after their end does not count any more. */
+  /**
+   * Returns a fixed thread pool that discards tasks submitted after shutdown.
+   */
   static ExecutorService working(int threads) {
     return new ThreadPoolExecutor(
         threads,

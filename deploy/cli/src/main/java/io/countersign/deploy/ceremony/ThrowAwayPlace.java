@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A folder for things that nobody may find afterwards: destroyed when it is closed, and when a
- * signal ends the process. A kill -9 leaves it in the system's folder for temporary files.
+ * A temporary directory for secrets, destroyed on close and when a signal ends the process. SIGKILL leaves it in the system's temporary directory.
  */
 final class ThrowAwayPlace implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
@@ -27,7 +26,9 @@ final class ThrowAwayPlace implements AutoCloseable {
     this.atExit = new Thread(() -> endWithProcess(user), "throw-away");
   }
 
-  /** Makes it; the thread that does is interrupted when a signal ends the process. */
+  /**
+   * Creates the directory. The calling thread is interrupted if a signal ends the process.
+   */
   static ThrowAwayPlace make(String prefix, Consumer<String> say) throws IOException {
     ThrowAwayPlace made = new ThrowAwayPlace(Files.createTempDirectory(prefix), say);
     Runtime.getRuntime().addShutdownHook(made.atExit);
@@ -40,7 +41,7 @@ final class ThrowAwayPlace implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    boolean interrupted = Thread.interrupted(); // Who is interrupted cannot write to files.
+    boolean interrupted = Thread.interrupted(); // An interrupted thread cannot write to a file channel.
     try {
       Destruction.ofTree(path);
     } finally {
@@ -56,11 +57,13 @@ final class ThrowAwayPlace implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException e) {
-      // The process is ending, and the hook has seen that this is closed.
+      // The JVM is shutting down, and the hook has seen that this is closed.
     }
   }
 
-  /** No finally runs at a signal: whoever writes there ends first, or writes no more. */
+  /**
+   * Shutdown hook: interrupts the writing thread, waits for it, and destroys the directory. A signal runs no finally block.
+   */
   private void endWithProcess(Thread user) {
     user.interrupt();
     try {

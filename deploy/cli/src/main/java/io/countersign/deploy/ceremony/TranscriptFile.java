@@ -24,30 +24,30 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A ceremony's transcript as it lies on disk: the plan in the first line, then the table's records.
- *
- * @param lines after the first, without their ends
+ * A ceremony transcript read from disk: the plan on the first line, then the relay's entries.
+ * @param lines the lines after the first, without terminators
  */
 public record TranscriptFile(Plan plan, List<String> lines) {
-  /** Everything that one ceremony can say is less. */
+  /**
+   * Larger than any real transcript.
+   */
   private static final int MOST_OCTETS = 256 * 1024 * 1024;
 
   private static final int MOST_LINES = 1 << 20;
   private static final int LONGEST_LINE = Jws.MAX_CHARS + 1024;
 
   /**
-   * Reads it; a last line that the table is writing just now is left out.
-   *
-   * @param whole whether the last line must have its end
-   * @throws EvidenceException if it has no plan, or ends in the middle of a line and must not
+   * Reads a transcript, leaving out an unterminated last line that the relay may be writing.
+   * @param whole true if the last line must be terminated
+   * @throws EvidenceException if there is no plan, or if {@code whole} is set and the last line is cut off
    */
   public static TranscriptFile read(Path file, boolean whole) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw new IOException(file + " is a pipe or a folder: name the transcript's file");
+      throw new IOException(file + " is a pipe or a directory: name the transcript's file");
     }
     if (Files.size(file) > MOST_OCTETS) {
       throw new EvidenceException(
-          "ceremony:transcript", file + " has more than " + MOST_OCTETS + " octets");
+          "ceremony:transcript", file + " has more than " + MOST_OCTETS + " bytes");
     }
     List<String> lines = new ArrayList<>();
     boolean ended;
@@ -62,10 +62,9 @@ public record TranscriptFile(Plan plan, List<String> lines) {
   }
 
   /**
-   * Gathers the lines that have their end, octet for octet.
-   *
-   * @return whether nothing comes after them
-   * @throws EvidenceException if there is more than any ceremony says, before it fills the memory
+   * Collects the terminated lines, byte for byte.
+   * @return true if nothing follows the last of them
+   * @throws EvidenceException if a line is too long or there are too many, before memory runs out
    */
   private static boolean readLines(InputStream in, List<String> lines) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -80,25 +79,22 @@ public record TranscriptFile(Plan plan, List<String> lines) {
       if (lines.size() > MOST_LINES || line.size() > LONGEST_LINE) {
         throw new EvidenceException(
             "ceremony:transcript",
-            "line " + (lines.size() + 1) + " is longer, or there are more, than in any ceremony");
+            "line " + (lines.size() + 1) + " is longer, or there are more lines, than in any ceremony");
       }
     }
     return line.size() == 0;
   }
 
   /**
-   * What it proves.
-   *
-   * @throws io.countersign.protocol.ceremony.CeremonyException naming the first line that is not as
-   *     it must be
+   * Verifies the transcript.
+   * @throws io.countersign.protocol.ceremony.CeremonyException naming the first invalid line
    */
   public TranscriptCheck.Report check() {
     return TranscriptCheck.check(plan, lines);
   }
 
   /**
-   * The temporary certificates (M10, M11) of devices and agents by name, and that of their {@code
-   * administrator}, DER; empty if there was no roster yet.
+   * Returns the temporary DER certificates of devices and agents by name, and their issuer's as {@code administrator}. Empty if there is no roster yet.
    */
   public Map<String, Octets> temporary() {
     Map<String, Octets> found = new LinkedHashMap<>();

@@ -9,9 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A person who types his answer: {@code yes}, or {@code yes} and the roster's hash, or {@code no}
- * and why. He is asked once for all seats of a process. What is typed before he was asked counts
- * only if it names the roster. Thread: safe for concurrent use.
+ * A roster confirmation typed by an operator: {@code yes}, {@code yes} with the roster's hash, or {@code no} with a reason. It is asked once for all participants in a process. A {@code yes} typed before the question counts only if it includes the hash. Thread-safe.
  */
 public final class TypedAnswer implements Person {
   private static final String YES = "yes";
@@ -27,16 +25,17 @@ public final class TypedAnswer implements Person {
     this.show = show;
   }
 
-  /** Somebody to whom {@link #typed} brings what was typed elsewhere. */
+  /**
+   * Returns an instance that gets its answer through {@link #typed}.
+   */
   static TypedAnswer elsewhere() {
     return new TypedAnswer(roster -> {});
   }
 
   /**
-   * Reads lines until they end.
-   *
-   * @param show shows him the roster, and what he can type
-   * @param ended is run when the input has ended
+   * Starts a thread that reads answers until the input ends.
+   * @param show displays the roster and the possible answers
+   * @param ended runs when the input has ended
    */
   public static TypedAnswer from(BufferedReader input, Consumer<RosterView> show, Runnable ended) {
     TypedAnswer person = new TypedAnswer(show);
@@ -72,7 +71,9 @@ public final class TypedAnswer implements Person {
     refuseIfGone();
   }
 
-  /** Who cannot be asked any more has not agreed; waiting for him would never end. */
+  /**
+   * Refuses once the input has ended, because no answer can come any more.
+   */
   private void refuseIfGone() {
     if (gone && asked.isPresent()) {
       answer.complete(

@@ -113,7 +113,7 @@ public final class MakingFolder implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException e) {
-      // The process is ending, and the hook has seen that this is closed.
+      // The JVM is shutting down, and the hook has seen that this is closed.
     }
   }
 

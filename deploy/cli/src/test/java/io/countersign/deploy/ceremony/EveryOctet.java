@@ -19,9 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Changes octets of a transcript, one at a time, and checks it each time as {@code ceremony verify}
- * does: {@code EveryOctet TRANSCRIPT SEED [SAMPLES]}. What stands before the changed line is
- * checked once for all, and reading ends at the first fault; so all of a file take minutes.
+ * Flips the bytes of a transcript one at a time, and checks that {@code ceremony verify} would detect each change: {@code EveryOctet TRANSCRIPT SEED [SAMPLES]}. The lines before the changed one are verified only once and reading stops at the first fault, so a whole file takes minutes.
  */
 final class EveryOctet {
   private static final int MOST_NAMED = 10;
@@ -72,7 +70,9 @@ final class EveryOctet {
     System.exit(missed.get() == 0 ? 0 : 1);
   }
 
-  /** Whether the change is found; the line after the changed one is read, too. */
+  /**
+   * Returns true if the change is detected in its own line or the next.
+   */
   private boolean isFound(int offset, byte flip) {
     int line = Collections.binarySearch(begins, offset);
     line = line < 0 ? -line - 2 : line;
@@ -82,7 +82,7 @@ final class EveryOctet {
     changed[offset - from] ^= flip;
     String text = new String(changed, StandardCharsets.ISO_8859_1);
     if (!text.endsWith("\n")) {
-      return true; // The last line has no end.
+      return true; // The last line is unterminated.
     }
     List<String> lines = List.of(text.substring(0, text.length() - 1).split("\n", -1));
     try {

@@ -14,7 +14,7 @@ class KnownDeviceTest {
   @TempDir private Path folder = Path.of("");
 
   /**
-   * Names have 32 bits of the key's id: whoever deals could search for another key with the same.
+   * File names hold only 32 bits of the key id, so a dealer could search for a colliding key.
    */
   @Test
   void noShareReplacesAnother() throws IOException {

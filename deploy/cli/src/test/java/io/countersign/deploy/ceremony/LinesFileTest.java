@@ -11,7 +11,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LinesFileTest {
   @TempDir private Path folder = Path.of("");
 
-  /** It was not synced as a whole, so nobody has heard it. */
+  /**
+   * An incomplete line was never synced, so it was never broadcast.
+   */
   @Test
   void aLineThatACrashCutShortNeverCounted() throws IOException {
     Path file = folder.resolve("said");

@@ -37,7 +37,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole ceremony over real connections and files; only the processes are threads here. */
+/**
+ * Runs a whole ceremony over real connections and files, with threads in place of processes.
+ */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class SeatProcessTest {
   private static final String RING =
@@ -131,7 +133,9 @@ class SeatProcessTest {
     }
   }
 
-  /** Both sides are cut off again and again, each time a little later. */
+  /**
+   * Interrupts both sides repeatedly, a little later each time.
+   */
   @Test
   void aCeremonyThatIsCutAnywhereGoesOn() throws Exception {
     Plan plan = read.orElseThrow();
@@ -148,7 +152,9 @@ class SeatProcessTest {
     }
   }
 
-  /** Whether it was cut before it had ended. */
+  /**
+   * Returns true if the ceremony was interrupted before it ended.
+   */
   private boolean cutAt(Plan plan, CeremonyFolder folder, int lines) throws Exception {
     CompletableFuture<Optional<Fault>> run;
     try (TableRun table = table(plan, folder)) {

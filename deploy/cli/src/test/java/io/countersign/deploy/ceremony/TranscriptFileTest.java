@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Found by chaos-4-fuzz: files that are no transcript filled the memory before they were read. */
+/**
+ * Checks that a file that is not a transcript is rejected before it fills the memory.
+ */
 class TranscriptFileTest {
   @TempDir private Path folder = Path.of("");
 

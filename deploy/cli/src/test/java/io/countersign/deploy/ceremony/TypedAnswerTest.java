@@ -29,7 +29,9 @@ class TypedAnswerTest {
     assertThat(answer("no who is basalt?\n")).contains("who is basalt?");
   }
 
-  /** Why he refuses, or nothing; everything is typed before he is asked. */
+  /**
+   * Returns the reason for refusing, if any. All input is typed before the question.
+   */
   private static String answer(String typed) throws Exception {
     CountDownLatch ended = new CountDownLatch(1);
     TypedAnswer person =
