@@ -21,9 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * For the acceptance script: takes a sound ring that does not run, breaks one thing in each copy of
- * it, and wants the doctor to name it. Arguments: the ring's folder, a folder to work in. Exit 1 if
- * anything was not found, or the sound ring was found to be broken.
+ * A helper of the acceptance script: copies a healthy, stopped ring, breaks one thing in each copy, and expects doctor to report it. Arguments: the ring's directory and a work directory. Exits with 1 if a defect is missed or the healthy ring is reported as broken.
  */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 public final class BrokenRings {
@@ -188,7 +186,9 @@ public final class BrokenRings {
     judge(what, wanted, verdict, new RingCheck(ring, Clock.systemUTC()).examine());
   }
 
-  /** It must be said with these words, and be as bad as it is. */
+  /**
+   * Expects a finding with this text and verdict.
+   */
   private void judge(String what, String wanted, Verdict verdict, Diagnosis all) {
     List<Diagnosis> bad = all.leaves().filter(d -> d.verdict() != Verdict.GOOD).toList();
     boolean named = bad.stream().anyMatch(d -> d.verdict() == verdict && d.text().contains(wanted));
@@ -246,7 +246,9 @@ public final class BrokenRings {
     return ring.node("amber").keys().resolve(file);
   }
 
-  /** The same file of the other device. */
+  /**
+   * Replaces a file with the same file of the other device.
+   */
   private static void other(RingFolder ring, String file) throws IOException {
     Path others = ring.node("basalt").keys().resolve(file);
     Files.copy(others, key(ring, file), StandardCopyOption.REPLACE_EXISTING);

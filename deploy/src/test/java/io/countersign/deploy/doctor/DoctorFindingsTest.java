@@ -14,11 +14,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** States that are no problem: a node that systemd runs, a deleted key, a revoked device. */
+/**
+ * Checks states that doctor must not report as problems: a node run by systemd, a deleted key, a revoked device.
+ */
 class DoctorFindingsTest {
   @Test
   void recognisesANodeWithoutAPidFile(@TempDir Path home) throws Exception {
-    // As installed: the folder lies where the unit looks, and the ring has a link to it.
+    // As installed: the directory is where the systemd unit expects it, and the ring links to it.
     Path installed = Files.createDirectory(home.resolve("amber"));
     Path conf = Files.writeString(installed.resolve("node.conf"), "");
     RingFolder ring = RingFolder.of(home, "harbour");
@@ -30,7 +32,7 @@ class DoctorFindingsTest {
       Process node = standIn(home, words);
       try {
         assertThat(findings(ring))
-            .contains("runs as " + node.pid(), "nodes are started from outside, as by systemd");
+            .contains("runs with pid " + node.pid(), "nodes are started from outside, as by systemd");
       } finally {
         node.destroyForcibly().waitFor();
       }

@@ -5,23 +5,30 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What was found of one thing, with what was found of its parts.
- *
- * @param subject what was looked at: a node's name, or a few words
- * @param verdict of it and its parts together
- * @param text one sentence: what is so, and if it is not good, what to do
- * @param parts in the order in which they were looked at
+ * The result of one check, with the results of its sub-checks.
+ * @param subject the thing checked: a node's name, or a few words
+ * @param verdict the worst of its own and its parts' verdicts
+ * @param text one sentence with the finding and, for a problem, the next step
+ * @param parts the sub-checks, in the order in which they ran
  */
 public record Diagnosis(String subject, Verdict verdict, String text, List<Diagnosis> parts) {
 
-  /** From best to worst. */
+  /**
+   * Severity, from best to worst.
+   */
   public enum Verdict {
     GOOD,
-    /** It works, and somebody should know. */
+    /**
+     * Working, but worth the operator's attention.
+     */
     NOTE,
-    /** Something on another machine, or not to be reached from here. */
+    /**
+     * A problem on another machine, or something unreachable from here.
+     */
     AWAY,
-    /** Something here that keeps a node or the ring from working. */
+    /**
+     * A local problem that keeps a node or the ring from working.
+     */
     WRONG
   }
 
@@ -41,14 +48,18 @@ public record Diagnosis(String subject, Verdict verdict, String text, List<Diagn
     return of(subject, Verdict.WRONG, text);
   }
 
-  /** As good as the worst of its parts. */
+  /**
+   * Returns a group whose verdict is the worst of its parts'.
+   */
   static Diagnosis group(String subject, List<Diagnosis> parts) {
     Verdict worst =
         parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElse(Verdict.GOOD);
     return new Diagnosis(subject, worst, "", parts);
   }
 
-  /** Itself, or whatever in it has no parts. */
+  /**
+   * Returns the leaves of this tree, or this diagnosis if it has no parts.
+   */
   public Stream<Diagnosis> leaves() {
     return parts.isEmpty() ? Stream.of(this) : parts.stream().flatMap(Diagnosis::leaves);
   }

@@ -22,16 +22,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a device or an agents' node holds: shares under their passphrase, cards under their PIN.
- *
- * <p>Secrets: the key of a device's vault and an agent's card while it looks. No share is
- * decrypted: that is for the device alone, under its guard (M27).
+ * Checks that a device's passphrase opens its share files, or that the PINs of an agents' node open its cards.
+ * <p>Secrets: the vault key or a card, during the check. No share is decrypted: only the device does that, under its guard.
  */
 final class HoldingsCheck {
   private HoldingsCheck() {}
 
   /**
-   * @param soon cards that have ended by then are named
+   * @param soon cards that expire before this time are reported
    */
   static List<Diagnosis> of(NodeConfig config, Ring ring, Instant soon) {
     if (config.part() instanceof NodeConfig.DevicePart device) {

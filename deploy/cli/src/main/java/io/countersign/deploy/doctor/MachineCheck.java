@@ -9,12 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The machine: its arithmetic and its disk. */
+/**
+ * Checks the machine's arithmetic engine and free disk space.
+ */
 final class MachineCheck {
   private static final String FIRST_ENGINE = "openssl";
   private static final long MEBI = 1024 * 1024;
 
-  /** Below this logs, which must be written before anything is done, are about to fail. */
+  /**
+   * Below this, audit log writes are about to fail, which halts a node.
+   */
   private static final long LEAST_FREE = 64 * MEBI;
 
   private static final long LITTLE_FREE = 1024 * MEBI;
@@ -22,7 +26,7 @@ final class MachineCheck {
   private MachineCheck() {}
 
   /**
-   * @param folder on the disk that the nodes write to
+   * @param folder a directory on the disk that the nodes write to
    */
   static Diagnosis of(Path folder) {
     return Diagnosis.group("machine", List.of(engine(folder), disk(folder)));
@@ -51,11 +55,11 @@ final class MachineCheck {
       String text = free / MEBI + " MiB are free for " + folder;
       if (free < LEAST_FREE) {
         return Diagnosis.wrong(
-            "disk", text + ": nodes whose log cannot be written do nothing; free space");
+            "disk", text + ": a node that cannot write its audit log halts; free some space");
       }
       return Diagnosis.of("disk", free < LITTLE_FREE ? Verdict.NOTE : Verdict.GOOD, text);
     } catch (IOException e) {
-      return Diagnosis.wrong("disk", folder + " cannot be looked at: " + e.getMessage());
+      return Diagnosis.wrong("disk", folder + " cannot be inspected: " + e.getMessage());
     }
   }
 }

@@ -29,10 +29,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One node: configuration, keys, what it holds, its log, its address, its process; each as the node
- * itself would find it at its start, and in that order, since the later need the earlier.
- *
- * <p>Secrets: the node's identity, agreement and TLS keys while it looks, closed after.
+ * Checks one node's configuration, keys, shares or cards, audit log, process and address. It makes the checks of the node's own startup, in the same order, because later ones depend on earlier ones.
+ * <p>Secrets: the node's identity, agreement and TLS keys, during the check.
  */
 final class NodeCheck {
 
@@ -82,16 +80,14 @@ final class NodeCheck {
         parts.add(
             Diagnosis.wrong(
                 "keys",
-                "the ring's record "
-                    + ring.sequence()
-                    + " revokes this node, and nobody speaks with it: remove its folder"));
+                "configuration record " + ring.sequence() + " revokes this node, so all others ignore it: remove its directory"));
         return;
       }
       parts.add(
           keys.tls()
               .inForce(ring)
               .map(own -> certificate(own, ring.party(config.node()).orElseThrow()))
-              .orElseGet(() -> Diagnosis.good("keys", "they are those of the ring's record")));
+              .orElseGet(() -> Diagnosis.good("keys", "they match the configuration record")));
       parts.addAll(HoldingsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
       ErasingNotice.lines(ring, config)
           .forEach(line -> parts.add(Diagnosis.of("guard", Verdict.NOTE, line)));
@@ -107,12 +103,12 @@ final class NodeCheck {
   private static Diagnosis database(NodeConfig.DatabasePart part, Ring ring) {
     try {
       part.open().check(ring.genesis());
-      return Diagnosis.good("database", "answers, and is this ring's");
+      return Diagnosis.good("database", "answers, and belongs to this ring");
     } catch (SQLException | NotOurDatabase | TlsException e) {
       return Diagnosis.wrong(
           "database",
           e.getMessage()
-              + ": no coordinator can serve without it; look at coordinator.database in node.conf");
+              + ": no coordinator can serve without the database; check coordinator.database in node.conf");
     }
   }
 
@@ -120,11 +116,7 @@ final class NodeCheck {
     if (!own.certificate().equals(party.tls())) {
       return Diagnosis.wrong(
           "keys",
-          "it does not hold the TLS key that the ring's record pins, and the next renewal drops its"
-              + " former key: run 'countersign node new-certificate' here, then 'countersign admin"
-              + " renew "
-              + party.name()
-              + " --certificate FILE'");
+          "it does not hold the TLS key that the configuration record pins, and the next renewal drops its" + " former key: run 'countersign node new-certificate' here, then 'countersign admin" + " renew " + party.name() + " --certificate FILE'");
     }
     Instant end = own.certificate().getNotAfter().toInstant();
     if (clock.instant().isAfter(end)) {
@@ -132,7 +124,7 @@ final class NodeCheck {
           "keys", "the TLS certificate expired at " + end + ": " + ExpiryWarnings.NEXT_STEP);
     }
     if (clock.instant().plus(ExpiryWarnings.AHEAD).isBefore(end)) {
-      return Diagnosis.good("keys", "they are those of the ring's record, valid until " + end);
+      return Diagnosis.good("keys", "they match the configuration record, valid until " + end);
     }
     return Diagnosis.of(
         "keys",
@@ -149,25 +141,25 @@ final class NodeCheck {
             damaged.file()
                 + (damaged.line() == 0 ? ": " : " line " + damaged.line() + ": ")
                 + damaged.reason()
-                + ". The node will not act; keep the folder, find out who changed it (countersign"
-                + " audit verify). Only a copy that was made after it last ran brings it back; else"
-                + " countersign admin revoke "
+                + ". The node will not act. Keep the directory and find out who changed it (countersign" + " audit verify). Restore a copy made after the node last ran, or else run" + " countersign admin revoke "
                 + config.node());
       }
-      return Diagnosis.good("log", "every record and seal is as the node wrote it");
+      return Diagnosis.good("log", "all entries and seals are intact");
     } catch (IllegalArgumentException | IOException e) {
       return Diagnosis.wrong("log", String.valueOf(e.getMessage()));
     }
   }
 
-  /** Whether it runs. */
+  /**
+   * Reports the state of the node's process, and returns true if it is running.
+   */
   private boolean process() {
     NodeProcess node = new NodeProcess(folder);
     try {
       Optional<ProcessHandle> alive = node.find();
       Optional<String> givenUp = node.whyGivenUp();
       if (alive.isPresent()) {
-        parts.add(Diagnosis.good("process", "runs as " + alive.get().pid()));
+        parts.add(Diagnosis.good("process", "runs with pid " + alive.get().pid()));
       } else if (node.held()) {
         parts.add(
             Diagnosis.of(
@@ -178,11 +170,7 @@ final class NodeCheck {
         parts.add(
             Diagnosis.wrong(
                 "process",
-                "was given up ("
-                    + givenUp.get()
-                    + "): mend what is named here or at the end of "
-                    + folder.run().resolve("node.log")
-                    + ", then countersign node start "
+                "was given up (" + givenUp.get() + "): fix the problem reported here or at the end of " + folder.run().resolve("node.log") + ", then run countersign node start "
                     + node.name()));
       } else {
         parts.add(Diagnosis.of("process", Verdict.NOTE, "does not run"));
@@ -194,11 +182,13 @@ final class NodeCheck {
     }
   }
 
-  /** Whether the node could listen; it does not run now. */
+  /**
+   * Checks that a stopped node could bind its address.
+   */
   private static Diagnosis address(NodeConfig config) {
     Endpoint listen = config.bind().listen();
     if (config.role() == Role.HEARTBEAT || config.role() == Role.SATELLITE) {
-      return Diagnosis.good("address", listen + " is for datagrams");
+      return Diagnosis.good("address", listen + " is a UDP address, which is not checked");
     }
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
@@ -208,11 +198,7 @@ final class NodeCheck {
       return Diagnosis.wrong(
           "address",
           listen
-              + " cannot be used ("
-              + e.getMessage()
-              + "): find the program that has it with 'ss -ltnp' and end it, or bring the address"
-              + " up on this machine, or add bind { host = \"0.0.0.0\" } to node.conf if others"
-              + " reach it through NAT");
+              + " cannot be used (" + e.getMessage() + "): find the program that holds it with 'ss -ltnp' and stop it, or bring the address" + " up on this machine, or add bind { host = \"0.0.0.0\" } to node.conf if others" + " reach it through NAT");
     }
   }
 }

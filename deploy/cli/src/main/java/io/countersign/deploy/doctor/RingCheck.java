@@ -10,7 +10,9 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All of a ring that lies on this machine, then the ring as its requesters meet it. */
+/**
+ * Checks the parts of a ring that are on this machine, then the service as a requester sees it.
+ */
 public final class RingCheck {
   private final RingFolder ring;
   private final Clock clock;
@@ -21,9 +23,7 @@ public final class RingCheck {
   }
 
   /**
-   * Looks at everything; what is wrong with one thing keeps nothing else from being looked at.
-   *
-   * @throws InterruptedException if the caller was interrupted
+   * Runs all checks. A failed check does not prevent the others.
    */
   public Diagnosis examine() throws InterruptedException {
     String name = "ring " + ring.path().getFileName();
@@ -46,14 +46,15 @@ public final class RingCheck {
     if (Files.isDirectory(ring.ceremony())) {
       return Diagnosis.wrong(
           "ceremony",
-          "the ceremony that makes this ring is not finished: run the same command again, or end it"
-              + " with countersign ceremony abort");
+          "the ceremony that creates this ring is not finished: run the same command again, or end it" + " with countersign ceremony abort");
     }
     return Diagnosis.wrong(
-        "folder", ring.path() + " is missing: make a ring with countersign up, or give --home");
+        "folder", ring.path() + " is missing: create a ring with countersign up, or give --home");
   }
 
-  /** Somebody must restart nodes that end. */
+  /**
+   * Checks that something restarts nodes that exit.
+   */
   private Diagnosis supervisor() {
     try {
       if (new LocalRing(ring).supervisor().isPresent()) {
@@ -74,10 +75,10 @@ public final class RingCheck {
           "supervisor",
           Verdict.NOTE,
           any
-              ? "nodes run and nobody here starts them again: countersign up"
+              ? "nodes are running, but no supervisor would restart them: run countersign up"
               : "nothing of this ring runs here: countersign up");
     } catch (IOException e) {
-      return Diagnosis.wrong("supervisor", "it cannot be looked for: " + e.getMessage());
+      return Diagnosis.wrong("supervisor", "its state cannot be read: " + e.getMessage());
     }
   }
 }

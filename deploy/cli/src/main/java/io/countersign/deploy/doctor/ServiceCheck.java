@@ -20,26 +20,24 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The ring as a requester meets it: his configuration and keys, whether the coordinator answers,
- * and what it says of devices, people and keys, also those on other machines.
+ * Checks the ring as a requester sees it: the requester's configuration and keys, whether the coordinator answers, and its report on devices, agents and keys, including remote ones.
  */
 final class ServiceCheck {
   private static final Duration SOON = Duration.ofDays(14);
 
-  /** States of an agent that need no note of their own: expiry has one for the whole ring. */
+  /**
+   * Agent states that get no note of their own. Expiry is reported once for the whole ring.
+   */
   private static final Set<String> SETTLED = Set.of("up", "revoked", "expired");
 
   private ServiceCheck() {}
 
-  /**
-   * @throws InterruptedException if the caller was interrupted
-   */
   static Diagnosis of(RingFolder ring, Clock clock) throws InterruptedException {
     List<Diagnosis> parts = new ArrayList<>();
     try {
       ClientConfig config = NodeConfigReader.readClient(ring.clientConfig());
       try (NodeKeys keys = NodeKeys.open(config.sources(), clock)) {
-        parts.add(Diagnosis.good("requester", config.requester() + "'s keys fit the ring"));
+        parts.add(Diagnosis.good("requester", config.requester() + "'s keys match the configuration record"));
         parts.addAll(answers(config, keys, clock));
         for (String warning : ExpiryWarnings.of(keys.ring(), clock.instant())) {
           parts.add(Diagnosis.of("expiry", Verdict.NOTE, warning));
@@ -66,9 +64,7 @@ final class ServiceCheck {
               Diagnosis.of(
                   "token " + token.name(),
                   Verdict.NOTE,
-                  "ends at "
-                      + end
-                      + ": give its program another one in time, countersign token create"));
+                  "expires at " + end + ": issue a new one in time with countersign token create"));
         }
       }
       return parts;
@@ -110,12 +106,11 @@ final class ServiceCheck {
 
   private static String device(StatusView.DeviceView device) {
     return switch (device.state()) {
-      case "down" -> "does not answer: look for it on its machine with countersign doctor there";
+      case "down" -> "does not answer: run countersign doctor on its machine";
       case "no-shares" ->
-          "has no shares in use: its guard has disarmed it (are its heartbeat sources up?), or they"
-              + " are damaged; its log says which";
+          "has no usable shares: its guard has disarmed it (are its heartbeat sources up?), or they" + " are damaged; its log says which";
       case "record-differs" ->
-          "obeys another record of the ring than the coordinator: countersign admin take";
+          "is at a different configuration record than the coordinator: run countersign admin take";
       default -> "is " + device.state() + (device.reason().isEmpty() ? "" : ": " + device.reason());
     };
   }

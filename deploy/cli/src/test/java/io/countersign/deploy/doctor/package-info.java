@@ -1,2 +1,4 @@
-/** Rings with something wrong, for {@code countersign doctor}. */
+/**
+ * Tests of {@code countersign doctor} on deliberately broken rings.
+ */
 package io.countersign.deploy.doctor;

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 
 /** Warnings about the cards and TLS certificates of a ring that have expired or soon will. */
 public final class ExpiryWarnings {
-  /** How long before an expiry the warnings start. */
+  /**
+   * Time before an expiry at which the warnings start.
+   */
   public static final Duration AHEAD = Duration.ofDays(60);
 
   /** The advice in every warning. */
