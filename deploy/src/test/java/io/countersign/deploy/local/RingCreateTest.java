@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ring create} as a process: no private key of a ring that did not come about stays. */
+/**
+ * Runs {@code ring create} as a process, and checks that an unfinished ring leaves no private key behind.
+ */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 class RingCreateTest {
   @TempDir private Path home = Path.of("");

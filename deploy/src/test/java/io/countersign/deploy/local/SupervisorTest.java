@@ -57,7 +57,7 @@ class SupervisorTest {
   @Test
   void aProcessThatCannotBeNamedDoesNotStay() throws Exception {
     RingFolder ring = ring("unnamed");
-    // What a full disk does too: the pid file cannot be put in its place.
+    // Simulates a full disk: the pid file cannot be moved into place.
     Files.createDirectories(ring.node("unnamed").run().resolve("pid/in-the-way"));
     AtomicReference<Process> started = new AtomicReference<>();
     NodeProcess node = new NodeProcess(ring.node("unnamed"));

@@ -9,7 +9,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** X.509 certificates as files {@code NAME.pem}. */
+/**
+ * Reads and writes X.509 certificates as {@code NAME.pem} files.
+ */
 public final class CertificateFiles {
   private static final Base64.Encoder LINES =
       Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
@@ -17,17 +19,17 @@ public final class CertificateFiles {
   private CertificateFiles() {}
 
   /**
-   * All certificates of a file, PEM or DER, in its order.
-   *
-   * @throws IOException if there is none, or something else
+   * Returns all certificates in a PEM or DER file, in order.
+   * @throws IOException if the file holds no certificate, or anything else
    */
   public static List<Octets> read(Path file) throws IOException {
     return CertificateReader.read(file);
   }
 
   /**
-   * @param folder made if it is missing
-   * @param certificates DER, by name
+   * Writes one PEM file for each certificate.
+   * @param folder created if missing
+   * @param certificates DER encodings by name
    */
   public static void write(Path folder, Map<String, Octets> certificates) throws IOException {
     PrivateFiles.folder(folder);

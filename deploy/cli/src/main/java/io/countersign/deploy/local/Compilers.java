@@ -4,25 +4,25 @@ import io.countersign.protocol.evidence.Role;
 import java.util.List;
 
 /**
- * How much Java compiles in the nodes of a local ring: the more, the slower they start and the less
- * a signature costs in the end (deploy/docs/costs.md). Named as on the command line.
+ * JIT compiler settings for the nodes of a local ring. More compilation slows startup and lowers the steady-state cost of a signature; see {@code docs/performance.md}. The constants are spelled as on the command line.
  */
 public enum Compilers {
-  /** The quick one alone, and hardly inlining: for a ring that lives a minute. */
+  /**
+   * C1 only, with little inlining: for a ring that runs for about a minute.
+   */
   brief,
-  /** The quick one alone. */
+  /**
+   * C1 only.
+   */
   quick,
   /**
-   * Coordinators and devices also have the optimizing one, sooner and with less effort than by
-   * default.
+   * C1 and, for coordinators and devices, C2 with lower thresholds and less inlining than by default.
    */
   both;
 
   /**
-   * Java's options for a node. BigInteger is nine times slower with the quick compiler (DESIGN.md
-   * "Decided now" 9): where that is the engine, Java decides.
-   *
-   * @param engine name of the one in use
+   * Returns the JVM options for a node. BigInteger is nine times slower under C1, so the {@code java} engine keeps the JVM's defaults.
+   * @param engine name of the arithmetic engine in use
    */
   List<String> options(Role role, String engine) {
     if (engine.equals("java")) {

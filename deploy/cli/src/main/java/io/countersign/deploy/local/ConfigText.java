@@ -10,13 +10,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The text of a local ring's configuration files. Names stand in quotation marks, for {@code true},
- * {@code null} and {@code 1e5} are names too.
+ * Templates of the generated {@code node.conf} and {@code client.conf}. Names are quoted, because {@code true}, {@code null} and {@code 1e5} are valid names.
  */
 final class ConfigText {
   private static final String SPLIT =
       """
-        # Its message server is a node of its own; listen is where that one calls.
+        # The message server is a separate node, which connects to the listen address.
         split = on
       """;
 
@@ -25,7 +24,7 @@ final class ConfigText {
   static String messageServer(String ring, String node, Octets pin, Endpoint listen) {
     return common(ring, node, "message-server", pin, listen)
         + """
-        # Its device and where that one listens are in the ring's record.
+        # The configuration record names this server's device and its address.
         message-server {}
         """;
   }
@@ -45,16 +44,15 @@ final class ConfigText {
   }
 
   /**
-   * What a device's configuration says of its guard.
-   *
-   * @param listen where it hears beats; empty if it has no guard
+   * Returns the {@code guard} block of a device's configuration.
+   * @param listen the address for heartbeats, or empty if the device has no guard
    */
   static String guard(Optional<Endpoint> listen) {
     return listen
         .map(
             at ->
                 """
-                  # What it needs to hear the ring's record says; here is where it listens, and where its mark is.
+                  # Heartbeat address and state directory. The limits are in the configuration record.
                   guard {
                     listen { host = "%s", port = %d }
                     folder = guard
@@ -68,7 +66,7 @@ final class ConfigText {
       String ring, String node, Octets pin, Endpoint listen, List<String> operators) {
     return common(ring, node, "satellite", pin, listen)
         + """
-        # Agents who may switch devices off and on with their cards, and how many of them it takes.
+        # Agents who may switch devices off and on with their cards, and how many must agree.
         satellite { operators = [%s], operators-needed = 1 }
         """
             .formatted(quoted(operators));
@@ -127,7 +125,7 @@ final class ConfigText {
   }
 
   /**
-   * @param coordinators name to address of {@code /v1}, in the order in which they are asked
+   * @param coordinators API addresses by name, in the order in which they are tried
    */
   static String client(
       String ring, String requester, Octets pin, Map<String, Endpoint> coordinators) {
@@ -139,12 +137,12 @@ final class ConfigText {
                         .formatted(one.getKey(), one.getValue().host(), one.getValue().port()))
             .collect(Collectors.joining(",\n  ", "[\n  ", "\n]"));
     return """
-    # Speaks for requester %s of ring %s. Paths are relative to this folder.
+    # Requester %s of ring %s. Paths are relative to this directory.
     version = 1
     ring = "%s"
     requester = "%s"
     record { file = ring.jws, sha256 = "%s" }
-    # Whichever of the ring's coordinators answers.
+    # The ring's coordinators, tried in this order.
     api = %s
     identity = keys/identity.pem
     tls { keystore = keys/tls.p12, passphrase-file = keys/tls.passphrase }
@@ -154,12 +152,13 @@ final class ConfigText {
 
   private static String common(String ring, String node, String role, Octets pin, Endpoint listen) {
     return """
-    # Node %s of ring %s. Paths are relative to this folder; see deploy/docs/node-conf.md.
+    # Node %s of ring %s. Paths are relative to this directory.
+    # See docs/reference/configuration.md.
     version = 1
     ring = "%s"
     node = "%s"
     role = %s
-    # The ring's record, pinned by the SHA-256 of its payload.
+    # The first configuration record, pinned by the SHA-256 of its payload.
     record { file = ring.jws, sha256 = "%s" }
     listen { host = "%s", port = %d }
     identity = keys/identity.pem

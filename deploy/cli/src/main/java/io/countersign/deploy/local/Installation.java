@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes what a party needs beside its keys and shares: record, certificates, configuration, log.
+ * Writes a new party's files other than keys and shares: configuration record, certificates, configuration file and audit log.
  */
 final class Installation {
   private static final List<String> WRITTEN =
@@ -46,7 +46,9 @@ final class Installation {
     this.clock = clock;
   }
 
-  /** Writes all of it; what an interrupted try has left is removed before. */
+  /**
+   * Writes all files, first removing any that an interrupted attempt left.
+   */
   void write(Outcome outcome) throws IOException {
     for (String name : WRITTEN) {
       PrivateFiles.deleteTree(folder.resolve(name));
@@ -60,7 +62,9 @@ final class Installation {
     PrivateFiles.sync(folder);
   }
 
-  /** The authority's, the party's own, and those of agents whose cards it has. */
+  /**
+   * Selects the certificates of the admin key, of this party, and of the agents whose cards it hosts.
+   */
   private Map<String, Octets> own(Map<String, Octets> all) {
     Map<String, Octets> own = new LinkedHashMap<>(all);
     List<String> agents = plan.agentsAt(seat.name()).stream().map(Plan.Agent::name).toList();
@@ -125,7 +129,9 @@ final class Installation {
         isGuarded() ? Optional.of(Endpoint.parse(seat.door())) : Optional.empty());
   }
 
-  /** Logs and journals are begun once: a node that lost its own must not begin another. */
+  /**
+   * Creates the audit log and any journal. Only installation does this: a node that has lost them must not start new ones.
+   */
   private void beginLog() throws IOException {
     Path log = folder.resolve("log");
     switch (seat.kind()) {

@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Starts further processes of this program with the Java runtime, class path and shared class
- * archive of this one.
+ * Starts child processes of this program with the current Java runtime, class path and class data sharing (CDS) archive.
  */
 public final class JavaCommand implements NodeCommand {
-  /** Set by {@code bin/countersign}: where the shared class archive lies, if there is one. */
+  /**
+   * System property with the path of the CDS archive, if any. Set by {@code bin/countersign}.
+   */
   public static final String ARCHIVE_PROPERTY = "countersign.archive";
 
-  /** {@code text} or {@code json}: how nodes write what they log. */
+  /**
+   * System property that selects the nodes' log format: {@code text} or {@code json}.
+   */
   private static final String LOG_FORM = "countersign.log.form";
 
   /** The main class of every process of this program. */
@@ -32,21 +35,27 @@ public final class JavaCommand implements NodeCommand {
   private final Surroundings surroundings;
   private final Compilers compilers;
 
-  /** Where a node's process runs: a command before its own, an environment. */
+  /**
+   * A hook that customizes a node's process, for example with a wrapper command or environment variables.
+   */
   @FunctionalInterface
   public interface Surroundings {
-    /** Changes how a node's process is about to be started. */
+    /**
+     * Adjusts the process builder just before the node starts.
+     */
     void prepare(RingFolder.NodeFolder node, ProcessBuilder process) throws IOException;
   }
 
   /**
-   * @param endWithParent whether nodes end when this process does, however it ends
+   * @param endWithParent true if nodes exit when this process ends, even by a crash
    */
   public JavaCommand(boolean endWithParent) {
     this(endWithParent, (node, process) -> {});
   }
 
-  /** The same in other surroundings than this process has. */
+  /**
+   * Creates a command that passes each process through a hook before starting it.
+   */
   public JavaCommand(boolean endWithParent, Surroundings surroundings) {
     this(endWithParent, surroundings, Compilers.quick);
   }
@@ -57,7 +66,9 @@ public final class JavaCommand implements NodeCommand {
     this.compilers = compilers;
   }
 
-  /** The same with other compilers than {@link Compilers#quick}. */
+  /**
+   * Returns a copy with these compiler settings. The default is {@link Compilers#quick}.
+   */
   public JavaCommand with(Compilers others) {
     return new JavaCommand(endWithParent, surroundings, others);
   }
@@ -80,8 +91,8 @@ public final class JavaCommand implements NodeCommand {
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(out));
-    // Each arena of glibc's allocator holds memory back; a node needs no more than two. What the
-    // compilers have given back goes back to the system.
+    // Each glibc malloc arena retains memory, and a node needs at most two. The trim threshold
+    // returns memory freed by the JIT compilers to the system.
     builder.environment().put("MALLOC_ARENA_MAX", "2");
     builder.environment().put("MALLOC_TRIM_THRESHOLD_", "131072");
     surroundings.prepare(node, builder);
@@ -89,8 +100,7 @@ public final class JavaCommand implements NodeCommand {
   }
 
   /**
-   * Fewer and cheaper collections for a node under load. What has outlived one is a request that is
-   * remembered: to copy it again gains nothing. Huge pages are of Linux alone.
+   * Returns options for fewer and cheaper garbage collections under load. Objects that survive one collection are retained requests, so they are tenured at once. Huge pages exist only on Linux.
    */
   private static List<String> collecting(int heapMegabytes) {
     return List.of(
@@ -107,9 +117,8 @@ public final class JavaCommand implements NodeCommand {
   }
 
   /**
-   * The beginning of a command: Java and its options, without main class and arguments.
-   *
-   * @param heapMegabytes largest heap
+   * Returns the {@code java} executable and its options, without main class and arguments.
+   * @param heapMegabytes maximum heap size
    */
   public static List<String> java(int heapMegabytes) {
     List<String> command = new ArrayList<>();
@@ -122,16 +131,16 @@ public final class JavaCommand implements NodeCommand {
     command.add("-XX:ReservedCodeCacheSize=64m");
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-Xss512k");
-    // Else a thread wakes twenty times a second, for counters that nobody reads.
+    // Otherwise a thread wakes twenty times a second to update unused counters.
     command.add("-XX:-UsePerfData");
-    // From release 24 on Java warns when JNA loads a library and when Akka uses Unsafe.
+    // Java 24 and later warn when JNA loads a library and when Akka uses Unsafe.
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Dsun.misc.unsafe.memory.access=allow");
     String archive = System.getProperty(ARCHIVE_PROPERTY, "");
     if (!archive.isEmpty() && Files.isReadable(Path.of(archive))) {
       command.add("-XX:SharedArchiveFile=" + archive);
-      // A ring's processes share the archive's pages at the address for which it was made, else
-      // each patches a copy of 80 MiB. The flag is not in every Java.
+      // Map the archive at its original address so that processes share its pages; otherwise each
+      // patches its own 80 MiB copy. Not every JVM has this flag.
       command.add("-XX:+IgnoreUnrecognizedVMOptions");
       command.add("-XX:+UnlockDiagnosticVMOptions");
       command.add("-XX:ArchiveRelocationMode=0");
@@ -146,7 +155,7 @@ public final class JavaCommand implements NodeCommand {
   }
 
   /**
-   * That of this process without empty entries: they mean the current folder, whatever is there.
+   * Returns this process's class path without empty entries, which would add the current directory.
    */
   private static String classPath() {
     String own = System.getProperty("java.class.path");
@@ -155,7 +164,9 @@ public final class JavaCommand implements NodeCommand {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** A further process of this program that is no node. */
+  /**
+   * Returns the command line for a child process that is not a node.
+   */
   public static List<String> self(int heapMegabytes, List<String> arguments) {
     List<String> command = new ArrayList<>(java(heapMegabytes));
     command.addAll(LabJar.optionsFor(arguments));
@@ -164,7 +175,9 @@ public final class JavaCommand implements NodeCommand {
     return command;
   }
 
-  /** The same for one that has ended before the second compiler would pay. */
+  /**
+   * Like {@link #self}, for a process too short-lived to benefit from the C2 compiler.
+   */
   public static List<String> brief(int heapMegabytes, List<String> arguments) {
     List<String> command = self(heapMegabytes, arguments);
     command.addAll(1, Compilers.quick.options(Role.DEVICE, inUse(ANY_ENGINE)));

@@ -22,14 +22,17 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The plan of a ring whose parties are all on this machine: each device has an agents' node of its
- * own, and beside the swa key there is one for documents.
+ * Builds the ceremony plan of a local ring: one agents' node for each device, the admin key ({@code swa}) and one document key.
  */
 public final class LocalPlan {
-  /** Addresses of parties that are all on this machine, by name. */
+  /**
+   * Maps every party's name to the loopback address.
+   */
   public static final UnaryOperator<String> LOOPBACK = name -> "127.0.0.1";
 
-  /** Name of the key for documents. */
+  /**
+   * Name of the document key.
+   */
   public static final String MAIN = "main";
 
   private static final Duration VALIDITY = Duration.ofDays(825);
@@ -44,17 +47,18 @@ public final class LocalPlan {
   private final List<Plan.Seat> seats = new ArrayList<>();
 
   /**
-   * The key for documents.
-   *
-   * @param bits of its modulus
-   * @param modes in which it signs
+   * The parameters of the document key.
+   * @param bits modulus length
+   * @param modes allowed signing modes
    */
   public record Main(int bits, List<SigningMode> modes, PlanKey.Existing existing) {
     public Main {
       modes = List.copyOf(modes);
     }
 
-    /** A new one, for both modes. */
+    /**
+     * Returns the parameters of a newly generated key that allows both modes.
+     */
     public static Main fresh(RingPlan shape) {
       return new Main(shape.bits(), List.of(SigningMode.values()), PlanKey.Existing.NONE);
     }
@@ -69,11 +73,10 @@ public final class LocalPlan {
   }
 
   /**
-   * The plan of a new ceremony, with addresses that are free now.
-   *
-   * @param main the key for documents; without it the ring can sign none
-   * @param hosts name of a party to its host's address
-   * @throws IOException if there are not so many
+   * Returns the plan of a new ceremony, with ports that are currently free.
+   * @param main the document key; without it the ring cannot sign documents
+   * @param hosts maps a party's name to its host
+   * @throws IOException if there are too few free ports
    */
   public static Plan fresh(
       RingPlan shape, Optional<Main> main, Instant now, UnaryOperator<String> hosts)
@@ -85,7 +88,9 @@ public final class LocalPlan {
         .plan(HexFormat.of().formatHex(nonce), now.getEpochSecond());
   }
 
-  /** How many addresses its parties have: devices with a guard two, and coordinators. */
+  /**
+   * Counts the ports needed: two for each coordinator and guarded device, one for every other node.
+   */
   private static int addresses(RingPlan shape) {
     RingPlan.Guarding guarding = shape.guarding();
     int devices = shape.devices().size();
@@ -161,7 +166,7 @@ public final class LocalPlan {
         algorithms,
         shape.devices(),
         quorums,
-        name.equals(MAIN), // Documents that are too large to travel are signed by their digest.
+        name.equals(MAIN), // Documents too large to send are signed by their digest.
         "",
         what.existing());
   }

@@ -15,15 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A ring of this machine from outside: its supervisor as a background process, and the way to stop
- * all of it.
+ * Controls a local ring from another process: starts its supervisor in the background, and stops all its processes.
  */
 public final class LocalRing {
   private static final int SUPERVISOR_HEAP = 32;
   private static final long PATIENCE_SECONDS = 25;
   private static final long BEGIN_SECONDS = 60;
 
-  /** How long a supervisor that has the lock may take to write its pid file. */
+  /**
+   * Time allowed for a supervisor that holds the lock to write its pid file.
+   */
   private static final long OTHER_SECONDS = 5;
 
   private static final long POLL_MILLIS = 50;
@@ -34,18 +35,17 @@ public final class LocalRing {
     this.folder = folder;
   }
 
-  /** The living supervisor, if there is one. */
+  /**
+   * Returns the running supervisor, if any.
+   */
   public Optional<ProcessHandle> supervisor() throws IOException {
     return ProcessId.read(folder.supervisorPid()).flatMap(ProcessId::alive);
   }
 
   /**
-   * Starts the supervisor as a process that outlives this one, unless there is one, and waits until
-   * it can be found.
-   *
-   * @return whether it was started
-   * @throws SupervisionException if none came
-   * @throws InterruptedException if the caller was interrupted
+   * Starts a detached supervisor unless one is running, and waits for its pid file.
+   * @return true if this call started it
+   * @throws SupervisionException if no supervisor came up
    */
   public boolean startSupervisor(Path home, String ring, Compilers compilers)
       throws IOException, InterruptedException, SupervisionException {
@@ -63,7 +63,9 @@ public final class LocalRing {
                 compilers.name())));
   }
 
-  /** The same with another command, which must take the {@link Supervision}. */
+  /**
+   * Starts the supervisor with the given command, which must take the {@link Supervision}.
+   */
   boolean startSupervisor(List<String> supervise)
       throws IOException, InterruptedException, SupervisionException {
     if (supervisor().isPresent()) {
@@ -81,7 +83,9 @@ public final class LocalRing {
     return awaitSupervisor(process).pid() == process.pid();
   }
 
-  /** The supervisor that was started, or the one that was quicker and has the lock. */
+  /**
+   * Waits for the started supervisor, or for a competing one that took the lock first.
+   */
   private ProcessHandle awaitSupervisor(Process started)
       throws IOException, InterruptedException, SupervisionException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(BEGIN_SECONDS);
@@ -89,7 +93,8 @@ public final class LocalRing {
       Optional<ProcessHandle> found = supervisor();
       if (found.isPresent()) {
         if (found.get().pid() != started.pid()) {
-          // Still starting, it would begin as soon as a `down` has ended the other.
+          // Otherwise the loser could still be starting, and take over after `down` stops the
+          // winner.
           end(started.toHandle());
         }
         return found.get();
@@ -105,16 +110,13 @@ public final class LocalRing {
     }
     started.destroy();
     throw new SupervisionException(
-        "the supervisor of this ring did not begin: " + folder.supervisorLog() + " says why");
+        "the supervisor of this ring did not start: see " + folder.supervisorLog());
   }
 
   /**
-   * Stops supervisor and nodes; whatever of this ring runs is ended.
-   *
-   * @return how many processes were running
-   * @throws SupervisionException if a process supervises the ring that cannot be found; nothing was
-   *     ended then
-   * @throws InterruptedException if the caller was interrupted
+   * Stops the supervisor and all nodes of the ring.
+   * @return the number of processes that were running
+   * @throws SupervisionException if an unidentified process holds the supervisor lock; no node is stopped then
    */
   public int stop() throws IOException, InterruptedException, SupervisionException {
     List<NodeProcess> nodes =
@@ -126,7 +128,7 @@ public final class LocalRing {
       }
     }
     Alone alone = endSupervisors();
-    // As long as the lock is held here, no supervisor can begin.
+    // No supervisor can start while this lock is held.
     try {
       for (NodeProcess node : nodes) {
         if (node.kill()) {
@@ -142,9 +144,8 @@ public final class LocalRing {
   }
 
   /**
-   * No supervisor is left.
-   *
-   * @param ended how many were ended
+   * The supervisor lock, taken after all supervisors were stopped.
+   * @param ended the number of supervisors stopped
    */
   private record Alone(ProcessLock lock, int ended) {}
 
@@ -164,10 +165,7 @@ public final class LocalRing {
       }
       if (System.nanoTime() > end) {
         throw new SupervisionException(
-            "a supervisor that no file names holds "
-                + folder.supervisorLock()
-                + ", and would start every node again: find its process with 'fuser' or 'lsof' of"
-                + " that file, end it with 'kill PID', and do this again; no node was ended");
+            "a supervisor without a pid file holds " + folder.supervisorLock() + ", and would restart every node: find its process with 'fuser' or 'lsof' on" + " that file, stop it with 'kill PID', and try again; no node was stopped");
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
@@ -184,7 +182,9 @@ public final class LocalRing {
     }
   }
 
-  /** A session of its own, where the system has the tool, so that no terminal's signal ends it. */
+  /**
+   * Returns {@code setsid} as a command prefix if it is available, so that terminal signals do not reach the child.
+   */
   private static List<String> detached() {
     for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
       if (!folder.isEmpty() && new File(folder, "setsid").canExecute()) {

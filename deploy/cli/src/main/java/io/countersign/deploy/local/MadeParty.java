@@ -17,8 +17,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A party of a throw-away ring, whose keys were just made, and its entry in the record. Secrets:
- * its identity key, until {@link #close()}.
+ * A party of a {@link ThrowAwayRing}, with freshly generated keys and its entry in the configuration record.
+ * <p>Secrets: its identity key, until {@link #close()}.
  */
 final class MadeParty implements AutoCloseable {
   private static final Duration VALIDITY = Duration.ofDays(30);
@@ -32,7 +32,7 @@ final class MadeParty implements AutoCloseable {
   }
 
   /**
-   * @param keys folder in which they are written
+   * @param keys the directory to which the keys are written
    */
   static MadeParty make(
       String name, Role role, String address, Path keys, Instant now, SecureRandom random)

@@ -10,13 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The home of a ring while it is made on this machine alone, beside the place that the ring gets
- * when all of it is there. It holds keys and their passphrases, so it does not stay: it goes when
- * the making fails, when a signal ends the process, and, after a kill -9, when the ring is made the
- * next time.
- *
- * <p>A lock for the ring's name lets one process at a time make it, so whatever folder of this kind
- * its holder finds belongs to nobody.
+ * A temporary home directory in which a local ring is built before it is moved into place. It holds keys and passphrases, so it is deleted on failure, on a signal or, after SIGKILL, by the next attempt.
+ * <p>A lock on the ring's name admits one builder at a time, so any such directory that the holder finds is abandoned.
  */
 public final class MakingFolder implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
@@ -36,9 +31,8 @@ public final class MakingFolder implements AutoCloseable {
   }
 
   /**
-   * Begins to make a ring; waits while another process makes the same.
-   *
-   * @throws FileAlreadyExistsException if it exists
+   * Creates the directory, first waiting for any other process that is building the same ring.
+   * @throws FileAlreadyExistsException if the ring or a ceremony for it exists
    */
   public static MakingFolder begin(RingFolder target, Consumer<String> progress)
       throws IOException {
@@ -48,7 +42,7 @@ public final class MakingFolder implements AutoCloseable {
     ProcessLock lock =
         ProcessLock.acquire(
             rings.resolve("." + ring + ".lock"),
-            () -> progress.accept("another process makes ring " + ring + ": waiting for it"));
+            () -> progress.accept("another process is creating ring " + ring + ": waiting for it"));
     boolean begun = false;
     try {
       String prefix = "." + ring + ".making-";
@@ -74,7 +68,7 @@ public final class MakingFolder implements AutoCloseable {
       throw new FileAlreadyExistsException(
           target.ceremony().toString(),
           null,
-          "a ceremony makes the ring of this name: go on with it, or countersign ceremony abort");
+          "a ceremony makes the ring of this name: finish it, or run countersign ceremony abort");
     }
   }
 
@@ -86,18 +80,24 @@ public final class MakingFolder implements AutoCloseable {
     }
   }
 
-  /** As {@code COUNTERSIGN_HOME} is for a ring that is there. */
+  /**
+   * Returns the directory that stands in for {@code COUNTERSIGN_HOME} during the build.
+   */
   public Path home() {
     return path;
   }
 
-  /** The ring is made: gives it its place, as one act. */
+  /**
+   * Moves the finished ring into place atomically.
+   */
   public void become(RingFolder target) throws IOException {
     String ring = String.valueOf(target.path().getFileName());
     PrivateFiles.move(RingFolder.of(path, ring).path(), target.path());
   }
 
-  /** Deletes what has not become a ring. */
+  /**
+   * Deletes whatever was not moved into place.
+   */
   @Override
   public void close() throws IOException {
     try {
@@ -117,7 +117,9 @@ public final class MakingFolder implements AutoCloseable {
     }
   }
 
-  /** No finally runs at a signal: stops the maker, so that it writes no more, and deletes. */
+  /**
+   * Shutdown hook: interrupts the building thread, waits for it, and deletes the directory. A signal runs no finally block.
+   */
   private void endWithProcess(Thread maker) {
     maker.interrupt();
     try {

@@ -30,11 +30,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A party of a ring that is being made: its keys from the beginning, everything else once the
- * ceremony has brought it. It is made beside its place and gets it as one act, so it is there whole
- * or not at all. Keys that a manufacturer made (M20) are taken from {@link #brought}.
- *
- * <p>Secrets: its identity key, until {@link #close}; the others pass through.
+ * A party of a ring that is being created. Its keys are generated at the start, and its other files come from the ceremony's outcome. It is built in a staging directory and moved into place atomically. Manufacturer-supplied keys are taken from {@link #brought}.
+ * <p>Secrets: its identity key, until {@link #close}; others only pass through.
  */
 public final class NewParty implements SeatParty {
   private static final int CARD_BITS = 3072;
@@ -58,10 +55,9 @@ public final class NewParty implements SeatParty {
   }
 
   /**
-   * Makes the party's keys, or opens those that it has.
-   *
-   * @param making folder in which it is made; its parent exists
-   * @param place the folder that it will have
+   * Generates the party's keys, or opens its existing ones.
+   * @param making the staging directory, whose parent must exist
+   * @param place the party's final directory
    */
   public static NewParty open(
       Plan plan, Plan.Seat seat, Path making, Path place, SecureRandom random) throws IOException {
@@ -80,8 +76,7 @@ public final class NewParty implements SeatParty {
   }
 
   /**
-   * Where keys lie that the party brings: {@code identity.pem} and {@code identity.made.pem} of a
-   * device, {@code AGENT.p12} and {@code AGENT.pin} of cards. They are moved from there.
+   * Returns the directory for manufacturer-supplied keys: {@code identity.pem} and {@code identity.made.pem} for a device, {@code AGENT.p12} and {@code AGENT.pin} for cards. {@link #open} moves them from there.
    */
   public static Path brought(Path making) {
     return making.resolveSibling("brought");
@@ -122,7 +117,9 @@ public final class NewParty implements SeatParty {
     }
   }
 
-  /** Draws a passphrase, writes it to its file; the caller wipes it. */
+  /**
+   * Generates a passphrase and writes it to a file. The caller wipes the result.
+   */
   private static char[] secret(Path file, SecureRandom random) throws IOException {
     char[] passphrase = PartyKeys.passphrase(random);
     PartyKeys.secret(file, passphrase);
@@ -138,7 +135,9 @@ public final class NewParty implements SeatParty {
     }
   }
 
-  /** Where its files lie now. */
+  /**
+   * Returns the final directory once it exists, else the staging directory.
+   */
   private Path path() {
     return Files.exists(place) ? place : making;
   }
@@ -202,7 +201,9 @@ public final class NewParty implements SeatParty {
     return cards;
   }
 
-  /** Gives the party all that it needs to run, and its place. */
+  /**
+   * Writes the files that the party needs to run, and moves it into place.
+   */
   @Override
   public void install(Outcome outcome, Clock clock) throws IOException {
     if (Files.notExists(place)) {
@@ -212,7 +213,9 @@ public final class NewParty implements SeatParty {
     }
   }
 
-  /** All of it, wherever it is: the party cannot be used any more. */
+  /**
+   * Destroys all of the party's files, staged or installed.
+   */
   @Override
   public void destroy() throws IOException {
     identity.close();

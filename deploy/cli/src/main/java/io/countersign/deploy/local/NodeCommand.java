@@ -2,9 +2,13 @@ package io.countersign.deploy.local;
 
 import java.io.IOException;
 
-/** How the process of a node is started. */
+/**
+ * A way to start a node's process.
+ */
 @FunctionalInterface
 public interface NodeCommand {
-  /** Starts it, with its output to {@code run/node.out} of its folder. */
+  /**
+   * Starts the node, with its output going to {@code run/node.out} in its directory.
+   */
   Process start(RingFolder.NodeFolder node) throws IOException;
 }

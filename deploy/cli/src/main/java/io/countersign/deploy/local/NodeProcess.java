@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The process of one node as its run folder shows it: {@code pid} names the living one, {@code
- * held} says that it is down on purpose, {@code given-up} that a restart is of no use, {@code
- * node.out} has what it printed.
+ * A node's process, tracked through files in its {@code run} directory: {@code pid} identifies it, {@code held} marks it as stopped on purpose, {@code given-up} marks a failure that a restart would not fix, and {@code node.out} holds its output.
  */
 public final class NodeProcess {
   private final RingFolder.NodeFolder folder;
@@ -26,7 +24,9 @@ public final class NodeProcess {
     return folder.name();
   }
 
-  /** The living process, if there is one. */
+  /**
+   * Returns the process named in the pid file, if it is running.
+   */
   public Optional<ProcessHandle> alive() throws IOException {
     return ProcessId.read(pidFile()).flatMap(ProcessId::alive);
   }
@@ -36,12 +36,16 @@ public final class NodeProcess {
     return alive().or(() -> NodeSearch.visible(folder.config()).stream().findFirst());
   }
 
-  /** Whether it is down on purpose. */
+  /**
+   * Returns true if the node was stopped on purpose.
+   */
   public boolean held() {
     return Files.exists(heldFile());
   }
 
-  /** Down on purpose: no supervisor starts it until {@link #release}. */
+  /**
+   * Marks the node as stopped on purpose. No supervisor starts it until {@link #release}.
+   */
   public void hold() throws IOException {
     PrivateFiles.folder(folder.run());
     if (!held()) {
@@ -49,18 +53,24 @@ public final class NodeProcess {
     }
   }
 
-  /** Lets a supervisor start it again, whatever kept it from that. */
+  /**
+   * Clears the {@code held} and {@code given-up} marks, so that a supervisor starts the node again.
+   */
   public void release() throws IOException {
     Files.deleteIfExists(heldFile());
     tryAgain();
   }
 
-  /** Whether its supervisor has given it up: a restart does not mend how it ended. */
+  /**
+   * Returns true if the supervisor has stopped restarting the node, because a restart would not help.
+   */
   public boolean givenUp() {
     return Files.exists(givenUpFile());
   }
 
-  /** Why it was given up, if it was. */
+  /**
+   * Returns the reason why the supervisor gave up, if it did.
+   */
   public Optional<String> whyGivenUp() throws IOException {
     try {
       return Optional.of(Files.readString(givenUpFile()).strip());
@@ -69,7 +79,9 @@ public final class NodeProcess {
     }
   }
 
-  /** Lets a supervisor try it again. */
+  /**
+   * Clears the {@code given-up} mark.
+   */
   void tryAgain() throws IOException {
     Files.deleteIfExists(givenUpFile());
   }
@@ -79,9 +91,8 @@ public final class NodeProcess {
   }
 
   /**
-   * SIGKILL, as a crash would be, and waits until it is gone; also what no pid file names.
-   *
-   * @return whether there was a process
+   * Sends SIGKILL to the node's processes, with or without a pid file, and waits for them to exit.
+   * @return true if there was a process
    */
   public boolean kill() throws IOException {
     Set<ProcessHandle> running = new HashSet<>(NodeSearch.running(folder.config()));
@@ -94,7 +105,9 @@ public final class NodeProcess {
     return !running.isEmpty();
   }
 
-  /** A living process of this node that no pid file names; it is named from now on. */
+  /**
+   * Finds a running process of this node that lacks a pid file, and writes one for it.
+   */
   Optional<ProcessHandle> recover() throws IOException {
     List<ProcessHandle> running = NodeSearch.running(folder.config());
     if (running.isEmpty()) {
@@ -106,8 +119,7 @@ public final class NodeProcess {
   }
 
   /**
-   * Starts it; its output goes to {@code run/node.out}. Nothing is left running if that fails.
-   * Whoever held the node down while it was starting finds its pid file, or is obeyed here.
+   * Starts the node and writes its pid file, or leaves nothing running on failure. A concurrent {@link #hold} is safe: either its caller finds the pid file, or the process is killed here.
    */
   Process start(NodeCommand command) throws IOException {
     PrivateFiles.folder(folder.run());
@@ -124,7 +136,9 @@ public final class NodeProcess {
     return process;
   }
 
-  /** Forgets a process that has ended. */
+  /**
+   * Removes the pid file if the process has exited.
+   */
   void ended() throws IOException {
     if (alive().isEmpty()) {
       Files.deleteIfExists(pidFile());

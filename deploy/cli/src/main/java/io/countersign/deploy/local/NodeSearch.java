@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds the processes of a node by their command line, for those that no pid file names: a
- * supervisor can be killed between starting a process and writing its file.
+ * Finds a node's processes by their command line. A pid file can be missing if the supervisor was killed just after starting the process.
  */
 final class NodeSearch {
   private static final List<String> RUN = List.of(JavaCommand.MAIN, "node", "run");
@@ -19,14 +18,18 @@ final class NodeSearch {
 
   private NodeSearch() {}
 
-  /** All processes that run the node of a configuration file. */
+  /**
+   * Returns this user's processes that run the node of a configuration file.
+   */
   static List<ProcessHandle> running(Path config) {
     return ProcessHandle.allProcesses()
         .filter(process -> runs(process, config) && isOurs(process, config, false))
         .toList();
   }
 
-  /** The same, and also those of the file's owner: a service runs under its own account. */
+  /**
+   * Like {@link #running}, but includes processes of the file's owner, since a service has its own account.
+   */
   static List<ProcessHandle> visible(Path config) {
     return ProcessHandle.allProcesses()
         .filter(process -> runs(process, config) && isOurs(process, config, true))
@@ -34,7 +37,7 @@ final class NodeSearch {
   }
 
   /**
-   * Anybody can have these words on his command line, and a container its own file of that name.
+   * Checks the process's user and its view of the file. Any user can imitate the command line, and a container can have another file at the same path.
    */
   private static boolean isOurs(ProcessHandle process, Path config, boolean orOwners) {
     Path all = Path.of("/proc");
@@ -50,7 +53,7 @@ final class NodeSearch {
           || Files.isSameFile(Path.of(root.toString() + config.toAbsolutePath()), config);
     } catch (IOException e) {
       return !Files.exists(
-          all.resolve("self")); // No /proc here, or it has ended, or sees no such file.
+          all.resolve("self")); // There is no /proc, or the process has exited, or it sees no such file.
     }
   }
 
@@ -60,7 +63,9 @@ final class NodeSearch {
     }
   }
 
-  /** The line of /proc/PID/status has the real user's number first. */
+  /**
+   * Returns true if the real user id, the first on this line of /proc/PID/status, owns the file.
+   */
   private static boolean owns(String uidLine, Path config) throws IOException {
     return uidLine.startsWith("Uid:\t" + Files.getAttribute(config, "unix:uid") + "\t");
   }
@@ -87,12 +92,14 @@ final class NodeSearch {
       Path other = Path.of("/proc", Long.toString(process.pid()), "cwd").resolve(word);
       return Files.exists(other) && Files.isSameFile(other, config);
     } catch (IOException | InvalidPathException e) {
-      // A file that is not there, or a name that this system cannot have, is not ours.
+      // A missing file or an invalid path is not this node's configuration.
       return false;
     }
   }
 
-  /** The kernel's own list: that of {@link ProcessHandle.Info} ends at a page of memory. */
+  /**
+   * Reads the command line from /proc, because {@link ProcessHandle.Info} truncates it at one memory page.
+   */
   private static List<String> words(ProcessHandle process) {
     try {
       byte[] line = Files.readAllBytes(Path.of("/proc", Long.toString(process.pid()), "cmdline"));

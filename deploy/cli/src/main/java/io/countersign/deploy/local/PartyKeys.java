@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys of one new party, written to its folder: {@code identity.pem}, {@code agreement.pem},
- * {@code tls.p12}, {@code tls.passphrase}. Secrets: written with mode 0600 and wiped.
+ * Generates the key files of a new party: {@code identity.pem}, {@code agreement.pem}, {@code tls.p12} and {@code tls.passphrase}. Secrets are written with mode 0600 and wiped from memory.
  */
 final class PartyKeys {
   private static final int PASSPHRASE_OCTETS = 24;
@@ -22,9 +21,8 @@ final class PartyKeys {
   private PartyKeys() {}
 
   /**
-   * Makes them.
-   *
-   * @param hosts further names for the TLS certificate
+   * Generates the keys and writes them.
+   * @param hosts additional names for the TLS certificate
    */
   static void create(
       String name,
@@ -55,7 +53,9 @@ final class PartyKeys {
     Arrays.fill(pem, (byte) 0);
   }
 
-  /** A passphrase or PIN of 192 random bits; the caller wipes it. */
+  /**
+   * Returns a passphrase or PIN of 192 random bits. The caller wipes it.
+   */
   static char[] passphrase(SecureRandom random) {
     byte[] octets = new byte[PASSPHRASE_OCTETS];
     random.nextBytes(octets);

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Free ports of the loopback address, chosen when a ring is made and kept in its record. They lie
- * below the range from which systems take the ports of outgoing connections.
+ * Finds free loopback ports for a new ring. They are below the ephemeral port range, because the configuration record keeps them permanently.
  */
 final class Ports {
   private static final int FIRST = 20_000;
@@ -18,7 +17,7 @@ final class Ports {
   private Ports() {}
 
   /**
-   * @throws IOException if there are not so many
+   * @throws IOException if there are too few free ports
    */
   static List<Integer> free(int count, RandomGenerator random) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();

@@ -18,7 +18,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Folders of mode 0700 and files of mode 0600. */
+/**
+ * Creates directories with mode 0700 and files with mode 0600.
+ */
 public final class PrivateFiles {
   private static final FileAttribute<Set<PosixFilePermission>> FOLDER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -27,20 +29,23 @@ public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /** Makes a folder and those above it that are missing. */
+  /**
+   * Creates a directory and any missing parents.
+   */
   public static Path folder(Path folder) throws IOException {
     return Files.createDirectories(folder, FOLDER);
   }
 
-  /** Makes a folder of a new name beside others. */
+  /**
+   * Creates a uniquely named directory in {@code parent}.
+   */
   public static Path temporary(Path parent, String prefix) throws IOException {
     return Files.createTempDirectory(parent, prefix, FOLDER);
   }
 
   /**
    * Writes a new file and syncs it.
-   *
-   * @throws java.nio.file.FileAlreadyExistsException if it is there
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   public static void create(Path file, byte[] octets) throws IOException {
     try (FileChannel channel =
@@ -58,13 +63,17 @@ public final class PrivateFiles {
     create(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Opens a file to hold a lock on, made if it is not there. */
+  /**
+   * Opens a lock file, creating it if necessary.
+   */
   static FileChannel lockFile(Path file) throws IOException {
     return FileChannel.open(
         file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), FILE);
   }
 
-  /** Puts a file in place of another as one act; two at once must hold a lock. */
+  /**
+   * Replaces a file atomically and durably. Concurrent callers must hold a lock.
+   */
   public static void replace(Path file, String text) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
@@ -72,13 +81,17 @@ public final class PrivateFiles {
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Gives a file or folder another name as one act, which outlives a crash. */
+  /**
+   * Renames a file or directory atomically and durably.
+   */
   public static void move(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     sync(to.resolveSibling(""));
   }
 
-  /** Makes what was made, renamed or removed in a folder outlive a crash. */
+  /**
+   * Syncs a directory, so that changes to its entries survive a crash.
+   */
   public static void sync(Path folder) throws IOException {
     try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
       entries.force(true);
@@ -86,8 +99,7 @@ public final class PrivateFiles {
   }
 
   /**
-   * Removes a folder with all in it; links are removed, not followed. What another process removes
-   * at the same time is removed.
+   * Deletes a directory tree without following links. Tolerates concurrent deletion by another process.
    */
   public static void deleteTree(Path folder) throws IOException {
     if (!Files.exists(folder)) {

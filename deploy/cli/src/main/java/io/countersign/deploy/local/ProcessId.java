@@ -12,19 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A process that was started here, by number and time of start, so that another process that got
- * the same number later is never taken for it.
- *
- * <p>Where the kernel tells, the time is counted in ticks since the boot of that id, which no step
- * of the clock moves; a start time of the calendar is computed from the clock and moves with it.
- *
- * @param pid its number
- * @param started in ticks since the boot; in milliseconds since 1970 where {@code boot} is empty
- * @param boot the kernel's id of the boot; empty where there is no {@code /proc}, and in files of
- *     earlier versions
+ * A process identified by pid and start time, so that a reused pid is never mistaken for it.
+ * <p>Where {@code /proc} exists, the start time is in ticks since boot, which clock changes do not affect. The fallback is a wall-clock time, which moves with the clock.
+ * @param started ticks since boot, or epoch milliseconds if {@code boot} is empty
+ * @param boot the kernel's boot id; empty without {@code /proc}, and in files of earlier versions
  */
 record ProcessId(long pid, long started, String boot) {
-  /** How much a start time of the calendar may differ. */
+  /**
+   * Tolerance for comparing wall-clock start times.
+   */
   private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
   private static final Pattern TEXT =
@@ -32,10 +28,14 @@ record ProcessId(long pid, long started, String boot) {
 
   private static final Path PROC = Path.of("/proc");
 
-  /** The third field of {@code /proc/PID/stat} is the first after the name; this is the 22nd. */
+  /**
+   * Index of the start time (field 22 of {@code /proc/PID/stat}), counted from field 3, the first after the name.
+   */
   private static final int START_AFTER_NAME = 19;
 
-  /** States of a process that has ended and waits for its parent to notice. */
+  /**
+   * States of a process that has exited but is not yet reaped.
+   */
   private static final List<String> ENDED = List.of("Z", "X", "x");
 
   static ProcessId of(ProcessHandle handle) {
@@ -48,7 +48,9 @@ record ProcessId(long pid, long started, String boot) {
                     ""));
   }
 
-  /** Reads a pid file; empty where there is none, or none that can be read. */
+  /**
+   * Reads a pid file. Returns empty if it is missing or malformed.
+   */
   static Optional<ProcessId> read(Path file) throws IOException {
     try {
       Matcher text = TEXT.matcher(Files.readString(file).strip());
@@ -69,7 +71,9 @@ record ProcessId(long pid, long started, String boot) {
     PrivateFiles.replace(file, (pid + " " + started + " " + boot).strip() + "\n");
   }
 
-  /** The living process, if it is still this one. */
+  /**
+   * Returns the process if it is still running and its pid was not reused.
+   */
   Optional<ProcessHandle> alive() {
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).filter(this::isSame);
   }
@@ -85,7 +89,9 @@ record ProcessId(long pid, long started, String boot) {
         .orElse(false);
   }
 
-  /** As the kernel shows the process; empty if it has ended, or if there is no {@code /proc}. */
+  /**
+   * Reads the id from {@code /proc}. Returns empty if the process has exited or there is no {@code /proc}.
+   */
   private static Optional<ProcessId> ofKernel(long pid) {
     try {
       String stat = Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"));

@@ -9,8 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exclusive use of something by one process: a lock of the operating system on a small file, which
- * ends with the process however it ends. The file stays: who deleted it would let in a second one.
+ * An exclusive lock between processes, held as an operating system file lock and so released however the process ends. The file is never deleted, because that would admit a second holder.
  */
 public final class ProcessLock implements AutoCloseable {
   private final FileChannel channel;
@@ -19,7 +18,9 @@ public final class ProcessLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes the lock; empty if another process has it, or another holder in this one. */
+  /**
+   * Takes the lock, or returns empty if it is held, even by this process.
+   */
   public static Optional<ProcessLock> tryAcquire(Path file) throws IOException {
     FileChannel channel = PrivateFiles.lockFile(file);
     boolean locked = false;
@@ -34,9 +35,8 @@ public final class ProcessLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock, as soon as no other process has it.
-   *
-   * @param waiting is run once if another has it
+   * Takes the lock, waiting until no other process holds it.
+   * @param waiting runs once if the call has to wait
    */
   public static ProcessLock acquire(Path file, Runnable waiting) throws IOException {
     FileChannel channel = PrivateFiles.lockFile(file);

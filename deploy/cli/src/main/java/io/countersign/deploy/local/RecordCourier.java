@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Brings the ring's next records to the nodes of this machine that listen to nobody (I3): heartbeat
- * sources and satellites find them in their folders as soon as the coordinator has kept them,
- * whoever asked for them and whether or not he is still there. The records are signed, so how they
- * come does not matter. Thread: one.
+ * Copies new configuration records from local coordinators to local heartbeat sources and satellites, which cannot receive them over the network. It runs in the supervisor, so it does not depend on the command that requested the change. Records are signed, so the copying need not be trusted (I3). Not thread-safe.
  */
 final class RecordCourier {
   private final RingFolder ring;
@@ -25,8 +22,7 @@ final class RecordCourier {
   }
 
   /**
-   * Looks whether there is a record that was not brought.
-   *
+   * Copies any records that have not been copied yet.
    * @throws IOException naming the file
    */
   void look() throws IOException {
@@ -47,7 +43,7 @@ final class RecordCourier {
 
   private void begin() {
     deaf = records(Set.of(Role.HEARTBEAT, Role.SATELLITE));
-    from = records(Set.of(Role.COORDINATOR)); // Whichever has it first.
+    from = records(Set.of(Role.COORDINATOR)); // Copy from whichever coordinator has a record first.
   }
 
   private List<RecordFolder> records(Set<Role> roles) {

@@ -27,8 +27,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes the ring's record number 0 and the records of its keys, signed with the shares of the
- * {@code swa} key before they are handed out (DESIGN.md "Decided now" 3 and 7).
+ * Builds configuration record 0 and its key metadata, and signs them with the shares of the admin key before those are distributed.
  */
 final class RecordMaker {
   static final String MAIN = "main";
@@ -43,8 +42,8 @@ final class RecordMaker {
   private final String swaSerial;
 
   /**
-   * @param devices entries of the devices, by ascending index
-   * @param serials of the devices' identity keys, by name
+   * @param devices the devices' entries, by ascending index
+   * @param serials the serials of the devices' identity keys, by name
    */
   RecordMaker(
       RingPlan plan,
@@ -64,9 +63,8 @@ final class RecordMaker {
   }
 
   /**
-   * The entry of a dealt key, with each family it was dealt in.
-   *
-   * @param imported whether the key existed whole before
+   * Returns the entry of a dealt key, with each of its share families.
+   * @param imported true if the key existed as a whole before dealing
    */
   RingRecord.KeyEntry key(String name, String purpose, Dealing dealing, boolean imported) {
     Set<Family> families = dealing.records().keySet();

@@ -28,8 +28,7 @@ import java.util.Set;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
- * A party's next TLS key, put beside the one in use and under the same passphrase; used once the
- * ring's record pins its certificate. Secrets: written with mode 0600, encrypted.
+ * Generates a party's next TLS key, stored beside the current one under the same passphrase. The party switches to it once a configuration record pins its certificate. The key is written encrypted, with mode 0600.
  */
 public final class RenewedTls {
   private static final Duration SKEW = Duration.ofSeconds(60);
@@ -39,13 +38,11 @@ public final class RenewedTls {
   private RenewedTls() {}
 
   /**
-   * Makes a key and its certificate.
-   *
-   * @param files of the party
-   * @param name of the party
-   * @param validity at least a second
+   * Generates a key and its certificate.
+   * @param files the party's TLS files
+   * @param name the party's name
    * @throws io.countersign.deploy.tls.TlsException if the passphrase cannot be read
-   * @throws IOException also if this is not the user who has the key in use, nor root
+   * @throws IOException also if the caller is neither root nor the owner of the current key
    * @throws IllegalArgumentException if the validity is less than a second
    */
   public static X509Certificate make(
@@ -54,8 +51,7 @@ public final class RenewedTls {
   }
 
   /**
-   * Makes a key and its certificate, which proves with the party's identity key that the party
-   * holds the key. Otherwise like {@link #make(NodeConfig.TlsFiles, String, Instant, Duration)}.
+   * Like {@link #make(NodeConfig.TlsFiles, String, Instant, Duration)}, but the certificate also proves, with the party's identity key, that the party holds the new key.
    */
   public static X509Certificate make(NodeKeys.Sources party, Instant now, Duration validity)
       throws IOException {
@@ -75,7 +71,7 @@ public final class RenewedTls {
       Optional<IdentitySigner> identity)
       throws IOException {
     if (validity.compareTo(Duration.ofSeconds(1)) < 0) {
-      throw new IllegalArgumentException("a certificate lasts at least a second, got " + validity);
+      throw new IllegalArgumentException("a certificate must be valid for at least a second, got " + validity);
     }
     char[] passphrase = Secrets.chars(files.passphraseFile());
     try {
@@ -94,7 +90,9 @@ public final class RenewedTls {
     }
   }
 
-  /** The host names and IP addresses in the party's first certificate. */
+  /**
+   * Returns the host names and IP addresses in the party's first certificate.
+   */
   private static List<String> hosts(NodeConfig.TlsFiles files) {
     X509Certificate first =
         TlsIdentity.read(files.keystore(), files.passphraseFile()).certificate();
@@ -112,8 +110,7 @@ public final class RenewedTls {
   }
 
   /**
-   * Root may make the key of a node that runs as another user, who has to read it. That user could
-   * put a link there meanwhile, which is not followed.
+   * Changes the file's owner, since root may generate the key for a node that runs as another user. Does not follow a link that this user might have put there meanwhile.
    */
   private static void giveTo(UserPrincipal owner, Path keystore) throws IOException {
     FileOwnerAttributeView file =

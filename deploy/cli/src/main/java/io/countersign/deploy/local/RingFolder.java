@@ -13,8 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where things lie in a ring's folder (DESIGN.md "Decided now" 11).
- *
+ * The layout of a ring's directory.
  * @param path {@code $COUNTERSIGN_HOME/rings/RING}
  */
 public record RingFolder(Path path) {
@@ -26,12 +25,16 @@ public record RingFolder(Path path) {
     return Files.exists(record());
   }
 
-  /** Where the ceremony that makes the ring has its things, beside it. */
+  /**
+   * Returns the sibling directory in which the ring's ceremony works.
+   */
   public Path ceremony() {
     return path.resolveSibling("." + path.getFileName() + ".ceremony");
   }
 
-  /** The ring's record, a compact JWS. */
+  /**
+   * Returns the file of configuration record 0, a compact JWS.
+   */
   public Path record() {
     return path.resolve("ring.jws");
   }
@@ -44,7 +47,9 @@ public record RingFolder(Path path) {
     return new NodeFolder(nodes().resolve(name));
   }
 
-  /** The nodes of which one answers for the ring. */
+  /**
+   * Returns the coordinators' directories, or the default one if none is found.
+   */
   public List<NodeFolder> coordinators() {
     List<NodeFolder> found =
         nodeNames().stream()
@@ -54,7 +59,9 @@ public record RingFolder(Path path) {
     return found.isEmpty() ? List.of(node(Names.COORDINATOR)) : found;
   }
 
-  /** Names of all nodes, sorted. */
+  /**
+   * Returns the names of all nodes, sorted.
+   */
   public List<String> nodeNames() {
     if (!Files.isDirectory(nodes())) {
       return List.of();
@@ -66,7 +73,9 @@ public record RingFolder(Path path) {
     }
   }
 
-  /** Configuration and keys of the ring's requester. */
+  /**
+   * Returns the directory with the first requester's configuration and keys.
+   */
   public Path client() {
     return path.resolve("client");
   }
@@ -75,12 +84,16 @@ public record RingFolder(Path path) {
     return requester().resolve("client.conf");
   }
 
-  /** Whether a requester is here, be he the only party of the ring on this machine. */
+  /**
+   * Returns true if a requester is installed here, even as the ring's only local party.
+   */
   public boolean hasRequester() {
     return Files.exists(clientConfig());
   }
 
-  /** The first requester, or another one of the plan who joined without him. */
+  /**
+   * Returns the first requester's directory or, if it is absent, that of another requester.
+   */
   private Path requester() {
     if (Files.exists(client()) || !Files.isDirectory(path)) {
       return client();
@@ -96,29 +109,36 @@ public record RingFolder(Path path) {
     }
   }
 
-  /** What the supervisor of this ring writes. */
+  /**
+   * Returns the directory of the supervisor's files.
+   */
   public Path run() {
     return path.resolve("run");
   }
 
-  /** Names the process of the supervisor; only the holder of {@link #supervisorLock} writes it. */
+  /**
+   * Returns the supervisor's pid file. Only the holder of {@link #supervisorLock} writes it.
+   */
   Path supervisorPid() {
     return run().resolve("supervisor.pid");
   }
 
-  /** Locked by the supervisor as long as it lives. */
+  /**
+   * Returns the file that the supervisor keeps locked while it runs.
+   */
   Path supervisorLock() {
     return run().resolve("supervisor.lock");
   }
 
-  /** What the supervisor said. */
+  /**
+   * Returns the file with the supervisor's output.
+   */
   Path supervisorLog() {
     return run().resolve("supervisor.log");
   }
 
   /**
-   * One node's folder.
-   *
+   * The layout of one node's directory.
    * @param path {@code nodes/NODE}
    */
   public record NodeFolder(Path path) {
@@ -130,16 +150,20 @@ public record RingFolder(Path path) {
       return path.getFileName().toString();
     }
 
-    /** What its configuration says that it is; empty if that cannot be read. */
+    /**
+     * Returns the configured role, or empty if it cannot be read.
+     */
     public Optional<Role> role() {
       try {
         return setting(ROLE).map(Role::ofLabel);
       } catch (EvidenceException e) {
-        return Optional.empty(); // The node itself says what is wrong with the file.
+        return Optional.empty(); // The node itself reports what is wrong with the file.
       }
     }
 
-    /** The arithmetic that its configuration asks for, {@code auto} where it names none. */
+    /**
+     * Returns the configured arithmetic engine, by default {@code auto}.
+     */
     public String engine() {
       return setting(ENGINE).orElse("auto");
     }
@@ -152,7 +176,7 @@ public record RingFolder(Path path) {
             .findFirst()
             .map(found -> found.group(1));
       } catch (IOException | UncheckedIOException e) {
-        return Optional.empty(); // The node itself says what is wrong with the file.
+        return Optional.empty(); // The node itself reports what is wrong with the file.
       }
     }
 

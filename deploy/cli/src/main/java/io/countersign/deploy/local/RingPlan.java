@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a local ring shall be.
- *
+ * The parameters of a local ring.
  * @param ring its name
- * @param bits of both moduli: 2048, 3072 or 4096
- * @param threshold devices needed, of how many
- * @param guarding heartbeat of its devices
- * @param split whether each device's message server is a process of its own (M8)
- * @param coordinators 1, or 3 to 9 that share a database (I6)
+ * @param bits modulus length of both keys: 2048, 3072 or 4096
+ * @param threshold the devices needed to sign, and their total
+ * @param guarding the heartbeat settings
+ * @param split true if each device's message server is a separate process
+ * @param coordinators 1, or 3 to 9 that share a database
  */
 public record RingPlan(
     String ring,
@@ -29,25 +28,30 @@ public record RingPlan(
   /** Agents registered at each device. */
   public static final int AGENTS = 3;
 
-  /** Agents needed at each device (issue 2). */
+  /**
+   * Approvals needed at each device.
+   */
   public static final int QUORUM = 2;
 
   private static final List<Integer> SIZES = List.of(2048, 3072, 4096);
   private static final int MOST_SOURCES = 9;
 
-  /** Beginning of the names of heartbeat sources. */
+  /**
+   * Name prefix of heartbeat sources.
+   */
   static final String SOURCE_PREFIX = "pulse-";
 
-  /** Beginning of the names of satellites. */
+  /**
+   * Name prefix of satellites.
+   */
   static final String SATELLITE_PREFIX = "sat-";
 
   /**
-   * The heartbeat of a local ring's devices (M27).
-   *
-   * @param sources m, 0 (its devices have no guard) to 9; a majority of them is needed
-   * @param satellites 0 to 9 (M28), and none without sources; a majority of them is needed
-   * @param period between two beats
-   * @param disarmAfter silence after which a device signs nothing
+   * The heartbeat settings of a local ring's devices.
+   * @param sources 0 (no guard) to 9 heartbeat sources, of which a majority is needed
+   * @param satellites 0 to 9, of which a majority is needed; requires sources
+   * @param period the interval between heartbeats
+   * @param disarmAfter silence after which a device stops signing
    * @param eraseAfter silence after which a device destroys its shares
    */
   public record Guarding(
@@ -79,32 +83,41 @@ public record RingPlan(
       }
     }
 
-    /** Without satellites. */
+    /**
+     * Creates settings without satellites.
+     */
     public Guarding(int sources, Duration period, Duration disarmAfter, Duration eraseAfter) {
       this(sources, 0, period, disarmAfter, eraseAfter);
     }
 
-    /** k: a majority of m. */
+    /**
+     * Returns the number of sources that a device must hear: a majority.
+     */
     public int need() {
       return sources / 2 + 1;
     }
 
-    /** Satellites that must say that a device may go on: a majority. */
+    /**
+     * Returns the number of satellites that must allow a device to continue: a majority.
+     */
     public int needSatellites() {
       return satellites / 2 + 1;
     }
 
-    /** Names of the satellites. */
     public List<String> satelliteNames() {
       return IntStream.rangeClosed(1, satellites).mapToObj(i -> SATELLITE_PREFIX + i).toList();
     }
 
-    /** Names of the sources. */
+    /**
+     * Returns the names of the heartbeat sources.
+     */
     public List<String> names() {
       return IntStream.rangeClosed(1, sources).mapToObj(i -> SOURCE_PREFIX + i).toList();
     }
 
-    /** What the ring's record says of the guards of these devices. */
+    /**
+     * Returns these devices' guard policies for the configuration record.
+     */
     List<GuardPolicy> policies(List<String> devices) {
       if (sources == 0) {
         return List.of();
@@ -126,7 +139,9 @@ public record RingPlan(
     this(ring, bits, threshold, guarding, split, 1);
   }
 
-  /** A ring whose devices are their own message servers. */
+  /**
+   * A ring without separate message servers.
+   */
   public RingPlan(String ring, int bits, Threshold threshold, Guarding guarding) {
     this(ring, bits, threshold, guarding, false);
   }
@@ -138,7 +153,7 @@ public record RingPlan(
 
   /**
    * @throws IllegalArgumentException if a value is out of range
-   * @throws io.countersign.protocol.evidence.EvidenceException if the name has another form
+   * @throws io.countersign.protocol.evidence.EvidenceException if the name is invalid
    */
   public RingPlan {
     Name.require("ring", ring);
@@ -156,11 +171,10 @@ public record RingPlan(
               .formatted(
                   MOST_SOURCES,
                   coordinators,
-                  coordinators == 2 ? ": of two, a majority is both, so neither may be lost" : ""));
+                  coordinators == 2 ? ": a majority of two is both, so neither may be lost" : ""));
     }
   }
 
-  /** Names of the coordinators. */
   List<String> coordinatorNames() {
     return coordinators == 1
         ? List.of(Names.COORDINATOR)
@@ -169,22 +183,30 @@ public record RingPlan(
             .toList();
   }
 
-  /** Names of the message servers that are processes of their own. */
+  /**
+   * Returns the names of the separate message servers.
+   */
   List<String> messageServers() {
     return split ? devices().stream().map(Names::messageServer).toList() : List.of();
   }
 
-  /** Names of its devices; the device of index i is the i-th. */
+  /**
+   * Returns the device names in the order of their share indexes.
+   */
   public List<String> devices() {
     return Names.DEVICES.subList(0, threshold.n());
   }
 
-  /** Names of the agents who may switch devices off at satellites: the first of each device. */
+  /**
+   * Returns the agents who may switch devices off at a satellite: the first agent of each device.
+   */
   public List<String> operators() {
     return devices().stream().map(device -> agents(device).get(0)).toList();
   }
 
-  /** Names of the agents registered at a device. */
+  /**
+   * Returns the names of the agents registered at a device.
+   */
   public List<String> agents(String device) {
     int first = Names.DEVICES.indexOf(device) * AGENTS;
     return Names.PEOPLE.subList(first, first + AGENTS);

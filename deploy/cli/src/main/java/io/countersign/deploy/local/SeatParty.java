@@ -7,31 +7,44 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 
-/** A party of a ring as its seat in a ceremony has it: what it shows, and what it gets. */
+/**
+ * The party behind a ceremony participant (seat): it supplies public keys and installs the outcome.
+ */
 public interface SeatParty extends AutoCloseable {
-  /** Stays the party's own. */
+  /**
+   * Returns the identity key. The party keeps ownership, so do not close it.
+   */
   IdentitySigner identity();
 
-  /** SubjectPublicKeyInfo of its agreement key, DER. */
+  /**
+   * Returns the DER SubjectPublicKeyInfo of the agreement key.
+   */
   byte[] agreement() throws IOException;
 
-  /** Its TLS certificate, DER. */
+  /**
+   * Returns the DER TLS certificate.
+   */
   byte[] tls();
 
-  /** The manufacturer's certificates of its identity key, DER in hex; empty if it has none. */
+  /**
+   * Returns the manufacturer's certificates for the identity key as hex DER, if any.
+   */
   List<String> made() throws IOException;
 
-  /** The cards of an agents' node, in the plan's order; else empty. */
+  /**
+   * Returns the cards of an agents' node in the plan's order. Empty for other roles.
+   */
   List<CeremonyMessage.Card> cards() throws IOException;
 
   /**
-   * Gives the party what the ceremony brought it, as one act. Does nothing if it has it.
-   *
-   * @param clock for the beginnings of its log and of its guard's silence
+   * Installs the ceremony's outcome atomically, unless it is installed already.
+   * @param clock dates the start of the audit log and of the guard's silence timer
    */
   void install(Outcome outcome, Clock clock) throws IOException;
 
-  /** Destroys what the ceremony made of it, wherever that is. */
+  /**
+   * Destroys everything that the ceremony created for the party, staged or installed.
+   */
   void destroy() throws IOException;
 
   @Override

@@ -8,22 +8,19 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * The PostgreSQL database that the coordinators of a local ring share. Secrets: the file of the
- * password, which each coordinator gets a copy of.
- *
- * @param url for JDBC
- * @param passwordFile of its user; the first line counts
+ * The PostgreSQL database that the coordinators of a local ring share. Each coordinator gets a copy of the password file.
+ * @param url the JDBC URL
+ * @param passwordFile holds the user's password on its first line
  */
 public record SharedDatabase(String url, String user, Path passwordFile) {
   private static final Pattern GIVEN = Pattern.compile("(?m)^\\s*coordinator\\.database\\b");
 
   /**
-   * Gives it to every coordinator that has none yet.
-   *
-   * @return whether there was one
+   * Configures the database for every coordinator that has none.
+   * @return true if any configuration changed
    */
   public boolean giveTo(RingFolder ring) throws IOException {
-    // The password's file may be a pipe, which can be read once.
+    // The password file may be a pipe, which can be read only once.
     Path source = passwordFile;
     boolean given = false;
     for (NodeFolder node : ring.coordinators()) {

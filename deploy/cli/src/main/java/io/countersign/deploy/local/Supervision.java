@@ -7,8 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
- * The supervision of a ring by this process. A lock lets one process at a time have it, and that
- * one alone writes {@code supervisor.pid}: whoever holds the lock can be found and ended.
+ * This process's exclusive right to supervise a ring. Only the holder of the lock writes {@code supervisor.pid}, so the holder can always be found and stopped.
  */
 public final class Supervision implements AutoCloseable {
   private final RingFolder ring;
@@ -25,11 +24,9 @@ public final class Supervision implements AutoCloseable {
   }
 
   /**
-   * Takes the supervision of a ring; no node is started yet. What an earlier supervisor had given
-   * up is tried again.
-   *
-   * @param events is told what happens, by name
-   * @return empty if another process has it
+   * Takes the lock without starting any node. Nodes that an earlier supervisor gave up are tried again.
+   * @param events receives a message for each event
+   * @return empty if another process supervises the ring
    */
   public static Optional<Supervision> take(
       RingFolder ring, NodeCommand command, Consumer<String> events) throws IOException {
@@ -43,7 +40,7 @@ public final class Supervision implements AutoCloseable {
       for (String name : ring.nodeNames()) {
         new NodeProcess(ring.node(name)).tryAgain();
       }
-      // Whoever waits for this file finds none given up before.
+      // Written last, so that a process waiting for this file sees no stale given-up marks.
       ProcessId.of(ProcessHandle.current()).write(ring.supervisorPid());
       Supervisor supervisor = new Supervisor(ring, command, events);
       taken = true;
@@ -55,7 +52,9 @@ public final class Supervision implements AutoCloseable {
     }
   }
 
-  /** Keeps the nodes running until this process is told to end; then it stops them. */
+  /**
+   * Keeps the nodes running until this process is terminated, then stops them.
+   */
   public void untilEnded() throws InterruptedException {
     CountDownLatch ended = new CountDownLatch(1);
     Runtime.getRuntime()
@@ -70,7 +69,9 @@ public final class Supervision implements AutoCloseable {
     ended.await();
   }
 
-  /** Stops the nodes and gives the ring free. */
+  /**
+   * Stops the nodes and releases the lock.
+   */
   @Override
   public void close() {
     supervisor.close();

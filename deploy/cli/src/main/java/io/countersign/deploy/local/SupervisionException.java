@@ -1,6 +1,8 @@
 package io.countersign.deploy.local;
 
-/** The supervisor of a ring cannot be started or ended; the message says what to do. */
+/**
+ * A failure to start or stop a ring's supervisor. The message gives the next step.
+ */
 public final class SupervisionException extends Exception {
   private static final long serialVersionUID = 1L;
 

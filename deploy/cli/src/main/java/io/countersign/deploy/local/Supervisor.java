@@ -24,18 +24,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the processes of a ring's nodes running: starts what is not, adopts what an earlier
- * supervisor left, restarts what dies with growing pauses, leaves alone what is held down on
- * purpose or ended with a code that a restart does not mend.
- *
- * <p>Thread: all state belongs to one thread of its own; the public methods hand over to it.
+ * Keeps the node processes of a ring running. It starts missing nodes, adopts those of an earlier supervisor, and restarts dead ones with exponential backoff. It leaves alone nodes that were stopped on purpose, or whose exit code shows that a restart would not help.
+ * <p>All state is confined to its own thread, to which the public methods delegate.
  */
 public final class Supervisor implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofMillis(250);
 
   /**
-   * Between two starts: many JVMs starting at once on few cores make each other's connections time
-   * out.
+   * Delay between starts. Many JVMs that start at once on few cores make each other's connections time out.
    */
   private static final Duration START_GAP = Duration.ofMillis(1200);
 
@@ -61,7 +57,9 @@ public final class Supervisor implements AutoCloseable {
   private long nextStartNanos = System.nanoTime();
   private @Nullable ScheduledFuture<?> looking;
 
-  /** One node and what happened to it. */
+  /**
+   * A supervised node and its restart state.
+   */
   private static final class Watched {
     private final NodeProcess node;
     private final Duration gap;
@@ -78,7 +76,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * @param events is told what happens to nodes, by name, on the supervisor's thread
+   * @param events receives a message for each node event, on the supervisor's thread
    */
   public Supervisor(RingFolder ring, NodeCommand command, Consumer<String> events) {
     this.command = command;
@@ -94,7 +92,9 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
-  /** Coordinators first, for the others ask them to join; then those whom devices wait for. */
+  /**
+   * Returns the start order: coordinators, which the others join, then heartbeat sources, which devices wait for, then the rest.
+   */
   private static int turn(RingFolder.NodeFolder node) {
     Optional<Role> role = node.role();
     return role.equals(Optional.of(Role.COORDINATOR))
@@ -102,13 +102,17 @@ public final class Supervisor implements AutoCloseable {
         : role.equals(Optional.of(Role.HEARTBEAT)) ? 1 : 2;
   }
 
-  /** Starts what is not running, and looks after it from now on. */
+  /**
+   * Starts the nodes that are not running, and supervises them from then on.
+   */
   public void start() {
     looking =
         thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Names of the nodes that run now. */
+  /**
+   * Returns the names of the running nodes.
+   */
   public List<String> running() {
     return ask(
         () ->
@@ -118,13 +122,17 @@ public final class Supervisor implements AutoCloseable {
                 .toList());
   }
 
-  /** Stops every node, first kindly, after some seconds by force; nothing is left running. */
+  /**
+   * Stops every node with SIGTERM and, after a few seconds, SIGKILL.
+   */
   @Override
   public void close() {
     close(PATIENCE);
   }
 
-  /** The same by force at once, for a ring that is thrown away. */
+  /**
+   * Kills every node at once, for a ring that is being discarded.
+   */
   public void kill() {
     close(Duration.ZERO);
   }
@@ -162,7 +170,7 @@ public final class Supervisor implements AutoCloseable {
     } catch (IOException | ConfigException e) {
       if (!String.valueOf(e.getMessage()).equals(notBrought)) {
         notBrought = String.valueOf(e.getMessage());
-        events.accept("records of the ring are not brought to all nodes: " + notBrought);
+        events.accept("configuration records could not be copied to all nodes: " + notBrought);
       }
     }
   }
@@ -228,10 +236,7 @@ public final class Supervisor implements AutoCloseable {
       giveUp(watched, ended);
       events.accept(
           watched.node.name()
-              + ": "
-              + ended
-              + ", which a restart does not mend; see its run/node.log, then: countersign node"
-              + " start "
+              + ": " + ended + ", which a restart does not fix; see its run/node.log, then run countersign node" + " start "
               + watched.node.name());
       return;
     }
@@ -253,7 +258,9 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
-  /** Grows the pause, unless the node had run steadily. */
+  /**
+   * Schedules the next start and doubles the backoff, or resets it after a steady run.
+   */
   private void later(Watched watched) {
     boolean steady = System.nanoTime() - watched.startedNanos > STEADY.toNanos();
     Duration doubled = watched.pause.multipliedBy(2);

@@ -19,13 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The records of a {@link ThrowAwayRing}: one for each copy of a device. */
+/**
+ * Signs configuration records for a {@link ThrowAwayRing}, one for each copy of a device.
+ */
 @FunctionalInterface
 interface ThrowAwayRecords {
-  /** Signs record number 0 for devices that have these guards. */
+  /**
+   * Signs a record 0 with these guard policies.
+   */
   Jws with(List<GuardPolicy> guards);
 
-  /** Of a ring whose people are revoked, and whose only key is dealt. */
+  /**
+   * Returns the signer for a ring whose agents are all revoked and whose only key is already dealt.
+   */
   static ThrowAwayRecords of(
       RingPlan plan,
       Map<String, MadeParty> parties,
@@ -58,7 +64,9 @@ interface ThrowAwayRecords {
     return guards -> maker.ring(all, agents, keys, guards, now);
   }
 
-  /** A number that nobody can factor in the place of a user key: its agent is revoked anyway. */
+  /**
+   * Returns a placeholder public key with a random modulus. Its agent is revoked anyway.
+   */
   private static String nobodysCard(SecureRandom random) {
     BigInteger modulus =
         new BigInteger(ThrowAwayRing.BITS, random).setBit(ThrowAwayRing.BITS - 1).setBit(0);

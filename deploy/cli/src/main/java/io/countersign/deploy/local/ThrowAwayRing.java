@@ -43,26 +43,32 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A ring for drills: devices that hold shares of one key which signs nothing but the ring's record,
- * and heartbeat sources. Of each device any number of fresh copies can be made, each to be erased
- * once, and each with limits of its own, so with a record of its own. Its people have no cards and
- * cannot vote. Secrets: those of the ring, worth nothing, until {@link #close}.
+ * A disposable ring for drills: heartbeat sources, and devices with shares of one key that signs only configuration records. Each device can be copied any number of times in order to be erased; each copy has its own limits and so its own record. The agents have no cards and cannot approve.
+ * <p>Secrets: the ring's disposable keys, until {@link #close}.
  */
 public final class ThrowAwayRing implements AutoCloseable {
-  /** Bits of its key, the fewest that nodes take. */
+  /**
+   * Modulus length of its key: the minimum that nodes accept.
+   */
   public static final int BITS = 2048;
 
-  /** The cheapest that a vault takes: a drill opens thousands. */
+  /**
+   * The lowest cost that a vault accepts, because a drill opens thousands.
+   */
   private static final ScryptCost COST = new ScryptCost(14, 8, 1);
 
   private static final String HOST = "127.0.0.1";
 
-  /** What a node logs, in its run folder. */
+  /**
+   * Name of a node's log file in its run directory.
+   */
   private static final String SAID = "node.log";
 
   static final String AGENTS = "agents";
 
-  /** No process takes longer to open its devices. */
+  /**
+   * Upper bound on the time that a process takes to open its devices.
+   */
   private static final Duration OPENING = Duration.ofHours(1);
 
   private final RingFolder folder;
@@ -88,12 +94,10 @@ public final class ThrowAwayRing implements AutoCloseable {
   }
 
   /**
-   * Makes one.
-   *
-   * @param home folder in which it is made
+   * Creates a ring.
+   * @param home the home directory in which it is created
    * @param devices 2 to 16
    * @param sources heartbeat sources, 1 to 9
-   * @throws InterruptedException if the caller was interrupted
    */
   public static ThrowAwayRing make(
       Path home, int devices, int sources, SeatWorker.PrimeSource primes, Clock clock)
@@ -182,17 +186,23 @@ public final class ThrowAwayRing implements AutoCloseable {
     return keys;
   }
 
-  /** Names of the devices. */
+  /**
+   * Returns the names of the devices.
+   */
   public List<String> devices() {
     return plan.devices();
   }
 
-  /** Names of the sources. */
+  /**
+   * Returns the names of the heartbeat sources.
+   */
   public List<String> sources() {
     return plan.guarding().names();
   }
 
-  /** How many of the sources a device needs: the default of a local ring. */
+  /**
+   * Returns the number of sources that a device must hear, as in a local ring.
+   */
   public int need() {
     return plan.guarding().need();
   }
@@ -206,11 +216,10 @@ public final class ThrowAwayRing implements AutoCloseable {
   }
 
   /**
-   * Makes a fresh device with its own log and mark; its silence begins with {@link #beginSilence}.
-   *
-   * @param target its folder, not there yet
-   * @param device which of the ring's devices it is a copy of
-   * @param beats where it listens for beats
+   * Creates a fresh copy of a device, with its own audit log and guard mark. Its silence timer starts at {@link #beginSilence}.
+   * @param target the copy's directory, which must not exist
+   * @param device the device to copy
+   * @param beats the address on which it receives heartbeats
    */
   public void copy(
       Path target,
@@ -242,8 +251,8 @@ public final class ThrowAwayRing implements AutoCloseable {
       DeviceLog.create(target.resolve("log"), device, identity, clock);
     }
     PrivateFiles.folder(target.resolve("guard"));
-    // Its process may take longer to open it than it may be silent, and one that is over hears
-    // nobody.
+    // Date the mark ahead: opening the device may take longer than its silence limit, and a device
+    // past that limit ignores heartbeats.
     Reading now = BootClock.ofThisMachine(clock).get();
     mark(target, device, new Reading(now.boot().plus(OPENING), now.bootId(), now.wall()));
   }
@@ -254,7 +263,9 @@ public final class ThrowAwayRing implements AutoCloseable {
     }
   }
 
-  /** Writes a fresh mark for a device whose guard does not run yet: its silence begins now. */
+  /**
+   * Restarts the silence timer of a device whose guard is not yet running, by writing a fresh mark.
+   */
   public void beginSilence(Path target, String device, Clock clock) throws IOException {
     Path guard = target.resolve("guard");
     try (Stream<Path> marks = Files.list(guard)) {
@@ -283,7 +294,9 @@ public final class ThrowAwayRing implements AutoCloseable {
     }
   }
 
-  /** Starts a source as the process that every ring has; it ends with this one. */
+  /**
+   * Starts a heartbeat source as an ordinary node process, which exits with this one.
+   */
   public Process start(String source, Duration period, List<NodeConfig.Target> targets)
       throws IOException {
     RingFolder.NodeFolder node = folder.node(source);
@@ -305,7 +318,9 @@ public final class ThrowAwayRing implements AutoCloseable {
     }
   }
 
-  /** Whether a source that was started sends. */
+  /**
+   * Returns true once a started source has logged that it is sending.
+   */
   public boolean isSending(String source) throws IOException {
     Path said = folder.node(source).run().resolve(SAID);
     return Files.exists(said) && Files.readString(said).contains("heartbeat for");

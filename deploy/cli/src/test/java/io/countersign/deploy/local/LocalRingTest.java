@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Supervisors as processes of their own, over a node that sleeps. */
+/**
+ * Runs supervisors as separate processes, over a node that only sleeps.
+ */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class LocalRingTest {
   @TempDir private Path home = Path.of("");
@@ -39,7 +41,7 @@ class LocalRingTest {
 
   @AfterEach
   void endWhatIsLeft() {
-    // Also what a supervisor that was not expected has started.
+    // Includes processes that an unexpected supervisor started.
     ProcessHandle.current()
         .descendants()
         .filter(process -> !before.contains(process))
@@ -130,7 +132,9 @@ class LocalRingTest {
         .hasMessageContaining(ring.supervisorLog().toString());
   }
 
-  /** Reads what a supervisor says until its node is started. */
+  /**
+   * Reads a supervisor's output until its node has started.
+   */
   private ProcessHandle awaitNode(Process supervisor) throws Exception {
     BufferedReader said = supervisor.inputReader();
     Optional<String> line =

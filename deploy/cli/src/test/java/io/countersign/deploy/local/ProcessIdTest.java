@@ -87,7 +87,9 @@ class ProcessIdTest {
     return ProcessId.read(Files.writeString(folder.resolve("old"), text + "\n")).orElseThrow();
   }
 
-  /** The 22nd field, read another way: the last 31 of the 52 fields hold no blank. */
+  /**
+   * Reads field 22 independently, from the end: the last 31 of the 52 fields contain no space.
+   */
   private String ticks() throws IOException {
     String stat = Files.readString(Path.of("/proc", Long.toString(child().pid()), "stat")).strip();
     String[] words = stat.split(" ", -1);

@@ -12,7 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The names in a party's next certificate. */
+/**
+ * Checks the host names in a party's renewed certificate.
+ */
 class RenewedTlsTest {
   @Test
   void keepsTheHostsOfTheFirstCertificate(@TempDir Path keys) throws Exception {

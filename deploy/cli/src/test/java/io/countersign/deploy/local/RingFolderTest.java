@@ -12,7 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RingFolderTest {
   @TempDir private Path home = Path.of("");
 
-  /** A device must never run with the quick compiler alone, whatever its name is. */
+  /**
+   * A device's name must not affect which compilers it runs with.
+   */
   @Test
   void aNodeIsWhatItsConfigurationSaysWhateverItsName() throws IOException {
     RingFolder ring = RingFolder.of(home, "harbour");
@@ -26,7 +28,9 @@ class RingFolderTest {
     assertThat(ring.node("nobody").role()).isEmpty();
   }
 
-  /** The second of a plan's requesters may be the only party of the ring on his machine. */
+  /**
+   * A plan's second requester may be the ring's only party on its machine.
+   */
   @Test
   void whoeverJoinedAloneIsTheRequesterHere() throws IOException {
     RingFolder ring = RingFolder.of(home, "harbour");

@@ -5,8 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The process of a supervisor whose nodes only sleep: {@code ring supervise} without the weight of
- * real nodes. Argument: the ring's folder.
+ * A lightweight {@code ring supervise} whose nodes only sleep. Argument: the ring's directory.
  */
 final class SleepingRing {
   private static final int HEAP = 32;
@@ -20,7 +19,9 @@ final class SleepingRing {
         .untilEnded();
   }
 
-  /** Its command line. */
+  /**
+   * Returns the command line that starts it.
+   */
   static List<String> command(RingFolder ring) {
     List<String> command = new ArrayList<>(JavaCommand.java(HEAP));
     command.addAll(List.of(SleepingRing.class.getName(), ring.path().toString()));

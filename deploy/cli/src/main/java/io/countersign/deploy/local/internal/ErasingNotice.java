@@ -16,13 +16,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The text that says which devices can destroy their shares, and what would make them. */
+/**
+ * Builds the warnings that say which devices can erase their shares, and what would trigger it.
+ */
 public final class ErasingNotice {
   private ErasingNotice() {}
 
   /**
-   * One line for each trigger in the ring's record and in the configuration of the devices that are
-   * in this folder. Empty if nothing erases.
+   * Returns one line for each trigger in the configuration record or in a local device's {@code node.conf}.
    */
   public static List<String> lines(Ring ring, RingFolder folder) {
     Map<String, List<String>> devicesByTrigger = new LinkedHashMap<>();
@@ -40,7 +41,9 @@ public final class ErasingNotice {
         .toList();
   }
 
-  /** One line for each trigger of one node. Empty if it is no device, or nothing erases it. */
+  /**
+   * Returns one line for each trigger of one node. Empty if it is not a device or never erases.
+   */
   public static List<String> lines(Ring ring, NodeConfig config) {
     return ring.guard(config.node()).stream()
         .flatMap(guard -> triggers(guard, rules(config)).stream())
@@ -48,7 +51,9 @@ public final class ErasingNotice {
         .toList();
   }
 
-  /** The effect of silence on a device, as a clause. */
+  /**
+   * Describes the effect of missing heartbeats on a device, as a clause.
+   */
   public static String ofSilence(HeartbeatPolicy policy) {
     return policy.erases()
         ? ("a device destroys its shares for good after running for %s without %d of its %d"
@@ -57,7 +62,9 @@ public final class ErasingNotice {
         : "silence never erases";
   }
 
-  /** The effect of {@code eraseWhenOff} on a device, as a clause. */
+  /**
+   * Describes the effect of {@code eraseWhenOff} on a device, as a clause.
+   */
   public static String ofSatellites(GuardPolicy guard) {
     return ("a device destroys its shares for good when %d of its %d satellites say that it is"
             + " switched off")
