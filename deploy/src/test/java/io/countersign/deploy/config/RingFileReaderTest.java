@@ -102,7 +102,9 @@ class RingFileReaderTest {
     }
   }
 
-  /** Rows of shares exist for 16 devices at most; a polynomial serves any number. */
+  /**
+   * Row shares support at most 16 devices; polynomial shares support any number.
+   */
   @Test
   void moreThanSixteenDevicesShareAPolynomialAndSignInParallelOnly() throws IOException {
     StringBuilder devices = new StringBuilder("devices = [\n");
@@ -145,7 +147,9 @@ class RingFileReaderTest {
         .contains("key main: family 'mult', want add or poly");
   }
 
-  /** M19, M30: nobody gets a right because a line was forgotten. */
+  /**
+   * A forgotten line must never grant a right.
+   */
   @Test
   void whoMayApproveIsSaidOfEveryKeyOrOfNone() throws IOException {
     String one = example.replace("name = main,", "name = main, agents = [ quay, cleo, dan ],");

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who may approve for which key, as a ring's file says it (M19, M30): of every key or, where all
- * have one owner, of none. So nobody gets a right because a line was forgotten.
+ * The {@code agents} lists of a ring file, which say who may approve for each key. Either every key has a list, or none has and all keys share one owner, so a forgotten line never grants a right.
  */
 final class AgentRights {
   private final Map<String, List<String>> named = new LinkedHashMap<>();
 
   /**
-   * @param names of people, or of agents' nodes for all whose cards are there
+   * @param names agents, or agents' nodes, which stand for all agents that they host
    */
   void name(String key, List<String> names) {
     named.put(key, names);
@@ -25,7 +24,9 @@ final class AgentRights {
     return !named.isEmpty();
   }
 
-  /** The agents with their keys. */
+  /**
+   * Returns the agents, each with the keys that they may approve for.
+   */
   List<Plan.Agent> of(List<Plan.Agent> agents, List<PlanKey> keys, Problems problems) {
     if (named.isEmpty()) {
       return Plan.ofOneOwner(agents, keys);
@@ -44,14 +45,16 @@ final class AgentRights {
                 .forEach(
                     name ->
                         problems.add(
-                            "key %s: agents: '%s' is no agent and no agents' node"
+                            "key %s: agents: '%s' is neither an agent nor an agents' node"
                                 .formatted(Name.printable(key), Name.printable(name)))));
     return agents.stream()
         .map(agent -> agent.mayUse(keys.stream().filter(key -> isNamed(agent, key)).toList()))
         .toList();
   }
 
-  /** A node is named for those of its people whose device has a share; a person for himself. */
+  /**
+   * Returns true if the key lists the agent, or lists their node and their device holds a share.
+   */
   private boolean isNamed(Plan.Agent agent, PlanKey key) {
     List<String> names = named.getOrDefault(key.name(), List.of());
     return names.contains(agent.name())

@@ -17,7 +17,9 @@ final class BindReader {
     this.problems = problems;
   }
 
-  /** The local address of one socket: its own setting, else the common host, else as announced. */
+  /**
+   * Returns a socket's local address: its own setting, else the common host, else the announced address.
+   */
   Endpoint of(String socket, Endpoint announced) {
     String localHost = host.orElse(announced.host());
     int localPort = announced.port();

@@ -5,11 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What one {@code client.conf} says: who asks, and where {@code /v1} is. Read by {@link
- * NodeConfigReader#readClient}.
- *
- * @param coordinators who may answer, in the order in which they are asked
- * @param folder where the file lies; unfinished requests are kept beside it
+ * The contents of a {@code client.conf}: the requester's identity and the coordinators' API addresses. Read by {@link NodeConfigReader#readClient}.
+ * @param coordinators in the order in which they are tried
+ * @param folder the file's directory, where unfinished requests are also kept
  */
 public record ClientConfig(
     String ring,
@@ -26,19 +24,22 @@ public record ClientConfig(
 
   /**
    * A coordinator.
-   *
-   * @param name of the party that must answer there
-   * @param api where it serves {@code /v1}
+   * @param name the party that must answer at this address
+   * @param api the address of its {@code /v1} API
    */
   public record Coordinator(String name, Endpoint api) {}
 
-  /** The same that asks one of them alone. */
+  /**
+   * Returns a copy that uses only this coordinator.
+   */
   public ClientConfig only(Coordinator one) {
     return new ClientConfig(
         ring, requester, recordFile, recordPin, List.of(one), identity, tls, folder);
   }
 
-  /** Where its keys lie. */
+  /**
+   * Returns the paths of the requester's keys and configuration record.
+   */
   public NodeKeys.Sources sources() {
     return new NodeKeys.Sources(ring, requester, recordFile, recordPin, identity, null, tls);
   }

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A node cannot start as it is configured: all its problems at once, each with what to do. */
+/**
+ * An invalid configuration. Lists all problems at once, each with its remedy.
+ */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -12,7 +14,9 @@ public final class ConfigException extends RuntimeException {
   private final boolean permissionsOnly;
   private final boolean timeOnly;
 
-  /** Read by the process that failed to start, never sent. */
+  /**
+   * Used only within the process that failed to start; never serialized.
+   */
   private final transient @Nullable NodeConfig erased;
 
   ConfigException(String what, List<String> problems, boolean permissionsOnly, boolean timeOnly) {
@@ -20,7 +24,7 @@ public final class ConfigException extends RuntimeException {
   }
 
   /**
-   * @param erased what the file says, if the device is erased (M27)
+   * @param erased the parsed configuration, if the device is erased
    */
   ConfigException(
       String what,
@@ -35,22 +39,30 @@ public final class ConfigException extends RuntimeException {
     this.timeOnly = timeOnly;
   }
 
-  /** One sentence each. */
+  /**
+   * Returns one sentence for each problem.
+   */
   public List<String> problems() {
     return problems;
   }
 
-  /** Whether nothing but permissions of files is wrong. */
+  /**
+   * Returns true if all problems concern file permissions.
+   */
   public boolean permissionsOnly() {
     return permissionsOnly;
   }
 
-  /** Whether it may be the clock of this machine alone that is wrong: later all may be well. */
+  /**
+   * Returns true if a wrong clock would explain all problems, so that a later start may succeed.
+   */
   public boolean timeOnly() {
     return timeOnly;
   }
 
-  /** The configuration of a device that is erased: what is left of it still has to go (M27). */
+  /**
+   * Returns the configuration if the device is erased, so that the caller can finish destroying its files.
+   */
   public Optional<NodeConfig> erased() {
     return Optional.ofNullable(erased);
   }

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what a {@code node.conf} says of a coordinator. */
+/**
+ * Reads the {@code coordinator} block of a {@code node.conf}.
+ */
 final class CoordinatorReader {
   private static final Duration VOTE = Duration.ofSeconds(2);
 

@@ -1,8 +1,7 @@
 package io.countersign.deploy.config;
 
 /**
- * A TCP address.
- *
+ * A network address.
  * @param host name or literal address
  * @param port 1 to 65535
  */
@@ -20,9 +19,8 @@ public record Endpoint(String host, int port) {
   }
 
   /**
-   * Reads {@code host:port}.
-   *
-   * @throws IllegalArgumentException if it has another form
+   * Parses {@code host:port}.
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');

@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One object of a HOCON file, read strictly: every key that is asked for is noted, {@link #close}
- * names the ones that nobody asked for. A wrong value becomes a problem and a stand-in, so that
- * reading goes on.
+ * A strict reader of one HOCON object. It tracks the keys that were read, and {@link #close} reports the rest as unknown. An invalid value is recorded as a problem and replaced by a placeholder, so that reading continues.
  */
 final class Fields {
   private static final Path NOWHERE = Path.of("/nowhere");
@@ -38,7 +36,9 @@ final class Fields {
     return config.hasPath(key);
   }
 
-  /** The keys of this object, of which each is a name. */
+  /**
+   * Returns the keys of this object that are valid names.
+   */
   List<String> names() {
     List<String> names = new ArrayList<>();
     for (String key : config.root().keySet()) {
@@ -55,7 +55,7 @@ final class Fields {
     }
     ConfigValueType type = config.getValue(key).valueType();
     if (type != ConfigValueType.STRING && type != ConfigValueType.NUMBER) {
-      problems.add(prefix + key + " must be a text, got " + type);
+      problems.add(prefix + key + " must be a string, got " + type);
       return "?";
     }
     return config.getString(key);
@@ -81,7 +81,7 @@ final class Fields {
     try {
       return List.copyOf(config.getStringList(key));
     } catch (ConfigException e) {
-      problems.add(prefix + key + " must be a list of texts [ a, b ]");
+      problems.add(prefix + key + " must be a list of strings [ a, b ]");
       return List.of();
     }
   }
@@ -119,12 +119,14 @@ final class Fields {
     try {
       return base.resolve(text).normalize();
     } catch (InvalidPathException e) {
-      problems.add(prefix + key + " is no path: " + e.getReason());
+      problems.add(prefix + key + " is not a valid path: " + e.getReason());
       return NOWHERE;
     }
   }
 
-  /** A duration from the least to the most that is allowed. */
+  /**
+   * Reads an optional duration, which must be within the given bounds.
+   */
   Duration duration(String key, Duration otherwise, Duration least, Duration most) {
     asked.add(key);
     if (!config.hasPath(key)) {
@@ -152,7 +154,9 @@ final class Fields {
     }
   }
 
-  /** An address {@code "host:port"}; empty if it is wrong. */
+  /**
+   * Reads a {@code "host:port"} address. Returns the empty string if it is invalid.
+   */
   String address(String key) {
     String text = text(key);
     if (text.equals("?")) {
@@ -173,7 +177,9 @@ final class Fields {
     return endpoint;
   }
 
-  /** The keys {@code host} and {@code port} of this object. */
+  /**
+   * Reads the keys {@code host} and {@code port} of this object.
+   */
   Endpoint endpoint() {
     String host = text("host");
     int port = number("port");
@@ -197,7 +203,9 @@ final class Fields {
     return new Fields(inner, prefix + key + ".", base, problems);
   }
 
-  /** An object, or a list of objects that has at least one. */
+  /**
+   * Reads one object, or a non-empty list of objects.
+   */
   List<Fields> oneOrMore(String key) {
     if (!config.hasPath(key) || config.getValue(key).valueType() != ConfigValueType.LIST) {
       return List.of(object(key));
@@ -224,11 +232,13 @@ final class Fields {
     return all;
   }
 
-  /** Names the keys that nobody asked for. */
+  /**
+   * Reports the keys that were never read.
+   */
   void close() {
     for (String key : config.root().keySet()) {
       if (!asked.contains(key)) {
-        problems.add(prefix + key + " is not a setting: remove it, or look for a slip of the pen");
+        problems.add(prefix + key + " is not a setting: remove it, or check its spelling");
       }
     }
   }

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads the file that people review before a ring gets further keys (M26): {@code version}, {@code
- * ring}, {@code lead} and {@code keys} as in a new ring's file, see {@code
- * deploy/docs/administration.md}. All else the ring's record says.
+ * Reads the file that describes keys to add to a ring. It has {@code version}, {@code ring}, {@code lead} and {@code keys} as in a ring file; everything else comes from the configuration record. See {@code docs/keys.md}.
  */
 public final class FurtherKeysReader {
-  /** For the ceremony; the keys last as long as the ring. */
+  /**
+   * Validity of the ceremony's plan. The keys last as long as the ring.
+   */
   private static final Duration VALIDITY = Duration.ofDays(30);
 
   private static final int LATEST_VERSION = 2;
@@ -37,10 +37,11 @@ public final class FurtherKeysReader {
   }
 
   /**
-   * @param ring with the record in force
+   * Reads the file into a ceremony plan.
+   * @param ring the ring at its current configuration record
    * @param nonce 32 hexadecimal digits, fresh for each ceremony
-   * @param issued when its ceremony begins
-   * @throws ConfigException naming everything that is wrong with the file
+   * @param issued the ceremony's start time
+   * @throws ConfigException listing all problems of the file
    */
   public static Plan read(Path file, Ring ring, String nonce, Instant issued) {
     return new FurtherKeysReader(ring).plan(file, nonce, issued);
@@ -49,7 +50,7 @@ public final class FurtherKeysReader {
   private Plan plan(Path file, String nonce, Instant issued) {
     String heading = "No keys can be added to ring " + ring.name() + " with " + file;
     Config config = ConfigFactory.empty();
-    if (problems.trusted("file of further keys", file)) {
+    if (problems.trusted("file of new keys", file)) {
       config = Hocon.parse(file, problems::add);
     }
     problems.throwIfAny(heading);
@@ -62,15 +63,14 @@ public final class FurtherKeysReader {
     List<PlanKey> keys = fields.objects("keys").stream().map(keyFields::read).toList();
     fields.close();
     if (version < 1 || version > LATEST_VERSION) {
-      problems.add("version " + version + ", this program knows 1 to " + LATEST_VERSION);
+      problems.add("version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
     }
     if (!name.equals(ring.name())) {
-      problems.add("ring: the file is for another ring than " + ring.name());
+      problems.add("ring: the file is not for ring " + ring.name());
     }
     if (hasSeveralOwners() && !keyFields.namesAgents()) {
       problems.add(
-          "keys: agents is missing: not everybody may approve for every key of this ring, so say"
-              + " who may for the new ones");
+          "keys: agents is missing: this ring's keys have different approvers, so list" + " who may approve for the new ones");
     }
     List<Plan.Agent> entitled =
         keyFields.entitled(agents(), keys).stream().filter(a -> !a.keys().isEmpty()).toList();
@@ -107,7 +107,9 @@ public final class FurtherKeysReader {
         Plan.VERSION, name, nonce, from, to, lead, seats, entitled, keys, none, List.of(), before);
   }
 
-  /** Whether somebody may not approve for a key of which his device has a share (M30). */
+  /**
+   * Returns true if some agent may not approve for a key of which their device holds a share.
+   */
   private boolean hasSeveralOwners() {
     return ring.keys().stream()
         .filter(key -> !key.deleted())

@@ -13,13 +13,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads what a device's configuration says of its guard and of lock-outs (M8, M27, M29). */
+/**
+ * Reads the {@code guard} and {@code lock-out} blocks of a {@code node.conf}.
+ */
 final class GuardReader {
   private static final Duration LEAST = Duration.ofMillis(100);
   private static final Duration LONGEST_LIMIT = Duration.ofDays(366);
   private static final Duration LONGEST_LOCK_OUT = Duration.ofDays(7);
 
-  /** A rule writes one record at most in this time. */
+  /**
+   * Minimum window of a threat rule, which writes at most one log entry in each window.
+   */
   private static final Duration LEAST_WITHIN = Duration.ofSeconds(1);
 
   private GuardReader() {}
@@ -64,11 +68,10 @@ final class GuardReader {
         return Optional.of(hook);
       }
     } catch (URISyntaxException e) {
-      // Said below, as of every other text that is no address of a hook.
+      // Reported below, like any other invalid URL.
     }
     problems.add(
-        "device.guard.alarms.webhook must be http://HOST... or https://HOST... without a user's"
-            + " name");
+        "device.guard.alarms.webhook must be http://HOST... or https://HOST... without a user" + " name");
     return Optional.empty();
   }
 

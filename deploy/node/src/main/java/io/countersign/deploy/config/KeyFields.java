@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads what people say of keys that are to be dealt, and who may approve for them. */
+/**
+ * Reads the {@code keys} entries of a ring file: the keys to deal, and who may approve for them.
+ */
 final class KeyFields {
   private static final List<String> ALGORITHMS =
       Arrays.stream(SignatureAlgorithm.values()).map(SignatureAlgorithm::label).toList();
@@ -24,8 +26,8 @@ final class KeyFields {
   private final AgentRights rights = new AgentRights();
 
   /**
-   * @param version of the file
-   * @param devices that have a share of a key that names none
+   * @param version the file's format version
+   * @param devices the default share holders, for a key that lists none
    */
   KeyFields(int version, List<String> devices, Problems problems) {
     this.version = version;
@@ -110,17 +112,23 @@ final class KeyFields {
     problems.add("key " + Name.printable(key) + ": " + text);
   }
 
-  /** A whole path, for the lead reads the file wherever it runs; empty if there is none. */
+  /**
+   * Returns an absolute path, since the lead device may run in another directory. Empty if the key is absent.
+   */
   private static String path(Fields fields, String key) {
     return fields.has(key) ? fields.path(key).toString() : "";
   }
 
-  /** The agents with those of the keys that were read for which they may approve. */
+  /**
+   * Returns the agents, each with those of the given keys that they may approve for.
+   */
   List<Plan.Agent> entitled(List<Plan.Agent> agents, List<PlanKey> keys) {
     return rights.of(agents, keys, problems);
   }
 
-  /** Whether any key says who may approve for it. */
+  /**
+   * Returns true if any key has an {@code agents} list.
+   */
   boolean namesAgents() {
     return rights.isNamed();
   }

@@ -20,20 +20,17 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What one {@code node.conf} says, with all paths made absolute. Read once by {@link
- * NodeConfigReader}; nothing below {@code deploy} sees it. It names files of secrets and holds no
- * secret. Its form is described in {@code deploy/docs/node-conf.md}.
- *
+ * The contents of a {@code node.conf}, with absolute paths, as read by {@link NodeConfigReader}. It names secret files but holds no secret, and the modules below {@code deploy} never see it. See {@code docs/reference/configuration.md}.
  * @param ring name of the ring
- * @param node name of this node in the ring's record
- * @param recordFile the ring's record, a compact JWS
- * @param recordPin SHA-256 of the record's payload
- * @param listen where other nodes reach this one: its address in the ring's record
+ * @param node this node's name in the configuration record
+ * @param recordFile configuration record 0, a compact JWS
+ * @param recordPin SHA-256 of that record's payload
+ * @param listen the address at which other nodes reach this one, as in the configuration record
  * @param identity P-256 signature key, PEM
  * @param agreement P-256 agreement key, PEM
- * @param tls key and certificate of the transport
- * @param log folder of the node's log
- * @param part what the role needs besides
+ * @param tls the TLS key and certificate
+ * @param log directory of the audit log
+ * @param part the role-specific settings
  * @param bind the local addresses of its sockets
  */
 public record NodeConfig(
@@ -76,15 +73,15 @@ public record NodeConfig(
   }
 
   /**
-   * The local addresses of a node's sockets. They differ from those at which it is reached behind
-   * NAT, a port mapping or a load balancer. That of a guard is {@link GuardPart#listen}.
-   *
-   * @param listen of the cluster port, the link, or the UDP port of a heartbeat source or satellite
-   * @param api of a coordinator's HTTP API; if empty, {@link CoordinatorPart#api}
+   * The local addresses of a node's sockets. Behind NAT, a port mapping or a load balancer they differ from the announced ones. A guard's is {@link GuardPart#listen}.
+   * @param listen the cluster port, the message server link, or the UDP port of a heartbeat source or satellite
+   * @param api a coordinator's HTTP API; if empty, {@link CoordinatorPart#api}
    */
   public record Bind(Endpoint listen, Optional<Endpoint> api) {}
 
-  /** The node's role. */
+  /**
+   * Returns the node's role.
+   */
   public Role role() {
     if (part instanceof DevicePart) {
       return Role.DEVICE;
@@ -101,7 +98,9 @@ public record NodeConfig(
     return part instanceof AgentsPart ? Role.AGENTS : Role.COORDINATOR;
   }
 
-  /** Whether this is a device whose message server is a node of its own: no cluster (M8). */
+  /**
+   * Returns true for a device with a separate message server. Such a device is not a cluster member.
+   */
   public boolean isBehindMessageServer() {
     return part instanceof DevicePart device && device.split();
   }
@@ -109,7 +108,9 @@ public record NodeConfig(
   /** A PKCS#12 file and the file of its passphrase. */
   public record TlsFiles(Path keystore, Path passphraseFile) {}
 
-  /** What only one role has. */
+  /**
+   * The role-specific settings.
+   */
   public sealed interface Part
       permits DevicePart,
           AgentsPart,
@@ -119,15 +120,13 @@ public record NodeConfig(
           MessageServerPart {}
 
   /**
-   * A signing device.
-   *
-   * @param shares folder of its share files
-   * @param passphraseFile opens them
+   * The settings of a signing device.
+   * @param shares directory of its share files
+   * @param passphraseFile holds the passphrase of the shares
    * @param engine {@code auto}, {@code openssl}, {@code conscrypt} or {@code java}
-   * @param split whether its message server is a node of its own (M8); then {@link
-   *     NodeConfig#listen} is the address at which that one calls
-   * @param lockOut when a sender is locked out
-   * @param guard its guard, if it has one: exactly if the ring's record says so
+   * @param split true if its message server is a separate node, which connects to {@link NodeConfig#listen}
+   * @param lockOut the policy for locking out misbehaving senders
+   * @param guard present exactly if the configuration record gives the device a guard
    */
   public record DevicePart(
       Path shares,
@@ -139,13 +138,11 @@ public record NodeConfig(
       implements Part {}
 
   /**
-   * The guard of a device as far as it is this machine's affair (M27). Whom the device needs to
-   * hear, and how long it does without, the ring's record says.
-   *
-   * @param listen UDP address at which beats come in
-   * @param folder of its mark
-   * @param threats what it does when something happens too often (M29)
-   * @param webhook where alarms are posted (M29), if anywhere
+   * The local settings of a device's guard. The required heartbeat sources and the silence limits are in the configuration record.
+   * @param listen UDP address for heartbeats
+   * @param folder directory of the guard's persistent state (its mark)
+   * @param threats rules that act when an event occurs too often
+   * @param webhook the URL to which alarms are posted, if any
    */
   public record GuardPart(
       Endpoint listen, Path folder, List<ThreatRule> threats, Optional<URI> webhook) {
@@ -153,18 +150,18 @@ public record NodeConfig(
       threats = List.copyOf(threats);
     }
 
-    /** File in the folder that says that the device is erased. */
+    /**
+     * Name of the file in the guard's directory that marks the device as erased.
+     */
     public static final String ERASED = "ERASED";
   }
 
   /**
-   * A heartbeat source (M27). Its {@link NodeConfig#listen} is the UDP address from which it sends.
-   *
-   * @param period between two beats for one device
-   * @param kinds of beats that it sends, one or both
+   * The settings of a heartbeat source. It sends from the UDP address {@link NodeConfig#listen}.
+   * @param period the interval between heartbeats to one device
+   * @param kinds the kinds of heartbeat to send, one or both
    * @param targets the devices
-   * @param software SHA-256 of other software than its own that they may run: while they are
-   *     updated
+   * @param software SHA-256 hashes of software that devices may run besides the source's own, during an upgrade
    */
   public record HeartbeatPart(
       Duration period, List<Beat.Kind> kinds, List<Target> targets, List<Octets> software)
@@ -177,26 +174,25 @@ public record NodeConfig(
   }
 
   /**
-   * A satellite (M28). Its {@link NodeConfig#listen} is the UDP address at which it is asked.
-   *
-   * @param operators who may switch devices off and on
+   * The settings of a satellite. It answers queries at the UDP address {@link NodeConfig#listen}.
+   * @param operators the agents who may switch devices off and on
    */
   public record SatellitePart(SatelliteOperators operators) implements Part {}
 
-  /** A device and where its guard listens. */
+  /**
+   * A device and the address of its guard.
+   */
   public record Target(String device, Endpoint address) {}
 
   /**
-   * The message server of a device (M8). Which device, and where, the ring's record says.
-   *
-   * @param lockOut when a sender is locked out
+   * The settings of a message server. The configuration record names its device and that device's address.
+   * @param lockOut the policy for locking out misbehaving senders
    */
   public record MessageServerPart(LockOutPolicy lockOut) implements Part {}
 
   /**
-   * A node that hosts agents' cards.
-   *
-   * @param people names of agents who decide themselves and have their cards with them
+   * The settings of an agents' node, which hosts cards.
+   * @param people agents who keep their own cards and decide in person
    */
   public record AgentsPart(List<CardFiles> cards, List<String> people) implements Part {
     public AgentsPart {
@@ -206,18 +202,16 @@ public record NodeConfig(
   }
 
   /**
-   * One card.
-   *
-   * @param agent the person's name
-   * @param card PKCS#12 with the user key
-   * @param pinFile opens it
+   * A hosted card.
+   * @param agent the agent's name
+   * @param card PKCS#12 file with the user key
+   * @param pinFile holds the card's PIN
    * @param policy {@code auto} or {@code refuse}
    */
   public record CardFiles(String agent, Path card, Path pinFile, String policy) {
     /**
-     * Unlocks the card, which the caller closes.
-     *
-     * @throws io.countersign.agent.CardException if it cannot be
+     * Unlocks the card. The caller closes it.
+     * @throws io.countersign.agent.CardException if it cannot be unlocked
      */
     public Card open() {
       char[] pin = PinFile.read(pinFile);
@@ -230,14 +224,13 @@ public record NodeConfig(
   }
 
   /**
-   * A coordinator.
-   *
-   * @param api where {@code /v1} is served
-   * @param journal folder of its journal
-   * @param voteDeadline after which a signer that has not voted is unresponsive
-   * @param database that it shares with the ring's other coordinators, in place of the journal
-   * @param scheduling which requests and devices come first
-   * @param tokens whether programs without a certificate may call with an access token
+   * The settings of a coordinator.
+   * @param api the address of the {@code /v1} API
+   * @param journal directory of the embedded journal
+   * @param voteDeadline time after which a signer that has not voted counts as unresponsive
+   * @param database shared with the other coordinators; replaces the embedded journal
+   * @param scheduling priorities of requests and preferred devices
+   * @param tokens true if clients without a certificate may use an access token
    */
   public record CoordinatorPart(
       Endpoint api,
@@ -250,15 +243,13 @@ public record NodeConfig(
 
   /**
    * A PostgreSQL database.
-   *
-   * @param url for JDBC
-   * @param passwordFile of that user
+   * @param url the JDBC URL
+   * @param passwordFile holds the user's password
    */
   public record DatabasePart(String url, String user, Path passwordFile) {
     /**
-     * The database as a new life of this process sees it.
-     *
-     * @throws io.countersign.deploy.tls.TlsException if there is no password in its file
+     * Returns a handle to the database with a fresh incarnation id.
+     * @throws io.countersign.deploy.tls.TlsException if the password file holds no password
      */
     public Database open() {
       char[] password = Secrets.chars(passwordFile);

@@ -26,8 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a {@code node.conf}: HOCON without includes and without substitutions, so that what is in
- * the file is what rules.
+ * Reads and validates a {@code node.conf} or {@code client.conf}. The format is HOCON without includes or substitutions, so the file alone determines the settings.
  */
 public final class NodeConfigReader {
 
@@ -38,8 +37,8 @@ public final class NodeConfigReader {
   private NodeConfigReader() {}
 
   /**
-   * @throws ConfigException naming everything that is wrong with the file and with the files it
-   *     names
+   * Reads a node's configuration.
+   * @throws ConfigException listing all problems of the file and of the files that it names
    */
   public static NodeConfig read(Path file) {
     Problems problems = new Problems();
@@ -58,14 +57,12 @@ public final class NodeConfigReader {
       }
     }
     problems.throwIfAny(heading(file));
-    throw new IllegalStateException("a problem was found and not named");
+    throw new IllegalStateException("validation failed without reporting a problem");
   }
 
   /**
-   * Reads the configuration of a requester.
-   *
-   * @throws ConfigException naming everything that is wrong with the file and with the files it
-   *     names
+   * Reads a requester's configuration.
+   * @throws ConfigException listing all problems of the file and of the files that it names
    */
   public static ClientConfig readClient(Path file) {
     Problems problems = new Problems();
@@ -87,7 +84,7 @@ public final class NodeConfigReader {
       }
     }
     problems.throwIfAny(heading);
-    throw new IllegalStateException("a problem was found and not named");
+    throw new IllegalStateException("validation failed without reporting a problem");
   }
 
   private static ClientConfig client(Fields fields, Path base, Problems problems) {
@@ -124,7 +121,9 @@ public final class NodeConfigReader {
     }
   }
 
-  /** A later version is reported alone, because its keys would all be called unknown. */
+  /**
+   * Reports a newer format version on its own, because its keys would all be listed as unknown.
+   */
   private static void refuseLaterVersion(Config config, Problems problems) {
     if (problems.isEmpty()
         && config.root().get("version") != null
@@ -267,8 +266,7 @@ public final class NodeConfigReader {
       } else if (fields.has("card") || fields.has("pin-file")) {
         problems.add(
             agent
-                + " decides himself (policy = ask): give him his card and PIN, and remove card and"
-                + " pin-file here");
+                + " decides in person (policy = ask): give them their card and PIN, and remove card and" + " pin-file here");
         continue;
       } else {
         people.add(agent);
@@ -299,7 +297,9 @@ public final class NodeConfigReader {
     return Octets.ofHex(hex);
   }
 
-  /** What an erased device lacks is not named one by one: it is meant to be gone. */
+  /**
+   * Returns true if the device is marked as erased. Its missing files are then expected, and not reported.
+   */
   private static boolean isErased(NodeConfig config) {
     return config.part() instanceof DevicePart device
         && device

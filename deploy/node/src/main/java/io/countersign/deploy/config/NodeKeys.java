@@ -24,9 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring's record and a party's own keys, checked against each other before anything starts.
- * Secrets: identity key, a node's agreement key and the TLS key, behind their objects; {@link
- * #close} erases the first two.
+ * The ring's configuration and a party's own keys, loaded and checked against each other before startup.
+ * <p>Secrets: the identity key, a node's agreement key and the TLS key. {@link #close} erases the first two.
  */
 public final class NodeKeys implements AutoCloseable {
   private final Ring ring;
@@ -49,9 +48,8 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * Where a party's record and keys lie, and who it must be.
-   *
-   * @param agreement a node's agreement key; null for a client, who sends no envelopes
+   * A party's name and the paths of its configuration record and keys.
+   * @param agreement a node's agreement key; null for a client, which sends no envelopes
    */
   public record Sources(
       String ring,
@@ -61,7 +59,9 @@ public final class NodeKeys implements AutoCloseable {
       Path identity,
       @Nullable Path agreement,
       NodeConfig.TlsFiles tls) {
-    /** Those of a node. */
+    /**
+     * Returns the sources in a node's configuration.
+     */
     public static Sources of(NodeConfig config) {
       return new Sources(
           config.ring(),
@@ -75,9 +75,8 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * Opens the keys of a node, whose role and address must be those of the record too.
-   *
-   * @throws ConfigException naming everything that does not fit
+   * Opens a node's keys, and also checks its role and address against the configuration record.
+   * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(NodeConfig config, Clock clock) {
     Problems problems = new Problems();
@@ -91,14 +90,13 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * Opens the keys of any party.
-   *
-   * @throws ConfigException naming everything that does not fit
+   * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(Sources sources, Clock clock) {
     Problems problems = new Problems();
     Ring ring = record(sources, problems);
     if (ring != null && ring.revokes(sources.party())) {
-      problems.add(sources.party() + " is revoked: nobody would answer it");
+      problems.add(sources.party() + " is revoked: no node of the ring would answer it");
     }
     return open(sources, ring, problems, clock);
   }
@@ -107,7 +105,9 @@ public final class NodeKeys implements AutoCloseable {
     return ring;
   }
 
-  /** Where this party keeps the ring's records after number 0. */
+  /**
+   * Returns this party's store of the configuration records after record 0.
+   */
   public RecordFolder records() {
     return records;
   }
@@ -117,8 +117,7 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * A node's agreement key.
-   *
+   * Returns a node's agreement key.
    * @throws IllegalStateException for a client
    */
   public AgreementKey agreement() {
@@ -164,7 +163,7 @@ public final class NodeKeys implements AutoCloseable {
               },
               () ->
                   problems.add(
-                      "ring " + ring.name() + " has no party " + sources.party() + ": check node"));
+                      "ring " + ring.name() + " has no party " + sources.party() + ": check the setting node or requester"));
     }
     if (tls != null && ring != null) {
       tls.inForce(ring)
@@ -178,7 +177,7 @@ public final class NodeKeys implements AutoCloseable {
         agreement.close();
       }
       problems.throwIfAny("This node's keys do not fit its ring");
-      throw new IllegalStateException("a problem was found and not named");
+      throw new IllegalStateException("validation failed without reporting a problem");
     }
     RecordFolder records = RecordFolder.beside(sources.recordFile());
     return new NodeKeys(ring, records, identity, agreement, tls);
@@ -196,11 +195,7 @@ public final class NodeKeys implements AutoCloseable {
       return ring;
     } catch (EvidenceException | CheckFailed e) {
       problems.add(
-          "ring record "
-              + sources.recordFile()
-              + ": "
-              + e.getMessage()
-              + ": put back the record that the ceremony wrote, or mend record.sha256");
+          "ring record " + sources.recordFile() + ": " + e.getMessage() + ": restore the record that the ceremony wrote, or correct record.sha256");
     } catch (IOException e) {
       problems.add("ring record " + sources.recordFile() + " cannot be read: " + e.getMessage());
     }
@@ -208,8 +203,7 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * In which shape a device is, the ring's record says too (M8), and whether it has a guard (M27):
-   * who can write its node.conf takes none away.
+   * Checks the database, message server and guard settings against the configuration record, so that editing {@code node.conf} cannot remove a guard.
    */
   private static void checkShape(NodeConfig config, Ring ring, Problems problems) {
     if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
@@ -229,16 +223,14 @@ public final class NodeKeys implements AutoCloseable {
         problems.add(
             served
                 ? "the record lists a message server of this device: set device.split = on"
-                : "device.split is on, and the record lists no message server of this device");
+                : "device.split is on, but the record lists no message server of this device: set it to off");
       }
       boolean guarded = ring.guard(config.node()).isPresent();
       if (guarded != device.guard().isPresent()) {
         problems.add(
             guarded
-                ? "device.guard is missing, and the ring's record gives this device a guard: say"
-                    + " where it listens and where its folder is"
-                : "device.guard is there, and the ring's record gives this device no guard: leave"
-                    + " it out");
+                ? "device.guard is missing, but the ring's record gives this device a guard: add it," + " with listen and folder"
+                : "device.guard is set, but the ring's record gives this device no guard: remove" + " it");
       }
     }
   }
@@ -283,13 +275,13 @@ public final class NodeKeys implements AutoCloseable {
             .isPresent();
     if (!fits) {
       problems.add(
-          "no certificate in "
-              + tls.keystore()
-              + " or beside it is the one the record in force pins");
+          "no certificate in " + tls.keystore() + " or beside it is the one that the current configuration record pins");
     }
   }
 
-  /** An expired certificate is no obstacle: the node has to run for the ring to renew it. */
+  /**
+   * Rejects a certificate that is not yet valid. An expired one is accepted, because the node must run for the ring to renew it.
+   */
   private static void checkValidity(X509Certificate certificate, Instant now, Problems problems) {
     Instant from = certificate.getNotBefore().toInstant();
     if (now.isBefore(from)) {

@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Gathers everything that is wrong before anything is started, so that an operator mends it in one
- * go. Used by one thread.
+ * Collects all configuration problems before startup, so that an operator can fix them in one pass. Not thread-safe.
  */
 public final class Problems {
   private static final Set<PosixFilePermission> OTHERS =
@@ -31,13 +30,17 @@ public final class Problems {
 
   private final List<String> found = new ArrayList<>();
 
-  /** Folders of secrets that were looked at: one problem each. */
+  /**
+   * Directories of secrets already checked, so that each is reported only once.
+   */
   private final Set<Path> folders = new HashSet<>();
 
   private int aboutPermissions;
   private int aboutTime;
 
-  /** Adds a problem: what is wrong, and what to do. */
+  /**
+   * Adds a problem, worded as its cause and remedy.
+   */
   public void add(String problem) {
     found.add(problem);
   }
@@ -47,9 +50,9 @@ public final class Problems {
   }
 
   /**
-   * Ends the search.
-   *
-   * @throws ConfigException if anything was found
+   * Throws if any problem was added.
+   * @param what the heading of the message
+   * @throws ConfigException listing the problems
    */
   public void throwIfAny(String what) {
     if (!found.isEmpty()) {
@@ -58,14 +61,14 @@ public final class Problems {
     }
   }
 
-  /** Wants a readable file; says whether it is one. */
+  /**
+   * Checks for a readable file, and returns true if it is one.
+   */
   public boolean readable(String what, Path file) {
     if (!Files.exists(file) && !Files.notExists(file)) {
       permission(
           what
-              + " "
-              + file
-              + " cannot be looked at: the folders above it must be open to the user who runs the node");
+              + " " + file + " is not accessible: its parent directories must be open to the user who runs the node");
       return false;
     }
     if (!Files.exists(file)) {
@@ -84,14 +87,15 @@ public final class Problems {
     return true;
   }
 
-  /** Wants a readable file that nobody but its owner can change: what is in it is believed. */
+  /**
+   * Checks for a readable file that only its owner can change, because its content is trusted.
+   */
   public boolean trusted(String what, Path file) {
     return readable(what, file) && hasNone(WRITE, what, file, "go-w");
   }
 
   /**
-   * Wants a readable file that nobody but its owner can read or write, in a folder that nobody else
-   * can enter: who can write the folder can put another file in its place (I1).
+   * Checks for a readable file that is private to its owner, in a private directory. Anyone who could write to the directory could replace the file.
    */
   public boolean secret(String what, Path file) {
     Path folder = file.toAbsolutePath().normalize().resolveSibling("");
@@ -100,7 +104,9 @@ public final class Problems {
         && (!folders.add(folder) || ownersAlone("folder of the " + what, folder, "700"));
   }
 
-  /** Wants no link: a guard has to destroy the file, and not what leads to it (M27). */
+  /**
+   * Checks that the file is not a symbolic link, because the guard must be able to destroy the secret itself.
+   */
   public void itself(String what, Path file) {
     if (Files.isSymbolicLink(file)) {
       add(
@@ -111,10 +117,12 @@ public final class Problems {
     }
   }
 
-  /** Wants a folder that nobody but its owner can enter. */
+  /**
+   * Checks for a directory that is private to its owner.
+   */
   public boolean privateFolder(String what, Path folder) {
     if (!Files.isDirectory(folder)) {
-      add(what + " " + folder + " is missing: put it back, or make it with mode 0700");
+      add(what + " " + folder + " is missing: put it back, or create it with mode 0700");
       return false;
     }
     if (!Files.isReadable(folder)) {
@@ -125,8 +133,7 @@ public final class Problems {
   }
 
   /**
-   * Wants a folder that the node can write and nobody else enter. It is never made here: a node
-   * that lost what was in it must not begin another.
+   * Checks for a private, writable directory. Never creates it: a node that has lost its state must not start afresh.
    */
   public boolean writableFolder(String what, Path folder) {
     if (!Files.isDirectory(folder)) {
@@ -151,7 +158,7 @@ public final class Problems {
   private boolean hasNone(Set<PosixFilePermission> unwanted, String what, Path path, String mode) {
     try {
       if (!Files.getFileStore(path).supportsFileAttributeView(PosixFileAttributeView.class)) {
-        return true; // A file system without modes: its own access lists rule.
+        return true; // A file system without POSIX modes relies on its own access control.
       }
       Set<PosixFilePermission> given = Files.getPosixFilePermissions(path);
       if (given.stream().anyMatch(unwanted::contains)) {
@@ -172,7 +179,9 @@ public final class Problems {
     }
   }
 
-  /** Adds a problem that goes away if the clock of this machine is set right. */
+  /**
+   * Adds a problem that correcting this machine's clock would solve.
+   */
   void time(String problem) {
     aboutTime++;
     add(problem);

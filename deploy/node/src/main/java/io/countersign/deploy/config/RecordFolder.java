@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The ring's records after number 0, as files of a party: {@code records/000001.jws} and so on
- * beside the file of record number 0 (I3). Each is signed by the swa key and names the one before
- * it, so that the folder needs no trust; whoever has no door of his own is given records by putting
- * the files there. Thread: safe for concurrent use.
+ * A party's store of the configuration records after record 0: {@code records/000001.jws} and so on. Each is signed with the admin key and names its predecessor, so the directory need not be trusted (I3). A node that cannot receive records over the network gets them as files here. Thread-safe.
  */
 public final class RecordFolder implements RecordTaker.Keeper {
   private static final String READER = "reader-version";
@@ -30,7 +27,9 @@ public final class RecordFolder implements RecordTaker.Keeper {
     this.files = new RecordFiles(first);
   }
 
-  /** The folder beside a record number 0; it need not be there. */
+  /**
+   * Returns the store beside the file of record 0. The directory need not exist.
+   */
   public static RecordFolder beside(Path recordFile) {
     return new RecordFolder(recordFile.toAbsolutePath());
   }
@@ -39,7 +38,9 @@ public final class RecordFolder implements RecordTaker.Keeper {
     return files.directory();
   }
 
-  /** The file of a record. */
+  /**
+   * Returns the file of the record with this sequence number.
+   */
   public Path file(long sequence) {
     return files.file(sequence);
   }
@@ -54,7 +55,9 @@ public final class RecordFolder implements RecordTaker.Keeper {
     }
   }
 
-  /** The version that the folder's node has announced; empty if it has not. */
+  /**
+   * Returns the version that this directory's node has announced, if any.
+   */
   public OptionalInt readerVersion() throws IOException {
     try (InputStream in = Files.newInputStream(path().resolve(READER))) {
       String text = new String(in.readNBytes(16), StandardCharsets.US_ASCII).strip();
@@ -66,25 +69,28 @@ public final class RecordFolder implements RecordTaker.Keeper {
     }
   }
 
-  /** Is told of a record before it comes into force. */
+  /**
+   * A callback that runs before a record takes effect.
+   */
   @FunctionalInterface
   public interface Sink {
     /**
-     * @throws IOException if it must not come into force
+     * @throws IOException to prevent the record from taking effect
      */
     void before(Ring.Next next) throws IOException;
   }
 
-  /** As {@link #obey(Ring, Sink)} where nobody has to be told. */
+  /**
+   * Like {@link #obey(Ring, Sink)}, without a callback.
+   */
   public int obey(Ring ring) throws IOException {
     return obey(ring, next -> {});
   }
 
   /**
-   * Puts in force whatever comes after the record in force.
-   *
-   * @return how many records that were
-   * @throws EvidenceException naming the file, if one is not the next record
+   * Applies each stored record that follows the ring's current one.
+   * @return the number of records applied
+   * @throws EvidenceException naming the file, if it is not the next record
    * @throws IOException naming the file
    */
   public int obey(Ring ring, Sink sink) throws IOException {
@@ -97,8 +103,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
   }
 
   /**
-   * Gives another folder the records that it lacks.
-   *
+   * Copies the records that another store lacks.
    * @throws IOException naming the file
    */
   public void copyTo(RecordFolder other) throws IOException {
@@ -111,7 +116,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
   }
 
   /**
-   * @throws FileSystemException if there is another record of that number
+   * @throws FileSystemException if a different record has that number
    */
   @Override
   public void keep(Ring.Next next) throws IOException {

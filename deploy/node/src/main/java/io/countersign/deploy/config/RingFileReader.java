@@ -18,8 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the one file that people review before a ring is made: HOCON as a {@code node.conf} is, see
- * {@code deploy/docs/ceremony.md}. What it leaves out has the value that is said there.
+ * Reads a ring file, the hand-written HOCON description of a new ring, into a ceremony plan. The format and its defaults are in {@code docs/ceremony.md}.
  */
 public final class RingFileReader {
   /** Version 2 of the file allows a list of purposes. The plan made from it is the same. */
@@ -39,9 +38,10 @@ public final class RingFileReader {
   private RingFileReader() {}
 
   /**
+   * Reads the file into a ceremony plan.
    * @param nonce 32 hexadecimal digits, fresh for each ceremony
-   * @param issued when its ceremony begins
-   * @throws ConfigException naming everything that is wrong with the file
+   * @param issued the ceremony's start time
+   * @throws ConfigException listing all problems of the file
    */
   public static Plan read(Path file, String nonce, Instant issued) {
     return new RingFileReader().plan(file, nonce, issued);
@@ -57,7 +57,7 @@ public final class RingFileReader {
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");
     if (version < 1 || version > LATEST_VERSION) {
-      problems.add("version " + version + ", this program knows 1 to " + LATEST_VERSION);
+      problems.add("version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
     }
     String ring = fields.text("ring");
     String lead = fields.text("lead");
@@ -75,7 +75,7 @@ public final class RingFileReader {
     long from = issued.getEpochSecond();
     long to = from + validity.toSeconds();
     if (problems.isEmpty()) {
-      // Where a value cannot even be read, its stand-in would be blamed for more.
+      // Skipped after parse errors, whose placeholder values would cause spurious problems.
       Plan.problems(
               Plan.VERSION,
               ring,
@@ -96,7 +96,9 @@ public final class RingFileReader {
         Plan.VERSION, ring, nonce, from, to, lead, seats, entitled, keys, guard, makers);
   }
 
-  /** M20 */
+  /**
+   * Reads an approved manufacturer of devices or cards, with its certificate.
+   */
   private Plan.Manufacturer manufacturer(Fields fields) {
     String name = fields.text("name");
     Path file = fields.path("certificate");

@@ -4,11 +4,15 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.guard.SatelliteOperators;
 import java.util.List;
 
-/** Reads what configurations say of satellites (M28). */
+/**
+ * Reads the {@code satellite} block of a {@code node.conf}.
+ */
 final class SatelliteReader {
   private SatelliteReader() {}
 
-  /** Of a satellite: who may switch. */
+  /**
+   * Reads the operators who may switch devices off and on.
+   */
   static NodeConfig.SatellitePart part(Fields fields, Problems problems) {
     List<String> names = fields.texts("operators");
     int needed = fields.has("operators-needed") ? fields.number("operators-needed") : 1;

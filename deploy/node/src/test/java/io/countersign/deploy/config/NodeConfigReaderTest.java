@@ -67,7 +67,9 @@ class NodeConfigReaderTest {
         .anyMatch(p -> p.contains("moost is not a setting"));
   }
 
-  /** Found by chaos-4-fuzz: the parser overflowed its stack, or filled the memory. */
+  /**
+   * Such files could overflow the parser's stack or fill the memory.
+   */
   @Test
   void refusesFilesThatAreBuiltToCostTooMuch() throws IOException {
     StringBuilder doubling = new StringBuilder("a0 = [x, x]\n");
@@ -156,7 +158,9 @@ class NodeConfigReaderTest {
         .anyMatch(p -> p.contains("forged-beat: count must be 1 to"));
   }
 
-  /** M27: else the link would be destroyed and the secret stay. */
+  /**
+   * Otherwise erasing would destroy the link and leave the secret.
+   */
   @Test
   void refusesLinksInThePlaceOfWhatAGuardMustDestroy() throws IOException {
     Path conf = node(GOOD);
@@ -187,7 +191,9 @@ class NodeConfigReaderTest {
         .allMatch(p -> p.contains("is a link") && p.contains("put the file itself there"));
   }
 
-  /** M27: it belongs into the ring's record, where nobody changes it alone. */
+  /**
+   * The setting belongs in the configuration record, which nobody can change alone.
+   */
   @Test
   void aConfigurationSaysNothingOfWhatADeviceNeedsToHear() throws IOException {
     Path conf =
@@ -280,7 +286,9 @@ class NodeConfigReaderTest {
     assertThat(failure.permissionsOnly()).isTrue();
   }
 
-  /** The pin is in node.conf: who can write it says which record is believed. */
+  /**
+   * Anyone who can write node.conf can change the pin, and so which record is trusted.
+   */
   @Test
   void refusesAConfigurationOrARecordThatOthersMayWrite() throws IOException {
     for (String name : new String[] {"node.conf", "ring.jws"}) {
@@ -300,7 +308,9 @@ class NodeConfigReaderTest {
     }
   }
 
-  /** I6: what was accepted must not be forgotten because a disk was not mounted. */
+  /**
+   * Accepted requests must not be lost (I6) because a disk was not mounted.
+   */
   @Test
   void refusesACoordinatorWhoseJournalOrLogIsGone() throws IOException {
     Path journal =

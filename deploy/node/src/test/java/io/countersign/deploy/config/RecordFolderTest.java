@@ -30,7 +30,9 @@ import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The records after number 0 on a node's disk (I3). */
+/**
+ * Checks the storage of the configuration records after record 0 on a node's disk.
+ */
 class RecordFolderTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 
@@ -74,7 +76,9 @@ class RecordFolderTest {
     assertThat(records.path().toFile().list()).containsExactly("000001.jws");
   }
 
-  /** The zero and the one of Arabic, Persian and Devanagari in UTF-8, whatever this locale is. */
+  /**
+   * The UTF-8 digits zero and one in Arabic, Persian and Devanagari, independent of the current locale.
+   */
   @ParameterizedTest
   @CsvSource({"%D9%A0,%D9%A1", "%DB%B0,%DB%B1", "%E0%A5%A6,%E0%A5%A7"})
   void findsWhatTheFirstReleaseNamedWithOtherDigits(String zero, String one) throws IOException {
@@ -141,7 +145,9 @@ class RecordFolderTest {
     assertThat(records.path().toFile().list()).hasSize(1);
   }
 
-  /** The ring's own processes and a command of the administrator do, after each record. */
+  /**
+   * The ring's processes and an admin command store each new record concurrently.
+   */
   @Test
   void manyMayGiveAFolderTheSameRecordAtOnce() throws Exception {
     int hands = 4;

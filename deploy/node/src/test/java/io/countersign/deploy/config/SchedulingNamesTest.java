@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Settings that would be without effect are named with what to do. */
+/**
+ * Checks that settings with unknown names are reported with a remedy.
+ */
 class SchedulingNamesTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 

@@ -37,7 +37,7 @@ public final class CertificateReader {
       }
       return read;
     } catch (CertificateException e) {
-      throw new IOException(file + " is no certificate: " + e.getMessage(), e);
+      throw new IOException(file + " is not a certificate: " + e.getMessage(), e);
     }
   }
 }

@@ -10,12 +10,16 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Reads a file of settings, bounded in length and depth (I8). */
+/**
+ * Parses a HOCON file with bounds on its length and nesting depth.
+ */
 public final class Hocon {
   private static final int MOST_OCTETS = 256 * 1024;
   private static final int LONGEST_REASON = 1000;
 
-  /** The parser's time grows with the square of the levels of one path a.b.c. */
+  /**
+   * Bounds the parser's time, which is quadratic in the depth of a path such as a.b.c.
+   */
   private static final int LONGEST_LINE = 16 * 1024;
 
   /** A word processor's quotation mark, outside comments and quoted text. */
@@ -25,15 +29,14 @@ public final class Hocon {
   private Hocon() {}
 
   /**
-   * A file that people write: one file says all, and each value stands where it belongs. Text that
-   * stands for other text could make gigabytes of a few lines.
+   * Parses a hand-written file, or reports a problem and returns an empty configuration. Includes are rejected so that the file is self-contained, and substitutions because they could expand a few lines to gigabytes.
    */
   public static Config parse(Path file, Consumer<String> problems) {
     try {
       byte[] octets = TextFile.bytes(file, MOST_OCTETS);
       String text = new String(octets, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
       if (octets.length > MOST_OCTETS) {
-        problems.accept("it has more than " + MOST_OCTETS + " octets");
+        problems.accept("it has more than " + MOST_OCTETS + " bytes");
       } else if (text.lines().anyMatch(line -> line.length() > LONGEST_LINE)) {
         problems.accept("one of its lines has more than " + LONGEST_LINE + " characters");
       } else if (text.contains("${")) {
@@ -51,7 +54,7 @@ public final class Hocon {
     } catch (com.typesafe.config.ConfigException e) {
       problems.accept(
           "it is not HOCON: " + Refusal.shown(String.valueOf(e.getMessage()), LONGEST_REASON));
-    } catch (StackOverflowError e) { // The parser calls itself once for each level.
+    } catch (StackOverflowError e) { // The parser recurses once for each level.
       problems.accept("it is no configuration: it is nested thousands of levels deep");
     } catch (IOException e) {
       problems.accept("it cannot be read: " + e);

@@ -5,7 +5,9 @@ import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigObject;
 
-/** Refuses {@code include}: one file says all. */
+/**
+ * Rejects {@code include}, so that a configuration file is self-contained.
+ */
 final class NoIncludes implements ConfigIncluder {
   @Override
   public ConfigIncluder withFallback(ConfigIncluder fallback) {
@@ -14,6 +16,6 @@ final class NoIncludes implements ConfigIncluder {
 
   @Override
   public ConfigObject include(ConfigIncludeContext context, String what) {
-    throw new ConfigException.Generic("include \"" + what + "\" is not allowed: one file says all");
+    throw new ConfigException.Generic("include \"" + what + "\" is not allowed: put all settings in this file");
   }
 }

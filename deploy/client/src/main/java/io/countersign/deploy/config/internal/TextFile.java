@@ -24,7 +24,9 @@ public final class TextFile {
 
   private TextFile() {}
 
-  /** The content as a stream. Only UTF-16 is held in memory. */
+  /**
+   * Opens the content as a UTF-8 stream. Only UTF-16 input is buffered in memory.
+   */
   public static InputStream open(Path file, int maxBytes) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a folder: name a file");
@@ -32,7 +34,9 @@ public final class TextFile {
     return converted(Files.newInputStream(file), maxBytes);
   }
 
-  /** The same for content that has been read already. */
+  /**
+   * Converts content that has already been read.
+   */
   public static byte[] toUtf8(byte[] content) throws IOException {
     return converted(new ByteArrayInputStream(content), content.length).readAllBytes();
   }
@@ -55,19 +59,25 @@ public final class TextFile {
     }
   }
 
-  /** The content. */
+  /**
+   * Returns the content as UTF-8.
+   */
   public static byte[] bytes(Path file, int maxBytes) throws IOException {
     try (InputStream in = open(file, maxBytes)) {
       return in.readNBytes(maxBytes + 1);
     }
   }
 
-  /** The content of a one-line file, without white space around it. */
+  /**
+   * Returns the content of a one-line file, without surrounding white space.
+   */
   public static String line(Path file, int maxBytes) throws IOException {
     return new String(bytes(file, maxBytes + 2), StandardCharsets.UTF_8).strip();
   }
 
-  /** By its mark, or else by three ASCII characters that alternate with zeros. */
+  /**
+   * Detects UTF-16 by its byte-order mark, or by three ASCII characters that alternate with zeros.
+   */
   private static Optional<Charset> utf16(byte[] head) {
     int mark = (head[0] & 0xff) << 8 | head[1] & 0xff;
     if (mark == 0xfffe || mark == 0xfeff) {
