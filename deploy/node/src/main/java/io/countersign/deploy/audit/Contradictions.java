@@ -3,13 +3,14 @@ package io.countersign.deploy.audit;
 import java.util.List;
 
 /**
- * Heads that a node signed, that others recorded, and that its log does not have. Immutable.
- *
+ * Log checkpoints (heads) that a node signed and others recorded, but that its own log lacks. Immutable.
  * @param shown the first {@link #MOST_SHOWN}
- * @param count how many there are
+ * @param count the total number
  */
 public record Contradictions(List<Contradiction> shown, long count) {
-  /** Most that are kept one by one. */
+  /**
+   * Maximum number of contradictions listed individually.
+   */
   public static final int MOST_SHOWN = 20;
 
   static final Contradictions NONE = new Contradictions(List.of(), 0);
@@ -18,21 +19,26 @@ public record Contradictions(List<Contradiction> shown, long count) {
     shown = List.copyOf(shown);
   }
 
-  /** What must have happened to the log. */
+  /**
+   * The kind of tampering that a contradiction proves.
+   */
   public enum Kind {
-    /** It ends before that head: its end was cut off, or an older copy was put in its place. */
+    /**
+     * The log ends before the checkpoint: it was cut off, or replaced by an older copy.
+     */
     TRUNCATED,
-    /** It has another record of that number: it went on from an older state in another way. */
+    /**
+     * The log has a different entry at that position: it diverged from an older state.
+     */
     FORKED
   }
 
   /**
-   * One head that is missing.
-   *
-   * @param witness name of the node that recorded it
-   * @param record number of its record there
-   * @param n number of the head, which the audited node signed
-   * @param hash of the seal's line that must stand there, 64 hexadecimal digits
+   * One missing checkpoint.
+   * @param witness the node that recorded it
+   * @param record the entry's number in the witness's log
+   * @param n the checkpoint's position, as signed by the audited node
+   * @param hash the expected hash of the seal line at that position, 64 hexadecimal digits
    */
   public record Contradiction(Kind kind, String witness, long record, long n, String hash) {}
 }

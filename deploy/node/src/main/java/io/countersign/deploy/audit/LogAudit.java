@@ -16,12 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks logs independently of the nodes that wrote them (I7; issue 3, acceptance 3): every line
- * and every seal, under the identity keys of the ring's record and nothing that lies in the folder.
- * It changes nothing and takes no lock, so a running node's log can be audited.
- *
- * <p>Memory: one batch of a log, and so many heads of witnesses as {@link WitnessCheck} holds at
- * once. Thread: any, one at a time.
+ * Verifies audit logs independently of the nodes that wrote them. It checks every line and seal against the identity keys in the configuration record, and trusts nothing in the log's directory. It changes nothing and takes no lock, so it can audit a running node.
+ * <p>Memory is bounded by one log batch and one {@link WitnessCheck} batch of checkpoints. Use it from one thread at a time.
  */
 public final class LogAudit {
   private static final LogHead NONE = new LogHead(0, "0".repeat(64));
@@ -29,21 +25,20 @@ public final class LogAudit {
   private final Ring ring;
 
   /**
-   * @param ring the checked record whose identity keys seal the logs
+   * @param ring the verified configuration, whose identity keys seal the logs
    */
   public LogAudit(Ring ring) {
     this.ring = ring;
   }
 
   /**
-   * What was found of one log.
-   *
-   * @param node name of the node whose log it must be, or claims to be
-   * @param role of that node, empty when the ring has none of that name
-   * @param serial of that node's identity key, 32 hexadecimal digits, or empty
-   * @param result sound, or the first bad record
-   * @param witnesses other nodes' logs that were asked
-   * @param contradictions heads that the node signed and that do not stand in its log
+   * The result of auditing one log.
+   * @param node the log's expected or claimed owner
+   * @param role that node's role, or empty if the ring has no such node
+   * @param serial the serial of its identity key, 32 hexadecimal digits, or empty
+   * @param result sound, or the first bad entry
+   * @param witnesses the other nodes' logs that were compared
+   * @param contradictions checkpoints that the node signed and its log lacks
    */
   public record Finding(
       String node,
@@ -57,7 +52,9 @@ public final class LogAudit {
       witnesses = List.copyOf(witnesses);
     }
 
-    /** Whether nothing at all was found: neither in this log nor in a witness. */
+    /**
+     * Returns true if neither this log nor any witness shows a problem.
+     */
     public boolean isSound() {
       return result instanceof Sound
           && contradictions.count() == 0
@@ -66,11 +63,10 @@ public final class LogAudit {
   }
 
   /**
-   * Another node's log, asked what it recorded of the first.
-   *
-   * @param heads statements of the first node's heads that stand in it, each signed by that node
-   * @param newest the largest number among them, 0 if there is none
-   * @param wrong the first record with a statement that the first node did not sign, 0 if none
+   * Another node's log, and what it recorded about the audited node.
+   * @param heads the number of checkpoints in it that the audited node signed
+   * @param newest the highest position among them, or 0
+   * @param wrong the first entry with a checkpoint that the audited node did not sign, or 0
    */
   public record WitnessLog(Finding log, long heads, long newest, long wrong) {
     public boolean isSound() {
@@ -79,12 +75,10 @@ public final class LogAudit {
   }
 
   /**
-   * Audits a folder.
-   *
-   * @param given a log's folder, or a node's folder with {@code log} in it
-   * @param node whose log it must be; if empty, whose log its first record says it is
-   * @throws IllegalArgumentException if the folder is a link or is not there, if it holds no log
-   *     and no node was named, or if the ring has no node of the name; says what to give instead
+   * Audits one log.
+   * @param given a log directory, or a node directory that contains {@code log}
+   * @param node the expected owner; if empty, the owner named in the first entry
+   * @throws IllegalArgumentException if the directory is a link or missing, if it holds no log and no node was named, or if the ring has no such node
    * @throws IOException if it cannot be read
    */
   public Finding audit(Path given, Optional<String> node) throws IOException {
@@ -92,14 +86,9 @@ public final class LogAudit {
   }
 
   /**
-   * Audits a folder against what other nodes recorded of it: every head of this node that stands in
-   * their logs, under this node's signature, must stand in its own. The witnesses are read first,
-   * so that a ring may run meanwhile. A rollback that the log itself records is a finding too, even
-   * after an operator has accepted it.
-   *
-   * @param others folders of other nodes' logs
-   * @throws IllegalArgumentException as {@link #audit(Path, Optional)}, also for the others, and if
-   *     one of them is a log of the same node
+   * Audits a log against other nodes' logs: it must contain every checkpoint that they hold with this node's signature. The witnesses are read first, so the ring may keep running. A rollback that the log itself records is also a finding, even if an operator has accepted it.
+   * @param others the directories of other nodes' logs
+   * @throws IllegalArgumentException as {@link #audit(Path, Optional)} does for any of the directories, or if a witness is a log of the same node
    */
   public Finding audit(Path given, Optional<String> node, List<Path> others) throws IOException {
     Whose whose = whose(given, node);
@@ -137,11 +126,10 @@ public final class LogAudit {
   }
 
   /**
-   * Whose log a folder must hold or claims to hold.
-   *
-   * @param claimed name in its first record, or empty
-   * @param party that node in the ring, if it is one
-   * @param why what is wrong where it is none
+   * The expected or claimed owner of a log directory.
+   * @param claimed the name in the first entry, or empty
+   * @param party that node, if the ring has it
+   * @param why the damage to report if there is no such party
    */
   private record Whose(
       LogFolder folder, String claimed, Optional<Ring.Party> party, Optional<Damaged> why) {
@@ -171,7 +159,7 @@ public final class LogAudit {
       return nobodys(folder, "", new Damaged(e.file(), e.line(), 0, NONE, e.reason()));
     }
     if (claimed.isEmpty()) {
-      String reason = "no genesis record that says whose log it is; --node NAME tells that";
+      String reason = "no genesis record names the log's owner; give it with --node NAME";
       return nobodys(folder, "", new Damaged(first, 1, 1, NONE, reason));
     }
     String name = claimed.get().name();

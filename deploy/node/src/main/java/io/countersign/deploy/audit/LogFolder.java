@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A folder that is said to hold a log, and what lies in it besides. Not trusted: links are not
- * followed, and what is kept of a folder of a million files is bounded. Immutable.
- *
- * @param path of the log's own folder
- * @param segments how many segments it has
- * @param torn names of unfinished writes that the node set aside
- * @param foreign names that no node gives a file there, made printable
- * @param notShown torn and foreign names beyond the first {@link #MOST_NAMES} of each
+ * The listing of an untrusted log directory. Links are not followed, and the lists stay bounded however many files there are. Immutable.
+ * @param path the log's own directory
+ * @param segments the number of log segments
+ * @param torn files with incomplete writes that the node set aside
+ * @param foreign files that no node would create, with names made printable
+ * @param notShown the number of torn and foreign names beyond the first {@link #MOST_NAMES} of each
  */
 public record LogFolder(
     Path path, int segments, List<String> torn, List<String> foreign, long notShown) {
-  /** Most names kept of each sort. */
+  /**
+   * Maximum number of names kept in each list.
+   */
   public static final int MOST_NAMES = 100;
 
   private static final Pattern SEGMENT = Pattern.compile("log-[0-9]{6}\\.jsonl");
@@ -37,9 +37,8 @@ public record LogFolder(
   }
 
   /**
-   * Looks into a log's folder, or into a node's folder that has {@code log} in it.
-   *
-   * @throws IllegalArgumentException if it is a link, no folder, or not there; says what to give
+   * Lists a log directory, or the {@code log} subdirectory of a node directory.
+   * @throws IllegalArgumentException if the path is a link, missing or not a directory
    * @throws IOException if it cannot be read
    */
   public static LogFolder of(Path given) throws IOException {

@@ -24,12 +24,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Holds what others recorded of one node's heads against that node's log. So many heads are held at
- * once; when there are more, the log is read once for each lot, always after the witness that named
- * them. Thread: one.
+ * Compares a node's log with the checkpoints (heads) that other nodes recorded of it. Checkpoints are held in bounded batches. The log is read once for each batch, always after the witness that supplied it. Not thread-safe.
  */
 final class WitnessCheck {
-  /** Heads held at once. */
+  /**
+   * Checkpoints in one batch.
+   */
   private static final int LOT = 50_000;
 
   private final Path folder;
@@ -49,7 +49,9 @@ final class WitnessCheck {
     this.lot = lot;
   }
 
-  /** Hears one witness while its log is verified. */
+  /**
+   * Collects the audited node's checkpoints from one witness's log while that log is verified.
+   */
   final class Hearing implements LogVerification.Visitor {
     private final String witness;
     private long heads;
@@ -104,8 +106,7 @@ final class WitnessCheck {
   }
 
   /**
-   * Reads the log for what was heard last, and says what it is by itself. A head that the node
-   * itself found missing counts too, with the node as its witness.
+   * Checks the last batch, and returns the verdict on the log itself. A checkpoint that the node itself logged as missing also counts, with the node as its witness.
    */
   Result finish() {
     Map<LogHead, Contradiction> own = new HashMap<>();
@@ -128,7 +129,9 @@ final class WitnessCheck {
     return new Contradictions(shown, count);
   }
 
-  /** Verifies the log, and strikes the heads that it contains from the missing ones. */
+  /**
+   * Verifies the log, and removes the checkpoints that it contains from the missing ones.
+   */
   private Result read(Consumer<LogRecord> reader) {
     try {
       return LogVerification.of(
@@ -152,7 +155,7 @@ final class WitnessCheck {
   }
 
   private void report(Result result) {
-    // Of a damaged log nothing is known from its first bad record on.
+    // Nothing is known about a damaged log from its first bad entry on.
     long end = result instanceof Sound sound ? sound.head().n() : ((Damaged) result).lastGood().n();
     boolean whole = result instanceof Sound;
     missing.values().stream()

@@ -1,6 +1,5 @@
 /**
- * The auditor's side of a node's log (I7): whether what lies in a folder is what the node wrote.
- * Entry point: {@link io.countersign.deploy.audit.LogAudit}.
+ * Offline verification that an audit log is exactly what its node wrote. {@link LogAudit} is the entry point. It lists the directory with {@link LogFolder}, and compares the log with other nodes' checkpoints in {@code WitnessCheck}, which yields {@link Contradictions}. See {@code docs/reference/audit-log.md}.
  */
 @NullMarked
 package io.countersign.deploy.audit;
