@@ -35,7 +35,9 @@ import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every form that keys come in, and what is said of files that are something else. */
+/**
+ * Checks every supported key format, and the errors for other files.
+ */
 class RsaKeyFileTest {
   private static final String SECRET = "a secret";
 
@@ -152,8 +154,7 @@ AAAA
   }
 
   /**
-   * So a file is read once, however many beginnings it holds: chaos-4-fuzz found one that took
-   * seconds.
+   * A file is scanned once, however many BEGIN lines it holds; rescanning could take seconds.
    */
   @Test
   void looksForNoKeyBehindABlockWithoutEnd() {
@@ -165,7 +166,6 @@ AAAA
     assertRefused("import:form", () -> read(both));
   }
 
-  /** Found by chaos-4-fuzz. */
   @Test
   void refusesWhatFollowsAKeyAndIsNoAttribute() throws IOException {
     ASN1Sequence key = ASN1Sequence.getInstance(pkcs8);
@@ -175,7 +175,6 @@ AAAA
     assertRefused("import:form", () -> read(new DERSequence(more).getEncoded()));
   }
 
-  /** Found by chaos-4-fuzz. */
   @Test
   void refusesANumberThatIsOfAnotherType() {
     byte[] pkcs1 = PrivateKeyInfo.getInstance(pkcs8).getPrivateKey().getOctets();

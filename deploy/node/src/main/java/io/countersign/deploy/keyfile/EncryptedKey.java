@@ -73,8 +73,7 @@ final class EncryptedKey {
   }
 
   /**
-   * The key that an {@code EncryptedPrivateKeyInfo} holds.
-   *
+   * Decrypts an {@code EncryptedPrivateKeyInfo}.
    * @throws CheckFailed {@code import:encryption}, or as {@link KeyPassphrase#open}
    */
   static ASN1Sequence decrypt(ASN1Sequence encrypted, Optional<Path> passphrase)

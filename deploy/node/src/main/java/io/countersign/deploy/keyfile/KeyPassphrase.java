@@ -14,16 +14,14 @@ import java.util.function.Function;
 import org.bouncycastle.asn1.ASN1Sequence;
 
 /**
- * The passphrase of an encrypted key, in each way that its file may have been meant: as the line
- * that a person sees, and as openssl reads it, with any byte-order mark and carriage return.
+ * The passphrase of an encrypted key. Its file is read in two ways: as the visible first line, and as openssl reads it, including any byte-order mark and carriage return.
  */
 final class KeyPassphrase {
   private KeyPassphrase() {}
 
   /**
-   * The key that one of the readings opens. Without a file, the empty passphrase is tried.
-   *
-   * @param opener gives the key for the right passphrase, else nothing
+   * Returns the key that either reading of the file opens. Without a file, tries the empty passphrase.
+   * @param opener returns the key for the right passphrase, else empty
    * @throws CheckFailed {@code import:passphrase-missing}, {@code import:passphrase}
    */
   static ASN1Sequence open(Optional<Path> file, Function<byte[], Optional<ASN1Sequence>> opener)
@@ -53,7 +51,9 @@ final class KeyPassphrase {
     }
   }
 
-  /** The passphrase as characters, which the caller wipes: UTF-8 if it is that, else Latin-1. */
+  /**
+   * Decodes the passphrase as UTF-8 or, failing that, Latin-1. The caller wipes the result.
+   */
   static char[] characters(byte[] passphrase) {
     CharBuffer chars = CharBuffer.allocate(passphrase.length);
     ByteBuffer bytes = ByteBuffer.wrap(passphrase);

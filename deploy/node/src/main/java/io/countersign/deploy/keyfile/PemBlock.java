@@ -7,8 +7,7 @@ import java.util.Base64;
 import java.util.Set;
 
 /**
- * The key's block among the text of a PEM file (RFC 7468), decoded without a String that holds any
- * of it.
+ * Extracts the private key block of a PEM file (RFC 7468), without copying any of the key into a String.
  */
 final class PemBlock {
   private static final byte[] BEGIN = ascii("-----BEGIN ");
@@ -21,12 +20,8 @@ final class PemBlock {
   private PemBlock() {}
 
   /**
-   * The DER octets of the first private key of a PEM file, or of a file that is DER; the caller
-   * wipes them.
-   *
-   * @throws CheckFailed {@code import:form} if there is no block or it is no base64, {@code
-   *     import:type} if all blocks are something else, {@code import:encryption} for the old
-   *     encrypted form
+   * Returns the DER bytes of a PEM file's first private key, or a copy of a DER file. The caller wipes them.
+   * @throws CheckFailed {@code import:form} if there is no block or it is not base64, {@code import:type} if no block is a private key, {@code import:encryption} for legacy PEM encryption
    */
   static byte[] der(byte[] file) {
     int begin = indexOf(file, BEGIN, 0);
@@ -61,12 +56,12 @@ final class PemBlock {
   private static CheckFailed damaged() {
     return new CheckFailed(
         "import:form",
-        "it is damaged or no key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");
+        "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");
   }
 
   private static byte[] decode(byte[] file, int from, int to) {
     byte[] text = Arrays.copyOfRange(file, from, to);
-    // As long as the text, so that the decoder writes in place and makes no copy of its own.
+    // Large enough for the decoder to write in place, without a copy of its own.
     byte[] decoded = new byte[text.length + 4];
     try {
       if (indexOf(text, ascii("Proc-Type"), 0) >= 0) {

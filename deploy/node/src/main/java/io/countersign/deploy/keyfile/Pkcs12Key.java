@@ -15,18 +15,15 @@ import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /**
- * The one private key of a PKCS#12 file (RFC 7292).
- *
+ * Extracts the single private key of a PKCS#12 file (RFC 7292).
  * <p>Secrets: passphrase and key; the library's copies of both cannot be wiped.
  */
 final class Pkcs12Key {
   private Pkcs12Key() {}
 
   /**
-   * The key as PKCS#8.
-   *
-   * @throws CheckFailed {@code import:type} unless there is exactly one key, or as {@link
-   *     KeyPassphrase#open}
+   * Returns the key as PKCS#8.
+   * @throws CheckFailed {@code import:type} unless there is exactly one key, or as {@link KeyPassphrase#open}
    */
   static ASN1Sequence read(ASN1Sequence pfx, Optional<Path> passphrase) throws IOException {
     byte[] file = pfx.getEncoded();

@@ -20,9 +20,8 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 
 /**
- * One file with an RSA private key, in any of the usual forms.
- *
- * <p>Secrets: see the package. Timing: not constant.
+ * Reads an RSA private key from a file in any common format.
+ * <p>Handles the whole private key (see the package comment), and is not constant-time.
  */
 public final class RsaKeyFile {
   private static final int RSA_NUMBERS = 9;
@@ -32,13 +31,10 @@ public final class RsaKeyFile {
   private RsaKeyFile() {}
 
   /**
-   * Reads a key and checks it.
-   *
-   * @param passphrase first line of a file, for an encrypted key; not read for others
-   * @throws CheckFailed {@code import:form}, {@code import:type}, {@code import:multi-prime},
-   *     {@code import:encryption}, {@code import:passphrase}, {@code import:passphrase-missing}, or
-   *     what {@link ImportedKey#of} refuses
-   * @throws IOException if a file cannot be read or is longer than 65536 octets
+   * Reads and validates a key.
+   * @param passphrase a file whose first line is the passphrase; read only for an encrypted key
+   * @throws CheckFailed {@code import:form}, {@code import:type}, {@code import:multi-prime}, {@code import:encryption}, {@code import:passphrase}, {@code import:passphrase-missing}, or as {@link ImportedKey#of}
+   * @throws IOException if a file cannot be read or is longer than 65536 bytes
    */
   public static ImportedKey read(Path file, Optional<Path> passphrase) throws IOException {
     byte[] octets = SecretFile.readText(file);
@@ -54,7 +50,9 @@ public final class RsaKeyFile {
     }
   }
 
-  /** Tells the forms apart by the types of their first elements. */
+  /**
+   * Parses the key, telling the formats apart by the ASN.1 types of their first two elements.
+   */
   private static RSAPrivateCrtKeySpec numbers(ASN1Sequence key, Optional<Path> passphrase)
       throws IOException {
     ASN1Encodable first = element(key, 0);
@@ -76,7 +74,7 @@ public final class RsaKeyFile {
     if (first instanceof ASN1Integer && second instanceof ASN1Integer && key.size() >= 9) {
       return rsa(key);
     }
-    throw new CheckFailed("import:type", "it holds something else than an RSA private key");
+    throw new CheckFailed("import:type", "it holds something other than an RSA private key");
   }
 
   private static RSAPrivateCrtKeySpec info(ASN1Sequence pkcs8) throws IOException {
@@ -84,15 +82,14 @@ public final class RsaKeyFile {
     try {
       info = PrivateKeyInfo.getInstance(pkcs8);
     } catch (IllegalArgumentException | ClassCastException e) {
-      // It casts what may follow the key. The cause could quote octets of it.
+      // The library casts the fields after the key. The cause is dropped because it could quote key
+      // bytes.
       throw notWhole();
     }
     if (!info.getPrivateKeyAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption)) {
       throw new CheckFailed(
           "import:type",
-          "it is no ordinary RSA key, its algorithm is "
-              + info.getPrivateKeyAlgorithm().getAlgorithm()
-              + ": a ring takes keys of rsaEncryption only");
+          "it is not an ordinary RSA key, its algorithm is " + info.getPrivateKeyAlgorithm().getAlgorithm() + ": only rsaEncryption keys can be imported");
     }
     byte[] inner = info.getPrivateKey().getOctets();
     try {
@@ -106,7 +103,7 @@ public final class RsaKeyFile {
     if (element(pkcs1, 0) instanceof ASN1Integer version && version.hasValue(MULTI_PRIME)) {
       throw new CheckFailed(
           "import:multi-prime",
-          "it has more than two primes: bring a key with two, or let the ring make one");
+          "it has more than two primes: import a key with two, or let the ring generate one");
     }
     if (pkcs1.size() != RSA_NUMBERS
         || !Arrays.stream(pkcs1.toArray()).allMatch(ASN1Integer.class::isInstance)) {
@@ -128,7 +125,9 @@ public final class RsaKeyFile {
     }
   }
 
-  /** The one sequence that the octets are. */
+  /**
+   * Parses the bytes as exactly one ASN.1 sequence.
+   */
   static ASN1Sequence sequence(byte[] der) {
     try {
       if (ASN1Primitive.fromByteArray(der) instanceof ASN1Sequence sequence) {
@@ -147,6 +146,6 @@ public final class RsaKeyFile {
   private static CheckFailed notWhole() {
     return new CheckFailed(
         "import:form",
-        "it is damaged or no key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");
+        "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");
   }
 }

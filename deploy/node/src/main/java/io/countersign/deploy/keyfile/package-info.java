@@ -1,11 +1,6 @@
 /**
- * Reads the files of RSA keys that users have already, so that a ring can take such a key over
- * (issue 4, "Existing keys"): PKCS#8 (RFC 5958), encrypted or not, and PKCS#1 (RFC 8017), as PEM
- * (RFC 7468) or DER. Whether the numbers make a key that a ring takes is for {@link
- * io.countersign.protocol.thresholdrsa.ImportedKey} to say.
- *
- * <p>Secrets: the whole private key. Octets are wiped; the parsers' copies and BigIntegers cannot
- * be, so only a process that ends after dealing reads such a file.
+ * Readers of existing RSA private keys, for import into a ring: PKCS#8 (RFC 5958, encrypted or not) and PKCS#1 (RFC 8017) as PEM or DER, and PKCS#12. {@link RsaKeyFile} is the entry point; {@link io.countersign.protocol.thresholdrsa.ImportedKey} decides whether the key is acceptable. See {@code docs/existing-keys.md}.
+ * <p>Secrets: the whole private key. Byte arrays are wiped, but the parsers' copies and BigIntegers cannot be, so only a short-lived process reads such a file.
  */
 @NullMarked
 package io.countersign.deploy.keyfile;
