@@ -152,7 +152,7 @@ class RehearsalTest {
     assertThat(trial.problems())
         .anyMatch(p -> p.startsWith("key main: the share of cobalt cannot be used"))
         .anyMatch(p -> p.startsWith("the card of alan cannot be used"))
-        .contains("key main: 1 people of 2 approve at amber");
+        .contains("key main: only 1 of the 2 required agents approve at amber");
     assertThat(trial.signed())
         .contains(new RingTrial.Signed("main", "serial", List.of("amber", "cobalt")))
         .doesNotContain(new RingTrial.Signed("main", "parallel", List.of("amber", "cobalt")));

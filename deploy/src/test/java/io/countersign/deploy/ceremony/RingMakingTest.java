@@ -100,7 +100,7 @@ class RingMakingTest {
 
     assertThatThrownBy(() -> TestRing.make(home, new RingPlan("local", 2048, BOTH)))
         .isInstanceOf(FileAlreadyExistsException.class)
-        .hasMessageContaining("a ceremony makes the ring");
+        .hasMessageContaining("a ceremony is creating the ring");
   }
 
   @Test

@@ -178,7 +178,7 @@ class RingFileReaderTest {
     assertThat(plan.agentsOf("basalt", "main")).isEmpty();
     assertThat(plan.agentsOf("basalt", "swa")).hasSize(3);
     assertThat(problems(rights.replace("cleo, dan, mole", "cleo, ben, mole")))
-        .anyMatch(p -> p.contains("agent ben may approve for 'main', of which his device basalt"))
+        .anyMatch(p -> p.contains("agent ben may approve for 'main', of which their device basalt"))
         .anyMatch(p -> p.contains("cobalt asks 2 agents and has 1 who may approve for it"));
   }
 

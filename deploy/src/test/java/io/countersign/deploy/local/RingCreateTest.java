@@ -63,7 +63,7 @@ class RingCreateTest {
     Process second;
     try (MakingFolder making = MakingFolder.begin(target, line -> {})) {
       second = create("--if-missing");
-      awaitLine(second, "another process makes ring test");
+      awaitLine(second, "another process is creating ring test");
       RingFolder made = RingFolder.of(making.home(), "test");
       Files.createDirectories(made.path());
       Files.writeString(made.record(), "a record");

@@ -49,7 +49,7 @@ class SupervisorTest {
     RingFolder ring = ring("broken");
     try (Supervisor supervisor = new Supervisor(ring, command("exit 64"), events::add)) {
       supervisor.start();
-      await("broken: ended with exit code 64, which a restart does not mend");
+      await("broken: ended with exit code 64, which a restart does not fix");
       assertThat(new NodeProcess(ring.node("broken")).givenUp()).isTrue();
     }
   }

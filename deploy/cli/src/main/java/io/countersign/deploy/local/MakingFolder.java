@@ -68,7 +68,7 @@ public final class MakingFolder implements AutoCloseable {
       throw new FileAlreadyExistsException(
           target.ceremony().toString(),
           null,
-          "a ceremony makes the ring of this name: finish it, or run countersign ceremony abort");
+          "a ceremony is creating the ring of this name: finish it, or run countersign ceremony abort");
     }
   }
 

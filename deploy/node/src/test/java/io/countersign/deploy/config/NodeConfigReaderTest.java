@@ -346,7 +346,7 @@ class NodeConfigReaderTest {
     assertThat(refusal(agents(card)).problems())
         .singleElement()
         .asString()
-        .startsWith("ada decides himself (policy = ask): give him his card and PIN");
+        .startsWith("ada decides in person (policy = ask): give them their card and PIN");
   }
 
   private static String agents(String card) {
