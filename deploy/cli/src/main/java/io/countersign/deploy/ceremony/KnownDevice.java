@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -18,7 +19,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.cert.CertificateEncodingException;
 import java.time.Clock;
 import java.util.Arrays;
@@ -167,8 +167,8 @@ final class KnownDevice implements SeatParty {
     }
     Path fresh = target.resolveSibling("." + target.getFileName() + ".new");
     Files.deleteIfExists(fresh);
-    PrivateFiles.create(fresh, sealed);
-    Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.create(fresh, sealed);
+    DurableFiles.move(fresh, target);
   }
 
   /**

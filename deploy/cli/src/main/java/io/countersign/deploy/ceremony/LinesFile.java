@@ -1,8 +1,8 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.deploy.local.PrivateFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,11 +52,7 @@ final class LinesFile implements AutoCloseable {
    * Appends a line and syncs it.
    */
   void append(String line) throws IOException {
-    ByteBuffer left = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
-    while (left.hasRemaining()) {
-      channel.write(left);
-    }
-    channel.force(true);
+    DurableFiles.writeAndSync(channel, (line + "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class NewParty implements SeatParty {
       Destruction.ofTree(brought(making));
     }
     Path keys = (Files.exists(place) ? place : making).resolve("keys");
-    return new NewParty(plan, seat, making, place, identity(keys));
+    return new NewParty(plan, seat, making, place, PartyKeys.readIdentity(keys.resolve(IDENTITY)));
   }
 
   /**
@@ -124,15 +124,6 @@ public final class NewParty implements SeatParty {
     char[] passphrase = PartyKeys.passphrase(random);
     PartyKeys.secret(file, passphrase);
     return passphrase;
-  }
-
-  private static IdentitySigner identity(Path keys) throws IOException {
-    byte[] pem = SecretFile.read(keys.resolve(IDENTITY));
-    try {
-      return IdentitySigner.fromPem(pem);
-    } finally {
-      Arrays.fill(pem, (byte) 0);
-    }
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.countersign.deploy.local;
 
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -44,6 +46,16 @@ final class PartyKeys {
       secret(keys.resolve("tls.passphrase"), passphrase);
     } finally {
       Arrays.fill(passphrase, '\0');
+    }
+  }
+
+  /** Reads an identity key from its PEM file. The caller closes it. */
+  static IdentitySigner readIdentity(Path file) throws IOException {
+    byte[] pem = SecretFile.read(file);
+    try {
+      return IdentitySigner.fromPem(pem);
+    } finally {
+      Arrays.fill(pem, (byte) 0);
     }
   }
 

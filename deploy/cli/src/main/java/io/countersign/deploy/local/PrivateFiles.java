@@ -1,7 +1,7 @@
 package io.countersign.deploy.local;
 
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -9,12 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,41 +18,28 @@ import org.jspecify.annotations.Nullable;
  * Creates directories with mode 0700 and files with mode 0600.
  */
 public final class PrivateFiles {
-  private static final FileAttribute<Set<PosixFilePermission>> FOLDER =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-  private static final FileAttribute<Set<PosixFilePermission>> FILE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
   private PrivateFiles() {}
 
   /**
    * Creates a directory and any missing parents.
    */
   public static Path folder(Path folder) throws IOException {
-    return Files.createDirectories(folder, FOLDER);
+    return Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
   }
 
   /**
    * Creates a uniquely named directory in {@code parent}.
    */
   public static Path temporary(Path parent, String prefix) throws IOException {
-    return Files.createTempDirectory(parent, prefix, FOLDER);
+    return Files.createTempDirectory(parent, prefix, DurableFiles.PRIVATE_DIRECTORY);
   }
 
   /**
    * Writes a new file and syncs it.
    * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
-  public static void create(Path file, byte[] octets) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(
-            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), FILE)) {
-      ByteBuffer left = ByteBuffer.wrap(octets);
-      while (left.hasRemaining()) {
-        channel.write(left);
-      }
-      channel.force(true);
-    }
+  public static void create(Path file, byte[] content) throws IOException {
+    DurableFiles.create(file, content);
   }
 
   public static void create(Path file, String text) throws IOException {
@@ -68,34 +51,28 @@ public final class PrivateFiles {
    */
   static FileChannel lockFile(Path file) throws IOException {
     return FileChannel.open(
-        file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), FILE);
+        file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), DurableFiles.PRIVATE_FILE);
   }
 
   /**
    * Replaces a file atomically and durably. Concurrent callers must hold a lock.
    */
   public static void replace(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    create(fresh, text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
    * Renames a file or directory atomically and durably.
    */
   public static void move(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    sync(to.resolveSibling(""));
+    DurableFiles.move(from, to);
   }
 
   /**
    * Syncs a directory, so that changes to its entries survive a crash.
    */
   public static void sync(Path folder) throws IOException {
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
+    DurableFiles.syncDirectory(folder);
   }
 
   /**

@@ -7,7 +7,6 @@ import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,11 +54,8 @@ public final class RenewedTls {
    */
   public static X509Certificate make(NodeKeys.Sources party, Instant now, Duration validity)
       throws IOException {
-    byte[] pem = SecretFile.read(party.identity());
-    try (IdentitySigner identity = IdentitySigner.fromPem(pem)) {
+    try (IdentitySigner identity = PartyKeys.readIdentity(party.identity())) {
       return make(party.tls(), party.party(), now, validity, Optional.of(identity));
-    } finally {
-      Arrays.fill(pem, (byte) 0);
     }
   }
 

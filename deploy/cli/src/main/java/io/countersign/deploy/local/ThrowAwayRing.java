@@ -12,7 +12,6 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ScryptCost;
-import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.Jws;
@@ -277,12 +276,7 @@ public final class ThrowAwayRing implements AutoCloseable {
   }
 
   private static IdentitySigner identity(Path target) throws IOException {
-    byte[] pem = SecretFile.read(target.resolve("keys").resolve("identity.pem"));
-    try {
-      return IdentitySigner.fromPem(pem);
-    } finally {
-      Arrays.fill(pem, (byte) 0);
-    }
+    return PartyKeys.readIdentity(target.resolve("keys").resolve("identity.pem"));
   }
 
   private static void copyFolder(Path from, Path to) throws IOException {
