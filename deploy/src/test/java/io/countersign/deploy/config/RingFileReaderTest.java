@@ -157,7 +157,7 @@ class RingFileReaderTest {
     assertThat(problems(one)).singleElement().asString().contains("key swa: agents is missing");
     String all =
         one.replace("name = swa, ", "name = swa, agents = [ quay, dock, mole, stranger ],");
-    assertThat(problems(all)).anyMatch(p -> p.contains("key swa: agents: 'stranger' is no agent"));
+    assertThat(problems(all)).anyMatch(p -> p.contains("key swa: agents: 'stranger' is neither an agent nor an agents' node"));
   }
 
   @Test
