@@ -116,7 +116,7 @@ class RehearsalTest {
   /** A signal interrupts it, and an interrupted thread cannot write to files. */
   @Test
   void interruptedItLeavesNothingEither() throws IOException {
-    ThrowAwayPlace place = ThrowAwayPlace.make("countersign-test-", line -> {});
+    ScratchDirectory place = ScratchDirectory.make("countersign-test-", line -> {});
     Files.writeString(place.path().resolve("secret"), "worth nothing");
 
     Thread.currentThread().interrupt();

@@ -60,7 +60,7 @@ public final class ThrowAwayMaking {
                 ceremony.run((empty, port) -> List.of(seats(inside, empty, port))));
   }
 
-  private Seats seats(Path home, Board empty, int port) {
+  private ParticipantGroup seats(Path home, Board empty, int port) {
     Plan plan = empty.plan();
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
     SecureRandom random = new SecureRandom();
@@ -71,6 +71,6 @@ public final class ThrowAwayMaking {
     TypedAnswer told = TypedAnswer.elsewhere();
     SeatProcess process =
         new SeatProcess(empty, folder, told, here, say, clock, PATIENCE, SOFTWARE, cost);
-    return new SeatsHere(process, told, plan.seats(), port);
+    return new InProcessGroup(process, told, plan.seats(), port);
   }
 }

@@ -50,12 +50,12 @@ public final class BroughtKeys {
   }
 
   private void copy(String name, Path to) throws IOException {
-    byte[] octets = SecretFile.read(folder.resolve(name));
+    byte[] bytes = SecretFile.read(folder.resolve(name));
     try {
       Files.deleteIfExists(to);
-      PrivateFiles.create(to, octets);
+      PrivateFiles.create(to, bytes);
     } finally {
-      Arrays.fill(octets, (byte) 0);
+      Arrays.fill(bytes, (byte) 0);
     }
   }
 }

@@ -230,7 +230,7 @@ public record CeremonyFolder(RingFolder ring) {
     Path party = making(device);
     Path passphrase =
         plan.addsKeys()
-            ? KnownDevice.device(KnownDevice.config(this, device)).passphraseFile()
+            ? ExistingDevice.device(ExistingDevice.config(this, device)).passphraseFile()
             : party.resolve("keys").resolve("shares.passphrase");
     return new SeatWorker.Places(device, secrets(device), party.resolve(SHARES), passphrase);
   }

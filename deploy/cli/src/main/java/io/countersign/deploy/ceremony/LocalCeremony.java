@@ -31,7 +31,7 @@ public final class LocalCeremony implements AutoCloseable {
   private final Person person;
   private final Consumer<String> say;
   private final Clock clock;
-  private final List<Seats> groups = new ArrayList<>();
+  private final List<ParticipantGroup> groups = new ArrayList<>();
   private Optional<String> answer = Optional.empty();
   private boolean closed;
 
@@ -44,7 +44,7 @@ public final class LocalCeremony implements AutoCloseable {
      * @param empty the relay's initial board, which participants in its process may share
      * @param port the relay's port
      */
-    List<Seats> take(Board empty, int port) throws IOException;
+    List<ParticipantGroup> take(Board empty, int port) throws IOException;
   }
 
   /**
@@ -79,7 +79,7 @@ public final class LocalCeremony implements AutoCloseable {
     InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (TableRun table = TableRun.begin(empty, folder, listen, this::ask, say, clock)) {
       CompletableFuture<Optional<Fault>> broken = new CompletableFuture<>();
-      for (Seats seats : hosts.take(empty, table.port())) {
+      for (ParticipantGroup seats : hosts.take(empty, table.port())) {
         add(seats, broken);
       }
       Optional<Fault> fault = table.await(broken);
@@ -102,7 +102,7 @@ public final class LocalCeremony implements AutoCloseable {
     }
   }
 
-  private synchronized void add(Seats seats, CompletableFuture<Optional<Fault>> broken) {
+  private synchronized void add(ParticipantGroup seats, CompletableFuture<Optional<Fault>> broken) {
     groups.add(seats);
     answer.ifPresent(seats::answer);
     CompletableFuture<Boolean> unused =
@@ -125,7 +125,7 @@ public final class LocalCeremony implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    groups.forEach(Seats::close);
+    groups.forEach(ParticipantGroup::close);
   }
 
   /**
@@ -143,11 +143,11 @@ public final class LocalCeremony implements AutoCloseable {
     groups.forEach(group -> group.answer(line));
   }
 
-  private List<Seats> apart(Board ignored, int port) {
+  private List<ParticipantGroup> apart(Board ignored, int port) {
     return plan.seats().stream().map(seat -> process(List.of(seat.name()), port)).toList();
   }
 
-  private List<Seats> together(Board same, int port) throws IOException {
+  private List<ParticipantGroup> together(Board same, int port) throws IOException {
     List<Plan.Seat> others =
         plan.seats().stream().filter(seat -> seat.kind() != Role.DEVICE).toList();
     TypedAnswer told = TypedAnswer.elsewhere();
@@ -156,15 +156,15 @@ public final class LocalCeremony implements AutoCloseable {
           throw new IllegalStateException("only a device deals, in a short-lived process");
         };
     // Start the child process first, because it is slow to come up.
-    Seats devices = process(plan.seats(Role.DEVICE).stream().map(Plan.Seat::name).toList(), port);
+    ParticipantGroup devices = process(plan.seats(Role.DEVICE).stream().map(Plan.Seat::name).toList(), port);
     if (others.isEmpty()) {
       return List.of(devices);
     }
     SeatProcess here = new SeatProcess(same, folder, told, nobody, say, clock);
-    return List.of(devices, new SeatsHere(here, told, others, port));
+    return List.of(devices, new InProcessGroup(here, told, others, port));
   }
 
-  private Seats process(List<String> names, int port) {
-    return new SeatGroup(home, folder.plan(), names, port, say);
+  private ParticipantGroup process(List<String> names, int port) {
+    return new ChildProcessGroup(home, folder.plan(), names, port, say);
   }
 }

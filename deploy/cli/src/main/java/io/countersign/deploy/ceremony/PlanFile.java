@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public final class PlanFile {
   private static final Pattern BEGIN = Pattern.compile("\\{\\s*\"v\"\\s*:");
   private static final int HEAD_BYTES = 64;
-  private static final int NONCE_OCTETS = 16;
+  private static final int NONCE_BYTES = 16;
 
   private PlanFile() {}
 
@@ -76,7 +76,7 @@ public final class PlanFile {
    * Returns a random nonce, which distinguishes ceremonies made from the same ring file.
    */
   static String nonce() {
-    byte[] nonce = new byte[NONCE_OCTETS];
+    byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     return HexFormat.of().formatHex(nonce);
   }

@@ -55,7 +55,7 @@ public final class Rehearsal {
   }
 
   Result run(Plan plan, Maker maker) throws IOException, InterruptedException {
-    try (ThrowAwayPlace place = ThrowAwayPlace.make("countersign-rehearsal-", say)) {
+    try (ScratchDirectory place = ScratchDirectory.make("countersign-rehearsal-", say)) {
       Optional<Fault> fault = maker.make(place.path(), plan);
       if (fault.isPresent()) {
         return new Result(fault, RingTrial.Report.NONE);

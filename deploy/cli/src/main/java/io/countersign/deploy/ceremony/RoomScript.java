@@ -93,8 +93,8 @@ public final class RoomScript {
                     plan.guard().need(),
                     Durations.text(Duration.ofMillis(plan.guard().disarmAfterMillis())),
                     erasing(Duration.ofMillis(plan.guard().eraseAfterMillis()))));
-    make("devices", plan.manufacturers(), Plan.Manufacturer::devices);
-    make("cards", plan.manufacturers(), Plan.Manufacturer::cards);
+    manufacturers("devices", plan.manufacturers(), Plan.Manufacturer::devices);
+    manufacturers("cards", plan.manufacturers(), Plan.Manufacturer::cards);
     lines.add("");
   }
 
@@ -112,7 +112,7 @@ public final class RoomScript {
   /**
    * Adds the line that lists the approved manufacturers of devices or of cards.
    */
-  private void make(
+  private void manufacturers(
       String things,
       List<Plan.Manufacturer> manufacturers,
       Function<Plan.Manufacturer, List<String>> models) {

@@ -47,7 +47,7 @@ public final class SeatProcess implements AutoCloseable {
   private final Octets software;
   private final ScryptCost cost;
   private final SecureRandom random = new SecureRandom();
-  private final Mailbox outgoing = new Mailbox();
+  private final ReplayQueue outgoing = new ReplayQueue();
   private final ExecutorService core = Threads.working(1);
   private final ExecutorService work = Threads.working(WORKERS);
   private final List<ProcessLock> locks = new ArrayList<>();
@@ -139,26 +139,26 @@ public final class SeatProcess implements AutoCloseable {
 
   private Optional<Fault> take(List<Plan.Seat> taken, Endpoint table)
       throws IOException, InterruptedException {
-    List<Seat> seats = new ArrayList<>();
+    List<CeremonyParticipant> seats = new ArrayList<>();
     Optional<Fault> stopped = Optional.empty();
     for (Plan.Seat one : taken) {
       lock(one);
-      Optional<Fault> before = Seat.stoppedBefore(folder, plan, one);
+      Optional<Fault> before = CeremonyParticipant.stoppedBefore(folder, plan, one);
       if (before.isPresent()) {
         stopped = before;
       } else {
         say.accept("keys of " + one.name());
-        seats.add(new Seat(this, one));
+        seats.add(new CeremonyParticipant(this, one));
       }
     }
-    try (TableLine line =
-        new TableLine(
+    try (RelayClient line =
+        new RelayClient(
             table,
             outgoing,
             text -> seats.forEach(seat -> seat.step(new SeatInput.Heard(text))),
             say,
             patience,
-            () -> seats.forEach(Seat::loseTable))) {
+            () -> seats.forEach(CeremonyParticipant::loseTable))) {
       line.start();
       Optional<Fault> fault = outcome(seats);
       return fault.isPresent() ? fault : stopped;
@@ -192,9 +192,9 @@ public final class SeatProcess implements AutoCloseable {
   /**
    * Waits for all participants and returns the first fault. A fault that stops one stops all.
    */
-  private Optional<Fault> outcome(List<Seat> seats) throws IOException, InterruptedException {
+  private Optional<Fault> outcome(List<CeremonyParticipant> seats) throws IOException, InterruptedException {
     CompletableFuture<Optional<Fault>> all = CompletableFuture.completedFuture(Optional.empty());
-    for (Seat seat : seats) {
+    for (CeremonyParticipant seat : seats) {
       all = all.thenCombine(seat.end(), (one, other) -> one.isPresent() ? one : other);
       // Report a failure at once, without waiting for the other participants.
       CompletableFuture<Void> unused =
@@ -242,7 +242,7 @@ public final class SeatProcess implements AutoCloseable {
     return random;
   }
 
-  Mailbox outgoing() {
+  ReplayQueue outgoing() {
     return outgoing;
   }
 

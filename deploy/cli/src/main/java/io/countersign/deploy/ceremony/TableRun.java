@@ -32,18 +32,18 @@ public final class TableRun implements AutoCloseable {
   /**
    * Polling interval for an abort request.
    */
-  private static final Duration LOOK = Duration.ofMillis(300);
+  private static final Duration ABORT_POLL = Duration.ofMillis(300);
 
   /**
    * Time allowed for connected participants to receive the last messages.
    */
-  private static final Duration FAREWELL = Duration.ofSeconds(30);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
   private final CeremonyFolder folder;
   private final ProcessLock lock;
-  private final Table table;
+  private final CeremonyRelay table;
 
-  private TableRun(CeremonyFolder folder, ProcessLock lock, Table table) {
+  private TableRun(CeremonyFolder folder, ProcessLock lock, CeremonyRelay table) {
     this.folder = folder;
     this.lock = lock;
     this.table = table;
@@ -87,7 +87,7 @@ public final class TableRun implements AutoCloseable {
                         null,
                         "another process runs this ceremony: wait for it, or run countersign ceremony" + " abort"));
     try {
-      return new TableRun(folder, lock, new Table(empty, folder, listen, shown, say, clock));
+      return new TableRun(folder, lock, new CeremonyRelay(empty, folder, listen, shown, say, clock));
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -111,7 +111,7 @@ public final class TableRun implements AutoCloseable {
     CompletableFuture<Object> any = CompletableFuture.anyOf(table.end(), broken);
     while (true) {
       try {
-        Object first = any.get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        Object first = any.get(ABORT_POLL.toMillis(), TimeUnit.MILLISECONDS);
         return ((Optional<?>) first).map(Fault.class::cast);
       } catch (TimeoutException e) {
         if (Files.exists(folder.abort())) {
@@ -127,7 +127,7 @@ public final class TableRun implements AutoCloseable {
    * Waits for connected participants to receive the last messages and disconnect.
    */
   public void farewell() throws InterruptedException {
-    table.awaitAllGone(FAREWELL);
+    table.awaitAllGone(DRAIN_TIMEOUT);
   }
 
   /**

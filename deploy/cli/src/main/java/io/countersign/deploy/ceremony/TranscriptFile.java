@@ -31,7 +31,7 @@ public record TranscriptFile(Plan plan, List<String> lines) {
   /**
    * Larger than any real transcript.
    */
-  private static final int MOST_OCTETS = 256 * 1024 * 1024;
+  private static final int MAX_BYTES = 256 * 1024 * 1024;
 
   private static final int MOST_LINES = 1 << 20;
   private static final int LONGEST_LINE = Jws.MAX_CHARS + 1024;
@@ -45,13 +45,13 @@ public record TranscriptFile(Plan plan, List<String> lines) {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new IOException(file + " is a pipe or a directory: name the transcript's file");
     }
-    if (Files.size(file) > MOST_OCTETS) {
+    if (Files.size(file) > MAX_BYTES) {
       throw new EvidenceException(
-          "ceremony:transcript", file + " has more than " + MOST_OCTETS + " bytes");
+          "ceremony:transcript", file + " has more than " + MAX_BYTES + " bytes");
     }
     List<String> lines = new ArrayList<>();
     boolean ended;
-    try (InputStream in = new BufferedInputStream(TextFile.open(file, MOST_OCTETS))) {
+    try (InputStream in = new BufferedInputStream(TextFile.open(file, MAX_BYTES))) {
       ended = readLines(in, lines);
     }
     if (lines.isEmpty() || whole && !ended) {

@@ -88,7 +88,7 @@ final class NodeCheck {
               .inForce(ring)
               .map(own -> certificate(own, ring.party(config.node()).orElseThrow()))
               .orElseGet(() -> Diagnosis.good("keys", "they match the configuration record")));
-      parts.addAll(HoldingsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
+      parts.addAll(SharesAndCardsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
       ErasingNotice.lines(ring, config)
           .forEach(line -> parts.add(Diagnosis.of("guard", Verdict.NOTE, line)));
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {

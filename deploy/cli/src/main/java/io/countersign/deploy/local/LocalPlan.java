@@ -36,7 +36,7 @@ public final class LocalPlan {
   public static final String MAIN = "main";
 
   private static final Duration VALIDITY = Duration.ofDays(825);
-  private static final int NONCE_OCTETS = 16;
+  private static final int NONCE_BYTES = 16;
   private static final List<String> ALGORITHMS =
       Arrays.stream(SignatureAlgorithm.values()).map(SignatureAlgorithm::label).toList();
 
@@ -82,7 +82,7 @@ public final class LocalPlan {
       RingPlan shape, Optional<Main> main, Instant now, UnaryOperator<String> hosts)
       throws IOException {
     SecureRandom random = new SecureRandom();
-    byte[] nonce = new byte[NONCE_OCTETS];
+    byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     return new LocalPlan(shape, main, Ports.free(addresses(shape), random).iterator(), hosts)
         .plan(HexFormat.of().formatHex(nonce), now.getEpochSecond());

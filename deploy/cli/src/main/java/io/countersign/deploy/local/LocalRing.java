@@ -127,7 +127,7 @@ public final class LocalRing {
         running.add(node.name());
       }
     }
-    Alone alone = endSupervisors();
+    HeldLock held = endSupervisors();
     // No supervisor can start while this lock is held.
     try {
       for (NodeProcess node : nodes) {
@@ -138,18 +138,18 @@ public final class LocalRing {
       }
       Files.deleteIfExists(folder.supervisorPid());
     } finally {
-      alone.lock().close();
+      held.lock().close();
     }
-    return running.size() + alone.ended();
+    return running.size() + held.ended();
   }
 
   /**
    * The supervisor lock, taken after all supervisors were stopped.
    * @param ended the number of supervisors stopped
    */
-  private record Alone(ProcessLock lock, int ended) {}
+  private record HeldLock(ProcessLock lock, int ended) {}
 
-  private Alone endSupervisors() throws IOException, InterruptedException, SupervisionException {
+  private HeldLock endSupervisors() throws IOException, InterruptedException, SupervisionException {
     PrivateFiles.folder(folder.run());
     int ended = 0;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(OTHER_SECONDS);
@@ -161,7 +161,7 @@ public final class LocalRing {
       }
       Optional<ProcessLock> lock = ProcessLock.tryAcquire(folder.supervisorLock());
       if (lock.isPresent()) {
-        return new Alone(lock.get(), ended);
+        return new HeldLock(lock.get(), ended);
       }
       if (System.nanoTime() > end) {
         throw new SupervisionException(

@@ -88,9 +88,9 @@ public final class NewParty implements SeatParty {
         for (Path file : files) {
           Path key = keys.resolve(file.getFileName().toString());
           Files.deleteIfExists(key);
-          byte[] octets = SecretFile.read(file);
-          PrivateFiles.create(key, octets);
-          Arrays.fill(octets, (byte) 0);
+          byte[] bytes = SecretFile.read(file);
+          PrivateFiles.create(key, bytes);
+          Arrays.fill(bytes, (byte) 0);
         }
       }
     }

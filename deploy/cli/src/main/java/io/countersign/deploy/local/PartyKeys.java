@@ -18,7 +18,7 @@ import java.util.Optional;
  * Generates the key files of a new party: {@code identity.pem}, {@code agreement.pem}, {@code tls.p12} and {@code tls.passphrase}. Secrets are written with mode 0600 and wiped from memory.
  */
 final class PartyKeys {
-  private static final int PASSPHRASE_OCTETS = 24;
+  private static final int PASSPHRASE_BYTES = 24;
 
   private PartyKeys() {}
 
@@ -69,14 +69,14 @@ final class PartyKeys {
    * Returns a passphrase or PIN of 192 random bits. The caller wipes it.
    */
   static char[] passphrase(SecureRandom random) {
-    byte[] octets = new byte[PASSPHRASE_OCTETS];
-    random.nextBytes(octets);
-    char[] text = new char[2 * octets.length];
-    for (int i = 0; i < octets.length; i++) {
-      text[2 * i] = Character.forDigit((octets[i] >> 4) & 0xf, 16);
-      text[2 * i + 1] = Character.forDigit(octets[i] & 0xf, 16);
+    byte[] bytes = new byte[PASSPHRASE_BYTES];
+    random.nextBytes(bytes);
+    char[] text = new char[2 * bytes.length];
+    for (int i = 0; i < bytes.length; i++) {
+      text[2 * i] = Character.forDigit((bytes[i] >> 4) & 0xf, 16);
+      text[2 * i + 1] = Character.forDigit(bytes[i] & 0xf, 16);
     }
-    Arrays.fill(octets, (byte) 0);
+    Arrays.fill(bytes, (byte) 0);
     return text;
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All state is confined to its own thread, to which the public methods delegate.
  */
 public final class Supervisor implements AutoCloseable {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /**
    * Delay between starts. Many JVMs that start at once on few cores make each other's connections time out.
@@ -43,7 +43,7 @@ public final class Supervisor implements AutoCloseable {
   private final NodeCommand command;
   private final Consumer<String> events;
   private final Map<String, Watched> nodes = new LinkedHashMap<>();
-  private final RecordCourier courier;
+  private final RecordCopier copier;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -53,9 +53,9 @@ public final class Supervisor implements AutoCloseable {
           });
   private final AtomicBoolean closed = new AtomicBoolean();
   private boolean stopping;
-  private String notBrought = "";
+  private String lastCopyError = "";
   private long nextStartNanos = System.nanoTime();
-  private @Nullable ScheduledFuture<?> looking;
+  private @Nullable ScheduledFuture<?> polling;
 
   /**
    * A supervised node and its restart state.
@@ -81,21 +81,21 @@ public final class Supervisor implements AutoCloseable {
   public Supervisor(RingFolder ring, NodeCommand command, Consumer<String> events) {
     this.command = command;
     this.events = events;
-    this.courier = new RecordCourier(ring);
+    this.copier = new RecordCopier(ring);
     List<String> names = new ArrayList<>(ring.nodeNames());
-    names.sort(Comparator.comparing(name -> turn(ring.node(name))));
+    names.sort(Comparator.comparing(name -> startOrder(ring.node(name))));
     for (String name : names) {
       // A heartbeat source has no connections.
-      boolean beats = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT));
+      boolean isHeartbeatSource = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT));
       nodes.put(
-          name, new Watched(new NodeProcess(ring.node(name)), beats ? Duration.ZERO : START_GAP));
+          name, new Watched(new NodeProcess(ring.node(name)), isHeartbeatSource ? Duration.ZERO : START_GAP));
     }
   }
 
   /**
    * Returns the start order: coordinators, which the others join, then heartbeat sources, which devices wait for, then the rest.
    */
-  private static int turn(RingFolder.NodeFolder node) {
+  private static int startOrder(RingFolder.NodeFolder node) {
     Optional<Role> role = node.role();
     return role.equals(Optional.of(Role.COORDINATOR))
         ? 0
@@ -106,8 +106,8 @@ public final class Supervisor implements AutoCloseable {
    * Starts the nodes that are not running, and supervises them from then on.
    */
   public void start() {
-    looking =
-        thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    polling =
+        thread.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -144,8 +144,8 @@ public final class Supervisor implements AutoCloseable {
     ask(
         () -> {
           stopping = true;
-          if (looking != null) {
-            looking.cancel(false);
+          if (polling != null) {
+            polling.cancel(false);
           }
           stopAll(patience);
           return true;
@@ -153,29 +153,29 @@ public final class Supervisor implements AutoCloseable {
     thread.shutdown();
   }
 
-  private void look() {
+  private void poll() {
     if (stopping) {
       return;
     }
     for (Watched watched : nodes.values()) {
       try {
-        look(watched);
+        poll(watched);
       } catch (IOException e) {
         events.accept(watched.node.name() + ": " + e.getMessage());
-        later(watched);
+        backOff(watched);
       }
     }
     try {
-      courier.look();
+      copier.poll();
     } catch (IOException | ConfigException e) {
-      if (!String.valueOf(e.getMessage()).equals(notBrought)) {
-        notBrought = String.valueOf(e.getMessage());
-        events.accept("configuration records could not be copied to all nodes: " + notBrought);
+      if (!String.valueOf(e.getMessage()).equals(lastCopyError)) {
+        lastCopyError = String.valueOf(e.getMessage());
+        events.accept("configuration records could not be copied to all nodes: " + lastCopyError);
       }
     }
   }
 
-  private void look(Watched watched) throws IOException {
+  private void poll(Watched watched) throws IOException {
     if (watched.node.held()) {
       watched.pause = FIRST_PAUSE;
       return;
@@ -240,7 +240,7 @@ public final class Supervisor implements AutoCloseable {
               + watched.node.name());
       return;
     }
-    later(watched);
+    backOff(watched);
     events.accept(
         watched.node.name()
             + ": "
@@ -261,7 +261,7 @@ public final class Supervisor implements AutoCloseable {
   /**
    * Schedules the next start and doubles the backoff, or resets it after a steady run.
    */
-  private void later(Watched watched) {
+  private void backOff(Watched watched) {
     boolean steady = System.nanoTime() - watched.startedNanos > STEADY.toNanos();
     Duration doubled = watched.pause.multipliedBy(2);
     Duration next = doubled.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : doubled;

@@ -61,7 +61,7 @@ public final class ThrowAwayRing implements AutoCloseable {
   /**
    * Name of a node's log file in its run directory.
    */
-  private static final String SAID = "node.log";
+  private static final String NODE_LOG = "node.log";
 
   static final String AGENTS = "agents";
 
@@ -73,7 +73,7 @@ public final class ThrowAwayRing implements AutoCloseable {
   private final RingFolder folder;
   private final RingPlan plan;
   private final Dealing dealing;
-  private final ThrowAwayRecords records;
+  private final DrillRecordSigner records;
   private final Octets pin;
   private final Map<String, Endpoint> addresses;
 
@@ -81,7 +81,7 @@ public final class ThrowAwayRing implements AutoCloseable {
       RingFolder folder,
       RingPlan plan,
       Dealing dealing,
-      ThrowAwayRecords records,
+      DrillRecordSigner records,
       Octets pin,
       Map<String, Endpoint> addresses) {
     this.folder = folder;
@@ -106,7 +106,7 @@ public final class ThrowAwayRing implements AutoCloseable {
             sources, Duration.ofSeconds(1), Duration.ofSeconds(15), Duration.ofDays(1));
     RingPlan plan = new RingPlan("drill", BITS, new Threshold(2, devices), guarding);
     RingFolder folder = RingFolder.of(home, plan.ring());
-    Map<String, MadeParty> parties = new LinkedHashMap<>();
+    Map<String, GeneratedParty> parties = new LinkedHashMap<>();
     Map<String, Endpoint> addresses = new LinkedHashMap<>();
     SecureRandom random = new SecureRandom();
     Instant now = clock.instant();
@@ -122,7 +122,7 @@ public final class ThrowAwayRing implements AutoCloseable {
         addresses.put(name, address);
         Path keys = folder.node(name).keys();
         parties.put(
-            name, MadeParty.make(name, party.getValue(), address.toString(), keys, now, random));
+            name, GeneratedParty.make(name, party.getValue(), address.toString(), keys, now, random));
       }
       SecretArithmetic engine = Engines.best();
       Dealing dealing =
@@ -131,7 +131,7 @@ public final class ThrowAwayRing implements AutoCloseable {
                   primes.find(RingRecord.SWA, BITS, random), plan.threshold(), Set.of(Family.ADD));
       boolean made = false;
       try {
-        ThrowAwayRecords records = ThrowAwayRecords.of(plan, parties, dealing, engine, random, now);
+        DrillRecordSigner records = DrillRecordSigner.of(plan, parties, dealing, engine, random, now);
         Jws record = records.with(guarding.policies(plan.devices()));
         for (String node : roles.keySet()) {
           PrivateFiles.create(folder.node(node).path().resolve("ring.jws"), record.text());
@@ -147,13 +147,13 @@ public final class ThrowAwayRing implements AutoCloseable {
         }
       }
     } finally {
-      parties.values().forEach(MadeParty::close);
+      parties.values().forEach(GeneratedParty::close);
     }
   }
 
   private static void writeShares(
       RingFolder.NodeFolder node,
-      MadeParty keys,
+      GeneratedParty keys,
       RingPlan plan,
       Dealing dealing,
       SecretArithmetic engine,
@@ -177,8 +177,8 @@ public final class ThrowAwayRing implements AutoCloseable {
     }
   }
 
-  private static MadeParty of(Map<String, MadeParty> parties, String name) {
-    MadeParty keys = parties.get(name);
+  private static GeneratedParty of(Map<String, GeneratedParty> parties, String name) {
+    GeneratedParty keys = parties.get(name);
     if (keys == null) {
       throw new IllegalStateException("no keys were made for " + name);
     }
@@ -296,7 +296,7 @@ public final class ThrowAwayRing implements AutoCloseable {
     RingFolder.NodeFolder node = folder.node(source);
     makeLog(node);
     PrivateFiles.folder(node.run());
-    Files.deleteIfExists(node.run().resolve(SAID));
+    Files.deleteIfExists(node.run().resolve(NODE_LOG));
     PrivateFiles.replace(
         node.config(),
         ConfigText.heartbeat(plan.ring(), source, pin, address(source), period, targets));
@@ -316,8 +316,8 @@ public final class ThrowAwayRing implements AutoCloseable {
    * Returns true once a started source has logged that it is sending.
    */
   public boolean isSending(String source) throws IOException {
-    Path said = folder.node(source).run().resolve(SAID);
-    return Files.exists(said) && Files.readString(said).contains("heartbeat for");
+    Path log = folder.node(source).run().resolve(NODE_LOG);
+    return Files.exists(log) && Files.readString(log).contains("heartbeat for");
   }
 
   @Override

@@ -78,7 +78,7 @@ public final class KnownRingMaker {
     plan.guarding().names().forEach(source -> party(source, Role.HEARTBEAT));
     Dealing swa = deal(InsecureTestPrimes.first(), Set.of(Family.ADD));
     Dealing main = deal(InsecureTestPrimes.second(), Set.of(Family.ADD, Family.MULT));
-    RecordMaker maker = new RecordMaker(plan, devices, serials, swa, engine, random);
+    FirstRecordSigner maker = new FirstRecordSigner(plan, devices, serials, swa, engine, random);
     String record =
         maker
             .ring(
@@ -86,7 +86,7 @@ public final class KnownRingMaker {
                 agents,
                 List.of(
                     maker.key(RingRecord.SWA, "admin", swa, false),
-                    maker.key(RecordMaker.MAIN, "document", main, false)),
+                    maker.key(FirstRecordSigner.MAIN, "document", main, false)),
                 plan.guarding().policies(plan.devices()),
                 ISSUED)
             .text();
@@ -149,7 +149,7 @@ public final class KnownRingMaker {
         HexFormat.of().formatHex(card.getPublic().getEncoded()),
         ISSUED.plus(CENTURY).getEpochSecond(),
         false,
-        List.of(RingRecord.SWA, RecordMaker.MAIN));
+        List.of(RingRecord.SWA, FirstRecordSigner.MAIN));
   }
 
   private static String text(byte[] octets) {

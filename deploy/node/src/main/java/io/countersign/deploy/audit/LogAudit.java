@@ -91,38 +91,38 @@ public final class LogAudit {
    * @throws IllegalArgumentException as {@link #audit(Path, Optional)} does for any of the directories, or if a witness is a log of the same node
    */
   public Finding audit(Path given, Optional<String> node, List<Path> others) throws IOException {
-    Whose whose = whose(given, node);
-    if (whose.party().isEmpty()) {
-      return whose.unknown();
+    Owner owner = owner(given, node);
+    if (owner.party().isEmpty()) {
+      return owner.unknown();
     }
-    Ring.Party party = whose.party().get();
-    WitnessCheck check = new WitnessCheck(whose.folder().path(), party);
+    Ring.Party party = owner.party().get();
+    WitnessCheck check = new WitnessCheck(owner.folder().path(), party);
     List<WitnessLog> witnesses = new ArrayList<>();
     for (Path other : others) {
       witnesses.add(witness(other, party, check));
     }
     Result result = check.finish();
-    return finding(whose.folder(), party, result, witnesses, check.contradictions());
+    return finding(owner.folder(), party, result, witnesses, check.contradictions());
   }
 
   private WitnessLog witness(Path given, Ring.Party of, WitnessCheck check) throws IOException {
-    Whose whose = whose(given, Optional.empty());
-    if (whose.party().isEmpty()) {
-      return new WitnessLog(whose.unknown(), 0, 0, 0);
+    Owner owner = owner(given, Optional.empty());
+    if (owner.party().isEmpty()) {
+      return new WitnessLog(owner.unknown(), 0, 0, 0);
     }
-    Ring.Party party = whose.party().get();
+    Ring.Party party = owner.party().get();
     if (party.name().equals(of.name())) {
       throw new IllegalArgumentException(
-          whose.folder().path()
+          owner.folder().path()
               + " is a log of "
               + of.name()
               + " itself: a witness is the log of another node");
     }
-    WitnessCheck.Hearing hearing = check.hearing(party.name());
+    WitnessCheck.Collector collector = check.collector(party.name());
     Result result =
-        LogVerification.of(whose.folder().path(), identity(party), party::verify, hearing);
-    Finding heard = finding(whose.folder(), party, result, List.of(), Contradictions.NONE);
-    return new WitnessLog(heard, hearing.heads(), hearing.newest(), hearing.wrong());
+        LogVerification.of(owner.folder().path(), identity(party), party::verify, collector);
+    Finding heard = finding(owner.folder(), party, result, List.of(), Contradictions.NONE);
+    return new WitnessLog(heard, collector.heads(), collector.newest(), collector.wrong());
   }
 
   /**
@@ -131,7 +131,7 @@ public final class LogAudit {
    * @param party that node, if the ring has it
    * @param why the damage to report if there is no such party
    */
-  private record Whose(
+  private record Owner(
       LogFolder folder, String claimed, Optional<Ring.Party> party, Optional<Damaged> why) {
     Finding unknown() {
       return new Finding(
@@ -139,10 +139,10 @@ public final class LogAudit {
     }
   }
 
-  private Whose whose(Path given, Optional<String> node) throws IOException {
+  private Owner owner(Path given, Optional<String> node) throws IOException {
     LogFolder folder = LogFolder.of(given);
     if (node.isPresent()) {
-      return new Whose(folder, node.get(), Optional.of(party(node.get())), Optional.empty());
+      return new Owner(folder, node.get(), Optional.of(party(node.get())), Optional.empty());
     }
     if (folder.segments() == 0) {
       throw new IllegalArgumentException(
@@ -156,24 +156,24 @@ public final class LogAudit {
     try {
       claimed = LogVerification.claimed(folder.path());
     } catch (LogDamaged e) {
-      return nobodys(folder, "", new Damaged(e.file(), e.line(), 0, NONE, e.reason()));
+      return unowned(folder, "", new Damaged(e.file(), e.line(), 0, NONE, e.reason()));
     }
     if (claimed.isEmpty()) {
       String reason = "no genesis record names the log's owner; give it with --node NAME";
-      return nobodys(folder, "", new Damaged(first, 1, 1, NONE, reason));
+      return unowned(folder, "", new Damaged(first, 1, 1, NONE, reason));
     }
     String name = claimed.get().name();
     Optional<Ring.Party> party = ring.party(name);
     if (party.isEmpty()) {
       String reason =
           "the log is of node " + name + ", and ring " + ring.name() + " has none of that name";
-      return nobodys(folder, name, new Damaged(first, 1, 1, NONE, reason));
+      return unowned(folder, name, new Damaged(first, 1, 1, NONE, reason));
     }
-    return new Whose(folder, name, party, Optional.empty());
+    return new Owner(folder, name, party, Optional.empty());
   }
 
-  private static Whose nobodys(LogFolder folder, String claimed, Damaged why) {
-    return new Whose(folder, claimed, Optional.empty(), Optional.of(why));
+  private static Owner unowned(LogFolder folder, String claimed, Damaged why) {
+    return new Owner(folder, claimed, Optional.empty(), Optional.of(why));
   }
 
   private static NodeIdentity identity(Ring.Party party) {

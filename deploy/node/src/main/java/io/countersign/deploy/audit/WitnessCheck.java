@@ -30,43 +30,43 @@ final class WitnessCheck {
   /**
    * Checkpoints in one batch.
    */
-  private static final int LOT = 50_000;
+  private static final int BATCH = 50_000;
 
   private final Path folder;
   private final Ring.Party party;
-  private final int lot;
+  private final int batch;
   private final Map<LogHead, Contradiction> missing = new HashMap<>();
   private final List<Contradiction> shown = new ArrayList<>();
   private long count;
 
   WitnessCheck(Path folder, Ring.Party party) {
-    this(folder, party, LOT);
+    this(folder, party, BATCH);
   }
 
-  WitnessCheck(Path folder, Ring.Party party, int lot) {
+  WitnessCheck(Path folder, Ring.Party party, int batch) {
     this.folder = folder;
     this.party = party;
-    this.lot = lot;
+    this.batch = batch;
   }
 
   /**
    * Collects the audited node's checkpoints from one witness's log while that log is verified.
    */
-  final class Hearing implements LogVerification.Visitor {
+  final class Collector implements LogVerification.Visitor {
     private final String witness;
     private long heads;
     private long newest;
     private long wrong;
 
-    private Hearing(String witness) {
+    private Collector(String witness) {
       this.witness = witness;
     }
 
     @Override
     public void record(LogRecord record) {
-      for (HeadStatement said : HeadWitness.statements(record)) {
-        if (said.node().equals(party.name())) {
-          hear(record.n(), said);
+      for (HeadStatement statement : HeadWitness.statements(record)) {
+        if (statement.node().equals(party.name())) {
+          collect(record.n(), statement);
         }
       }
     }
@@ -74,17 +74,17 @@ final class WitnessCheck {
     @Override
     public void seal(LogHead head) {}
 
-    private void hear(long record, HeadStatement said) {
-      if (!said.saidBy(party)) {
+    private void collect(long record, HeadStatement statement) {
+      if (!statement.saidBy(party)) {
         wrong = wrong == 0 ? record : wrong;
         return;
       }
       heads++;
-      newest = Math.max(newest, said.n());
-      if (missing.size() >= lot) {
+      newest = Math.max(newest, statement.n());
+      if (missing.size() >= batch) {
         report(read(ignored -> {}));
       }
-      LogHead head = new LogHead(said.n(), said.hash().hex());
+      LogHead head = new LogHead(statement.n(), statement.hash().hex());
       missing.putIfAbsent(head, forked(witness, record, head));
     }
 
@@ -101,8 +101,8 @@ final class WitnessCheck {
     }
   }
 
-  Hearing hearing(String witness) {
-    return new Hearing(witness);
+  Collector collector(String witness) {
+    return new Collector(witness);
   }
 
   /**

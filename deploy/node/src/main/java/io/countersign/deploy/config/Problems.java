@@ -100,8 +100,8 @@ public final class Problems {
   public boolean secret(String what, Path file) {
     Path folder = file.toAbsolutePath().normalize().resolveSibling("");
     return readable(what, file)
-        && ownersAlone(what, file, "600")
-        && (!folders.add(folder) || ownersAlone("folder of the " + what, folder, "700"));
+        && isPrivate(what, file, "600")
+        && (!folders.add(folder) || isPrivate("folder of the " + what, folder, "700"));
   }
 
   /**
@@ -129,7 +129,7 @@ public final class Problems {
       permission(what + " " + folder + " cannot be read: give it to the user who runs the node");
       return false;
     }
-    return ownersAlone(what, folder, "700");
+    return isPrivate(what, folder, "700");
   }
 
   /**
@@ -148,10 +148,10 @@ public final class Problems {
               + " cannot be written: give it to the user who runs the node (chown)");
       return false;
     }
-    return ownersAlone(what, folder, "700");
+    return isPrivate(what, folder, "700");
   }
 
-  private boolean ownersAlone(String what, Path path, String mode) {
+  private boolean isPrivate(String what, Path path, String mode) {
     return hasNone(OTHERS, what, path, mode);
   }
 

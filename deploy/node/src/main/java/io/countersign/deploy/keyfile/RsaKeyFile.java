@@ -37,16 +37,16 @@ public final class RsaKeyFile {
    * @throws IOException if a file cannot be read or is longer than 65536 bytes
    */
   public static ImportedKey read(Path file, Optional<Path> passphrase) throws IOException {
-    byte[] octets = SecretFile.readText(file);
+    byte[] bytes = SecretFile.readText(file);
     try {
-      byte[] der = PemBlock.der(octets);
+      byte[] der = PemBlock.der(bytes);
       try {
         return ImportedKey.of(numbers(sequence(der), passphrase));
       } finally {
         Arrays.fill(der, (byte) 0);
       }
     } finally {
-      Arrays.fill(octets, (byte) 0);
+      Arrays.fill(bytes, (byte) 0);
     }
   }
 
@@ -84,7 +84,7 @@ public final class RsaKeyFile {
     } catch (IllegalArgumentException | ClassCastException e) {
       // The library casts the fields after the key. The cause is dropped because it could quote key
       // bytes.
-      throw notWhole();
+      throw damaged();
     }
     if (!info.getPrivateKeyAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption)) {
       throw new CheckFailed(
@@ -107,7 +107,7 @@ public final class RsaKeyFile {
     }
     if (pkcs1.size() != RSA_NUMBERS
         || !Arrays.stream(pkcs1.toArray()).allMatch(ASN1Integer.class::isInstance)) {
-      throw notWhole();
+      throw damaged();
     }
     try {
       RSAPrivateKey key = RSAPrivateKey.getInstance(pkcs1);
@@ -121,7 +121,7 @@ public final class RsaKeyFile {
           key.getExponent2(),
           key.getCoefficient());
     } catch (IllegalArgumentException e) {
-      throw notWhole();
+      throw damaged();
     }
   }
 
@@ -134,16 +134,16 @@ public final class RsaKeyFile {
         return sequence;
       }
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-      throw notWhole();
+      throw damaged();
     }
-    throw notWhole();
+    throw damaged();
   }
 
   private static ASN1Encodable element(ASN1Sequence of, int index) {
     return index < of.size() ? of.getObjectAt(index) : new ASN1Integer(BigInteger.ZERO);
   }
 
-  private static CheckFailed notWhole() {
+  private static CheckFailed damaged() {
     return new CheckFailed(
         "import:form",
         "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), or PKCS#12");

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A group of ceremony participants on this machine, in this process or in a child. Thread-safe.
  */
-interface Seats extends AutoCloseable {
+interface ParticipantGroup extends AutoCloseable {
   /**
    * Returns a future that completes when they finish, and fails if they keep failing.
    */

@@ -28,7 +28,7 @@ import java.util.List;
  * A device of an existing ring that receives shares of added keys. Its node may keep running: it loads the new shares once a configuration record lists the keys, and cannot use them before.
  * <p>Secrets: the identity and agreement keys, until {@link #close}. Shares are handled only in sealed form.
  */
-final class KnownDevice implements SeatParty {
+final class ExistingDevice implements SeatParty {
   private final NodeKeys keys;
   private final Ring.Party self;
   private final Path made;
@@ -36,7 +36,7 @@ final class KnownDevice implements SeatParty {
   private final Path shares;
   private final boolean holds;
 
-  private KnownDevice(
+  private ExistingDevice(
       NodeKeys keys, Ring.Party self, Path made, Path place, Path shares, boolean holds) {
     this.keys = keys;
     this.self = self;
@@ -52,7 +52,7 @@ final class KnownDevice implements SeatParty {
    * @param begins true if the device has sent nothing yet; the configuration may change later in the ceremony
    * @throws CeremonyException {@code ceremony:record} if, at the start, the device's current configuration record differs from the plan's hash or excerpt
    */
-  static KnownDevice open(
+  static ExistingDevice open(
       Plan plan, NodeConfig config, Path made, Path place, boolean begins, Clock clock)
       throws IOException {
     NodeKeys keys = NodeKeys.open(config, clock);
@@ -73,7 +73,7 @@ final class KnownDevice implements SeatParty {
     if (Files.notExists(place)) {
       PrivateFiles.folder(made);
     }
-    return new KnownDevice(
+    return new ExistingDevice(
         keys,
         ring.party(config.node()).orElseThrow(),
         made,
@@ -188,6 +188,6 @@ final class KnownDevice implements SeatParty {
 
   @Override
   public String toString() {
-    return "KnownDevice[" + self.name() + ", redacted]";
+    return "ExistingDevice[" + self.name() + ", redacted]";
   }
 }

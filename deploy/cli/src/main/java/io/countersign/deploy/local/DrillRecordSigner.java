@@ -23,7 +23,7 @@ import java.util.Objects;
  * Signs configuration records for a {@link ThrowAwayRing}, one for each copy of a device.
  */
 @FunctionalInterface
-interface ThrowAwayRecords {
+interface DrillRecordSigner {
   /**
    * Signs a record 0 with these guard policies.
    */
@@ -32,9 +32,9 @@ interface ThrowAwayRecords {
   /**
    * Returns the signer for a ring whose agents are all revoked and whose only key is already dealt.
    */
-  static ThrowAwayRecords of(
+  static DrillRecordSigner of(
       RingPlan plan,
-      Map<String, MadeParty> parties,
+      Map<String, GeneratedParty> parties,
       Dealing dealing,
       SecretArithmetic engine,
       SecureRandom random,
@@ -43,7 +43,7 @@ interface ThrowAwayRecords {
     Map<String, String> serials = new LinkedHashMap<>();
     List<RingRecord.AgentEntry> agents = new ArrayList<>();
     for (String device : plan.devices()) {
-      MadeParty keys = Objects.requireNonNull(parties.get(device));
+      GeneratedParty keys = Objects.requireNonNull(parties.get(device));
       devices.add(keys.entry());
       serials.put(device, keys.identity().publicKey().serial());
       for (String agent : plan.agents(device)) {
@@ -58,8 +58,8 @@ interface ThrowAwayRecords {
                 List.of(RingRecord.SWA)));
       }
     }
-    RecordMaker maker = new RecordMaker(plan, devices, serials, dealing, engine, random);
-    List<RingRecord.PartyEntry> all = parties.values().stream().map(MadeParty::entry).toList();
+    FirstRecordSigner maker = new FirstRecordSigner(plan, devices, serials, dealing, engine, random);
+    List<RingRecord.PartyEntry> all = parties.values().stream().map(GeneratedParty::entry).toList();
     List<RingRecord.KeyEntry> keys = List.of(maker.key(RingRecord.SWA, "admin", dealing, false));
     return guards -> maker.ring(all, agents, keys, guards, now);
   }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class KnownDeviceTest {
+class ExistingDeviceTest {
   @TempDir private Path folder = Path.of("");
 
   /**
@@ -21,12 +21,12 @@ class KnownDeviceTest {
     Path fresh = Files.write(folder.resolve("fresh"), new byte[] {1, 2});
     Path target = folder.resolve("swa-add-0-00112233.share");
 
-    KnownDevice.install(fresh, target);
-    KnownDevice.install(fresh, target);
+    ExistingDevice.install(fresh, target);
+    ExistingDevice.install(fresh, target);
     assertThat(target).hasBinaryContent(new byte[] {1, 2});
 
     Files.write(fresh, new byte[] {3, 4});
-    assertThatThrownBy(() -> KnownDevice.install(fresh, target))
+    assertThatThrownBy(() -> ExistingDevice.install(fresh, target))
         .isInstanceOf(FileAlreadyExistsException.class)
         .hasMessageContaining("another key has this name");
     assertThat(target).hasBinaryContent(new byte[] {1, 2});

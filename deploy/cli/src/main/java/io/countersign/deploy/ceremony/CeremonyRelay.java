@@ -38,17 +38,17 @@ import java.util.function.Consumer;
  * The relay (table) of a ceremony. Executes the effects of its {@link TableCore}, and syncs each message to the transcript before broadcasting it, so that it can resume after a restart.
  * <p>Secrets: the temporary administrator's key, in its file and in memory until the ceremony ends. One thread handles all input.
  */
-final class Table implements AutoCloseable {
+final class CeremonyRelay implements AutoCloseable {
   private final CeremonyFolder folder;
   private final Consumer<String> say;
   private final Consumer<RosterView> shown;
   private final IdentitySigner administrator;
   private final LinesFile transcript;
-  private final Mailbox mail = new Mailbox();
+  private final ReplayQueue mail = new ReplayQueue();
   private final ExecutorService thread = Threads.working(1);
   private final CompletableFuture<Optional<Fault>> end = new CompletableFuture<>();
   private final TableCore core;
-  private final TableDoor door;
+  private final RelayListener listener;
   private TableState state;
   private Optional<Stage> stage = Optional.empty();
   private boolean isShown;
@@ -60,7 +60,7 @@ final class Table implements AutoCloseable {
    * @param shown receives the roster as soon as it exists
    * @param say receives progress messages
    */
-  Table(
+  CeremonyRelay(
       Board empty,
       CeremonyFolder folder,
       InetSocketAddress listen,
@@ -83,8 +83,8 @@ final class Table implements AutoCloseable {
     TableStep begun = core.begin(lines.isEmpty() ? lines : lines.subList(1, lines.size()));
     this.state = begun.state();
     state.texts().forEach(mail::add);
-    this.door = new TableDoor(listen, plan.seats().size(), mail, this::heard, say, clock.instant());
-    run(() -> carryOut(begun));
+    this.listener = new RelayListener(listen, plan.seats().size(), mail, this::heard, say, clock.instant());
+    run(() -> execute(begun));
   }
 
   private static Path old(Path key) {
@@ -115,7 +115,7 @@ final class Table implements AutoCloseable {
    * Returns the port on which the relay listens.
    */
   int port() {
-    return door.port();
+    return listener.port();
   }
 
   /**
@@ -136,7 +136,7 @@ final class Table implements AutoCloseable {
    * Waits for connected participants to receive the last messages and disconnect.
    */
   void awaitAllGone(Duration patience) throws InterruptedException {
-    door.awaitAllGone(patience);
+    listener.awaitAllGone(patience);
   }
 
   private void heard(String text) {
@@ -144,26 +144,26 @@ final class Table implements AutoCloseable {
   }
 
   private void step(TableInput input) {
-    run(() -> carryOut(core.step(state, input)));
+    run(() -> execute(core.step(state, input)));
   }
 
   /**
    * An action on the relay's thread that may fail.
    */
   @FunctionalInterface
-  private interface Act {
+  private interface Action {
     void run() throws IOException;
   }
 
   /**
    * Runs an action on the relay's thread. Any failure ends the relay; an unrecorded message was never broadcast.
    */
-  private void run(Act act) {
+  private void run(Action action) {
     thread.execute(
         new FutureTask<>(
             () -> {
-              act.run();
-              return act;
+              action.run();
+              return action;
             }) {
           @Override
           protected void done() {
@@ -178,19 +178,19 @@ final class Table implements AutoCloseable {
         });
   }
 
-  private void carryOut(TableStep step) throws IOException {
+  private void execute(TableStep step) throws IOException {
     state = step.state();
     for (TableEffect effect : step.effects()) {
       if (effect instanceof TableEffect.Append record) {
         transcript.append(record.line());
         mail.add(record.text());
-        tell(Said.read(record.text()));
+        reportArrival(Said.read(record.text()));
       } else if (effect instanceof TableEffect.Refuse refuse) {
         say.accept("a message was rejected: " + refuse.fault());
       } else if (effect instanceof TableEffect.Stop stop) {
-        over(Optional.of(stop.fault()));
+        finish(Optional.of(stop.fault()));
       } else if (effect instanceof TableEffect.Finish) {
-        over(Optional.empty());
+        finish(Optional.empty());
       }
     }
     if (!isShown && state.board().roster().isPresent()) {
@@ -206,13 +206,13 @@ final class Table implements AutoCloseable {
   /**
    * Reports each arrival in the stages that wait for people.
    */
-  private void tell(Said said) {
+  private void reportArrival(Said said) {
     if (said.kind() == Kind.HELLO || said.kind() == Kind.AGREED) {
       say.accept("  " + said);
     }
   }
 
-  private void over(Optional<Fault> fault) throws IOException {
+  private void finish(Optional<Fault> fault) throws IOException {
     administrator.close();
     Path key = folder.administrator();
     if (Files.exists(key)) {
@@ -225,7 +225,7 @@ final class Table implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    door.close();
+    listener.close();
     thread.shutdownNow();
     transcript.close();
     administrator.close();

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 /**
  * Participants that share a child process. The child is restarted if it exits early, and resumes where it was. It exits with this process, when its standard input closes. A dedicated thread watches it.
  */
-final class SeatGroup implements Seats {
+final class ChildProcessGroup implements ParticipantGroup {
   private static final int HEAP = 160;
-  private static final int MOST_FAILURES = 10;
+  private static final int MAX_FAILURES = 10;
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -35,7 +35,7 @@ final class SeatGroup implements Seats {
    * @param plan the plan's file
    * @param port the relay's port on this machine
    */
-  SeatGroup(Path home, Path plan, List<String> seats, int port, Consumer<String> say) {
+  ChildProcessGroup(Path home, Path plan, List<String> seats, int port, Consumer<String> say) {
     this.names = String.join(",", seats);
     this.say = say;
     List<String> arguments = new ArrayList<>(List.of("join", plan.toString()));
@@ -44,7 +44,7 @@ final class SeatGroup implements Seats {
     arguments.addAll(List.of("--table", "127.0.0.1:" + port));
     arguments.add("--until-input-ends");
     this.command = JavaCommand.brief(HEAP, arguments);
-    Threads.start("seats-" + seats.get(0), this::keep);
+    Threads.start("seats-" + seats.get(0), this::supervise);
   }
 
   @Override
@@ -52,9 +52,9 @@ final class SeatGroup implements Seats {
     return over;
   }
 
-  private void keep() {
+  private void supervise() {
     try {
-      for (int failures = 0; failures < MOST_FAILURES; failures++) {
+      for (int failures = 0; failures < MAX_FAILURES; failures++) {
         Optional<Process> process = start();
         if (process.isEmpty()) {
           return;
@@ -87,17 +87,17 @@ final class SeatGroup implements Seats {
         new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     running = Optional.of(process);
     Threads.start("seats-output", () -> forward(process));
-    answer.ifPresent(line -> type(process, line));
+    answer.ifPresent(line -> writeLine(process, line));
     return running;
   }
 
   @Override
   public synchronized void answer(String line) {
     answer = Optional.of(line);
-    running.ifPresent(process -> type(process, line));
+    running.ifPresent(process -> writeLine(process, line));
   }
 
-  private static void type(Process process, String line) {
+  private static void writeLine(Process process, String line) {
     try {
       OutputStream input = process.getOutputStream();
       input.write((line + "\n").getBytes(StandardCharsets.UTF_8));

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
-class TableDoorTest {
-  private final Mailbox mail = new Mailbox();
-  private final Mailbox outgoing = new Mailbox();
+class RelayListenerTest {
+  private final ReplayQueue mail = new ReplayQueue();
+  private final ReplayQueue outgoing = new ReplayQueue();
   private final BlockingQueue<String> atTable = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
 
@@ -25,9 +25,9 @@ class TableDoorTest {
   void whoComesBackIsToldEverythingFromTheFirstMessageOn() throws Exception {
     outgoing.add("hello");
     mail.add("one");
-    try (TableDoor door = door(0)) {
+    try (RelayListener door = door(0)) {
       BlockingQueue<String> first = new LinkedBlockingQueue<>();
-      try (TableLine line = line(door, first)) {
+      try (RelayClient line = line(door, first)) {
         line.start();
         assertThat(next(atTable)).isEqualTo("hello");
         assertThat(next(first)).isEqualTo("one");
@@ -38,7 +38,7 @@ class TableDoorTest {
       }
       door.awaitAllGone(Duration.ofSeconds(20));
       BlockingQueue<String> second = new LinkedBlockingQueue<>();
-      try (TableLine line = line(door, second)) {
+      try (RelayClient line = line(door, second)) {
         line.start();
         assertThat(next(second) + next(second)).isEqualTo("onetwo");
         assertThat(next(atTable) + next(atTable)).isEqualTo("hellomore");
@@ -49,13 +49,13 @@ class TableDoorTest {
   @Test
   void aTableThatIsStartedAgainIsFoundAgain() throws Exception {
     outgoing.add("hello");
-    TableDoor before = door(0);
+    RelayListener before = door(0);
     int port = before.port();
-    try (TableLine line = line(before, new LinkedBlockingQueue<>())) {
+    try (RelayClient line = line(before, new LinkedBlockingQueue<>())) {
       line.start();
       assertThat(next(atTable)).isEqualTo("hello");
       before.close();
-      try (TableDoor after = door(port)) {
+      try (RelayListener after = door(port)) {
         assertThat(after.port()).isEqualTo(port);
         assertThat(next(atTable)).isEqualTo("hello");
       }
@@ -64,13 +64,13 @@ class TableDoorTest {
 
   @Test
   void whoSaysSomethingElseThanLinesIsCutOffAndNobodyElse() throws Exception {
-    try (TableDoor door = door(0);
-        TableLine line = line(door, new LinkedBlockingQueue<>())) {
+    try (RelayListener door = door(0);
+        RelayClient line = line(door, new LinkedBlockingQueue<>())) {
       line.start();
-      Mailbox junk = new Mailbox();
+      ReplayQueue junk = new ReplayQueue();
       junk.add(new String(new byte[] {7}, StandardCharsets.US_ASCII));
-      try (TableLine other =
-          new TableLine(
+      try (RelayClient other =
+          new RelayClient(
               new Endpoint("127.0.0.1", door.port()),
               junk,
               m -> {},
@@ -85,13 +85,13 @@ class TableDoorTest {
     }
   }
 
-  private TableDoor door(int port) throws IOException {
-    return new TableDoor(
+  private RelayListener door(int port) throws IOException {
+    return new RelayListener(
         new InetSocketAddress("127.0.0.1", port), 2, mail, atTable::add, log::add, Instant.now());
   }
 
-  private TableLine line(TableDoor door, BlockingQueue<String> heard) {
-    return new TableLine(
+  private RelayClient line(RelayListener door, BlockingQueue<String> heard) {
+    return new RelayClient(
         new Endpoint("127.0.0.1", door.port()),
         outgoing,
         heard::add,

@@ -20,13 +20,13 @@ import java.util.List;
  * A party of a {@link ThrowAwayRing}, with freshly generated keys and its entry in the configuration record.
  * <p>Secrets: its identity key, until {@link #close()}.
  */
-final class MadeParty implements AutoCloseable {
+final class GeneratedParty implements AutoCloseable {
   private static final Duration VALIDITY = Duration.ofDays(30);
 
   private final RingRecord.PartyEntry entry;
   private final IdentitySigner identity;
 
-  private MadeParty(RingRecord.PartyEntry entry, IdentitySigner identity) {
+  private GeneratedParty(RingRecord.PartyEntry entry, IdentitySigner identity) {
     this.entry = entry;
     this.identity = identity;
   }
@@ -34,7 +34,7 @@ final class MadeParty implements AutoCloseable {
   /**
    * @param keys the directory to which the keys are written
    */
-  static MadeParty make(
+  static GeneratedParty make(
       String name, Role role, String address, Path keys, Instant now, SecureRandom random)
       throws IOException {
     PrivateFiles.folder(keys);
@@ -45,7 +45,7 @@ final class MadeParty implements AutoCloseable {
     try (AgreementKey agreement = AgreementKey.fromPem(agreementPem)) {
       IdentitySigner identity = IdentitySigner.fromPem(identityPem);
       TlsIdentity tls = TlsIdentity.read(keys.resolve("tls.p12"), keys.resolve("tls.passphrase"));
-      return new MadeParty(
+      return new GeneratedParty(
           new RingRecord.PartyEntry(
               name,
               role.label(),
@@ -79,6 +79,6 @@ final class MadeParty implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "MadeParty[" + entry.name() + ", redacted]";
+    return "GeneratedParty[" + entry.name() + ", redacted]";
   }
 }

@@ -15,18 +15,18 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * A participant process's connection to the relay, which reconnects until closed. On each new connection both sides resend all their messages. Runs its own threads, and is thread-safe.
  */
-final class TableLine implements AutoCloseable {
-  private static final Duration CONNECT = Duration.ofSeconds(5);
-  private static final Duration AGAIN = Duration.ofMillis(300);
+final class RelayClient implements AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
   private final Endpoint table;
   private final SSLSocketFactory sockets = UnjudgedTls.client().getSocketFactory();
-  private final Mailbox outgoing;
+  private final ReplayQueue outgoing;
   private final Consumer<String> heard;
   private final Consumer<String> log;
   private final Duration patience;
   private final Runnable lost;
-  private Optional<Conversation> open = Optional.empty();
+  private Optional<LineConnection> open = Optional.empty();
   private boolean closed;
 
   /**
@@ -35,9 +35,9 @@ final class TableLine implements AutoCloseable {
    * @param log receives the reason why the relay is unreachable, whenever it changes
    * @param lost runs when the relay has been unreachable for {@code patience}; reconnecting continues
    */
-  TableLine(
+  RelayClient(
       Endpoint table,
-      Mailbox outgoing,
+      ReplayQueue outgoing,
       Consumer<String> heard,
       Consumer<String> log,
       Duration patience,
@@ -62,11 +62,11 @@ final class TableLine implements AutoCloseable {
     long reached = System.nanoTime();
     while (!isClosed()) {
       try (Socket plain = new Socket()) {
-        plain.connect(new InetSocketAddress(table.host(), table.port()), (int) CONNECT.toMillis());
+        plain.connect(new InetSocketAddress(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
         last = "";
         reached = System.nanoTime();
         try {
-          converse(plain);
+          exchange(plain);
         } finally {
           reached = System.nanoTime();
         }
@@ -82,7 +82,7 @@ final class TableLine implements AutoCloseable {
         reached = System.nanoTime();
       }
       try {
-        TimeUnit.MILLISECONDS.sleep(AGAIN.toMillis());
+        TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
@@ -90,19 +90,19 @@ final class TableLine implements AutoCloseable {
     }
   }
 
-  private void converse(Socket plain) throws IOException {
+  private void exchange(Socket plain) throws IOException {
     SSLSocket socket =
         (SSLSocket) sockets.createSocket(plain, table.host(), table.port(), /* autoClose= */ true);
-    try (Conversation conversation = new Conversation(socket)) {
-      if (opened(conversation)) {
-        Threads.start("seats-speak", () -> conversation.speak(outgoing));
-        conversation.hear(heard);
+    try (LineConnection connection = new LineConnection(socket)) {
+      if (opened(connection)) {
+        Threads.start("seats-speak", () -> connection.send(outgoing));
+        connection.receive(heard);
       }
     }
   }
 
-  private synchronized boolean opened(Conversation conversation) {
-    open = Optional.of(conversation);
+  private synchronized boolean opened(LineConnection connection) {
+    open = Optional.of(connection);
     return !closed;
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * An append-only list of outgoing messages. Every connection replays it from the start, so a peer that reconnects misses nothing and no acknowledgements are needed. Thread-safe.
  */
-final class Mailbox {
+final class ReplayQueue {
   private final List<String> messages = new ArrayList<>();
 
   synchronized void add(String message) {

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  * One party's participation (seat) in a ceremony. Executes the effects of its {@link SeatCore}, and persists enough to resume after a crash at any point.
  * <p>Secrets: the party's identity key; others only pass through. Everything but long-running work runs on {@link SeatProcess#core}.
  */
-final class Seat {
+final class CeremonyParticipant {
   /**
    * Name of the file that marks the participant as stopped and holds the fault.
    */
@@ -55,7 +55,7 @@ final class Seat {
   private final Path secrets;
   private final Path stopped;
   private final SeatParty party;
-  private final LinesFile said;
+  private final LinesFile sent;
   private final SeatCore core;
   private final CompletableFuture<Optional<Fault>> end = new CompletableFuture<>();
   private SeatState state;
@@ -63,7 +63,7 @@ final class Seat {
   /**
    * Joins or rejoins the ceremony, and queues the messages sent before a restart.
    */
-  Seat(SeatProcess process, Plan.Seat seat) throws IOException {
+  CeremonyParticipant(SeatProcess process, Plan.Seat seat) throws IOException {
     this.process = process;
     this.seat = seat;
     Plan plan = process.plan();
@@ -75,28 +75,28 @@ final class Seat {
     if (seat.kind() == Role.DEVICE && Files.notExists(making) && Files.notExists(place)) {
       writeSecrets();
     }
-    this.said = LinesFile.open(own.resolve("said"));
+    this.sent = LinesFile.open(own.resolve("said"));
     this.party =
         plan.addsKeys()
-            ? KnownDevice.open(
+            ? ExistingDevice.open(
                 plan,
-                KnownDevice.config(process.folder(), seat.name()),
+                ExistingDevice.config(process.folder(), seat.name()),
                 making,
                 place,
-                said.before().isEmpty(),
+                sent.before().isEmpty(),
                 process.clock())
             : NewParty.open(plan, seat, making, place, process.random());
     this.core =
         new SeatCore(
-            said.before().isEmpty() ? fresh() : again(said.before().get(0)), process.empty());
-    SeatStep first = core.begin(said.before());
-    said.before().forEach(process.outgoing()::add);
+            sent.before().isEmpty() ? newSetup() : restoredSetup(sent.before().get(0)), process.empty());
+    SeatStep first = core.begin(sent.before());
+    sent.before().forEach(process.outgoing()::add);
     this.state = first.state();
-    state.objection().ifPresent(this::object);
+    state.objection().ifPresent(this::raiseObjection);
     run(
         process.core(),
         () -> {
-          carryOut(first);
+          execute(first);
           return first;
         },
         done -> {});
@@ -105,14 +105,14 @@ final class Seat {
   private void writeSecrets() throws IOException {
     Destruction.ofTree(secrets);
     try (SeatSecrets made = SeatSecrets.fresh(process.random())) {
-      byte[] octets = made.octets();
-      PrivateFiles.create(secrets, octets);
-      Arrays.fill(octets, (byte) 0);
+      byte[] bytes = made.octets();
+      PrivateFiles.create(secrets, bytes);
+      Arrays.fill(bytes, (byte) 0);
     }
     PrivateFiles.sync(secrets.resolveSibling(""));
   }
 
-  private SeatSetup fresh() throws IOException {
+  private SeatSetup newSetup() throws IOException {
     Optional<SeatSecrets> own =
         seat.kind() == Role.DEVICE ? Optional.of(SeatSecrets.read(secrets)) : Optional.empty();
     try {
@@ -134,7 +134,7 @@ final class Seat {
   /**
    * Rebuilds the setup from the stored hello message, because the ephemeral secrets may already be destroyed.
    */
-  private SeatSetup again(String first) {
+  private SeatSetup restoredSetup(String first) {
     Jws jws = Jws.parse(first, Kind.HELLO.type(), Jws.MAX_CHARS);
     CeremonyMessage.Hello hello =
         Json.read("ceremony:hello", jws.payload().toByteArray(), CeremonyMessage.Hello.class);
@@ -178,7 +178,7 @@ final class Seat {
         process.core(),
         () -> {
           if (!end.isDone()) {
-            carryOut(core.step(state, input));
+            execute(core.step(state, input));
           }
           return input;
         },
@@ -209,21 +209,21 @@ final class Seat {
         done -> {});
   }
 
-  private void carryOut(SeatStep step) throws IOException {
+  private void execute(SeatStep step) throws IOException {
     Optional<Fault> before = state.objection();
     state = step.state();
     for (SeatEffect effect : step.effects()) {
-      carryOut(effect);
+      execute(effect);
     }
     if (before.isEmpty() && state.objection().isPresent()) {
-      object(state.objection().get());
+      raiseObjection(state.objection().get());
     }
   }
 
   /**
    * Reports a fault, and stops after a timeout even if the relay never records it. Destroys nothing once the ceremony has an outcome.
    */
-  private void object(Fault fault) {
+  private void raiseObjection(Fault fault) {
     process.say(seat.name() + " stops: " + fault);
     Executor later =
         CompletableFuture.delayedExecutor(PATIENCE.toSeconds(), TimeUnit.SECONDS, process.core());
@@ -239,9 +239,9 @@ final class Seat {
         done -> {});
   }
 
-  private void carryOut(SeatEffect effect) throws IOException {
+  private void execute(SeatEffect effect) throws IOException {
     if (effect instanceof SeatEffect.Say say) {
-      said.append(say.text());
+      sent.append(say.text());
       process.outgoing().add(say.text());
     } else if (effect instanceof SeatEffect.Ask ask) {
       process
@@ -254,7 +254,7 @@ final class Seat {
                           ? new SeatInput.Declined(refusal.get())
                           : new SeatInput.Confirmed(ask.roster().hash())));
     } else if (effect instanceof SeatEffect.Work work) {
-      work(() -> worked(work.task()));
+      work(() -> runTask(work.task()));
     } else if (effect instanceof SeatEffect.Forget) {
       Destruction.ofTree(secrets);
     } else if (effect instanceof SeatEffect.Install install) {
@@ -303,7 +303,7 @@ final class Seat {
         });
   }
 
-  private SeatInput worked(SeatTask task) throws IOException, InterruptedException {
+  private SeatInput runTask(SeatTask task) throws IOException, InterruptedException {
     return task.deals()
         ? process.dealing().deal(seat.name(), task)
         : process.worker(seat.name()).run(task);

@@ -17,21 +17,21 @@ import javax.net.ssl.SSLSocket;
  * A TLS connection between a participant and the relay. It carries one ASCII line for each message in both directions; an empty line is a keep-alive.
  * <p>One thread reads, one writes, and any may close.
  */
-final class Conversation implements AutoCloseable {
+final class LineConnection implements AutoCloseable {
   /**
    * Idle time after which a keep-alive is sent.
    */
-  static final Duration SAY_HERE = Duration.ofSeconds(5);
+  static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
   /**
    * Silence after which the peer counts as gone.
    */
-  static final Duration GONE = Duration.ofSeconds(40);
+  static final Duration READ_TIMEOUT = Duration.ofSeconds(40);
 
   /**
    * Maximum message length, enough for any signed object.
    */
-  static final int MOST_OCTETS = Jws.MAX_CHARS;
+  static final int MAX_BYTES = Jws.MAX_CHARS;
 
   private static final int FIRST_BUFFER = 8 * 1024;
 
@@ -42,9 +42,9 @@ final class Conversation implements AutoCloseable {
   /**
    * Performs the TLS handshake.
    */
-  Conversation(SSLSocket socket) throws IOException {
+  LineConnection(SSLSocket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout((int) GONE.toMillis());
+    socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
     socket.startHandshake();
     this.in = new BufferedInputStream(socket.getInputStream());
     this.out = new BufferedOutputStream(socket.getOutputStream());
@@ -53,11 +53,11 @@ final class Conversation implements AutoCloseable {
   /**
    * Sends the queue's messages from the first on, until the connection closes. The reading thread reports the closure.
    */
-  void speak(Mailbox mailbox) {
+  void send(ReplayQueue mailbox) {
     try (this) {
       int next = 0;
       while (!socket.isClosed()) {
-        Optional<String> message = mailbox.await(next, SAY_HERE);
+        Optional<String> message = mailbox.await(next, KEEP_ALIVE);
         out.write(message.orElse("").getBytes(StandardCharsets.US_ASCII));
         out.write('\n');
         out.flush();
@@ -73,7 +73,7 @@ final class Conversation implements AutoCloseable {
   /**
    * Passes each incoming message to the consumer until the peer closes the connection.
    */
-  void hear(Consumer<String> message) throws IOException {
+  void receive(Consumer<String> message) throws IOException {
     for (Optional<String> line = line(); line.isPresent(); line = line()) {
       if (!line.get().isEmpty()) {
         message.accept(line.get());
@@ -87,17 +87,17 @@ final class Conversation implements AutoCloseable {
    */
   private Optional<String> line() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream(FIRST_BUFFER);
-    for (int octet = in.read(); octet != '\n'; octet = in.read()) {
-      if (octet < 0) {
+    for (int next = in.read(); next != '\n'; next = in.read()) {
+      if (next < 0) {
         return Optional.empty();
       }
-      if (octet < ' ' || octet > '~') {
-        throw new IOException("byte " + octet + " in a line, where only printable ASCII is allowed");
+      if (next < ' ' || next > '~') {
+        throw new IOException("byte " + next + " in a line, where only printable ASCII is allowed");
       }
-      if (line.size() == MOST_OCTETS) {
-        throw new IOException("a line of more than " + MOST_OCTETS + " bytes");
+      if (line.size() == MAX_BYTES) {
+        throw new IOException("a line of more than " + MAX_BYTES + " bytes");
       }
-      line.write(octet);
+      line.write(next);
     }
     return Optional.of(line.toString(StandardCharsets.US_ASCII));
   }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * A temporary directory for secrets, destroyed on close and when a signal ends the process. SIGKILL leaves it in the system's temporary directory.
  */
-final class ThrowAwayPlace implements AutoCloseable {
+final class ScratchDirectory implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
 
   private final Path path;
@@ -19,7 +19,7 @@ final class ThrowAwayPlace implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread atExit;
 
-  private ThrowAwayPlace(Path path, Consumer<String> say) {
+  private ScratchDirectory(Path path, Consumer<String> say) {
     this.path = path;
     this.say = say;
     Thread user = Thread.currentThread();
@@ -29,8 +29,8 @@ final class ThrowAwayPlace implements AutoCloseable {
   /**
    * Creates the directory. The calling thread is interrupted if a signal ends the process.
    */
-  static ThrowAwayPlace make(String prefix, Consumer<String> say) throws IOException {
-    ThrowAwayPlace made = new ThrowAwayPlace(Files.createTempDirectory(prefix), say);
+  static ScratchDirectory make(String prefix, Consumer<String> say) throws IOException {
+    ScratchDirectory made = new ScratchDirectory(Files.createTempDirectory(prefix), say);
     Runtime.getRuntime().addShutdownHook(made.atExit);
     return made;
   }

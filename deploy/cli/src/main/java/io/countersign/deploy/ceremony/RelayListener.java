@@ -17,7 +17,7 @@ import javax.net.ssl.SSLSocket;
 /**
  * The relay's TLS listener. Connections are anonymous and carry no authority: each receives all messages from the first on, and incoming messages are trusted only by their signatures. Runs its own threads, and is thread-safe.
  */
-final class TableDoor implements AutoCloseable {
+final class RelayListener implements AutoCloseable {
   /**
    * Connections allowed beyond one for each participant, for broken ones that have not timed out yet.
    */
@@ -25,12 +25,12 @@ final class TableDoor implements AutoCloseable {
 
   private static final Duration VALIDITY = Duration.ofDays(30);
 
-  private final SSLServerSocket door;
-  private final Mailbox mail;
+  private final SSLServerSocket server;
+  private final ReplayQueue mail;
   private final Consumer<String> said;
   private final Consumer<String> log;
-  private final Semaphore places;
-  private final Set<Conversation> present = new HashSet<>();
+  private final Semaphore permits;
+  private final Set<LineConnection> connections = new HashSet<>();
 
   /**
    * Starts listening.
@@ -40,10 +40,10 @@ final class TableDoor implements AutoCloseable {
    * @param said receives incoming messages, unverified
    * @param log receives reports of failed connections
    */
-  TableDoor(
+  RelayListener(
       InetSocketAddress listen,
       int seats,
-      Mailbox mail,
+      ReplayQueue mail,
       Consumer<String> said,
       Consumer<String> log,
       Instant now)
@@ -51,34 +51,34 @@ final class TableDoor implements AutoCloseable {
     this.mail = mail;
     this.said = said;
     this.log = log;
-    this.places = new Semaphore(seats + SPARE);
-    this.door =
+    this.permits = new Semaphore(seats + SPARE);
+    this.server =
         (SSLServerSocket)
             UnjudgedTls.server(TlsIdentity.fresh("table", now, VALIDITY))
                 .getServerSocketFactory()
                 .createServerSocket(listen.getPort(), seats + SPARE, listen.getAddress());
-    Threads.start("table-door", this::accept);
+    Threads.start("relay-accept", this::accept);
   }
 
   /**
    * Returns the local port.
    */
   int port() {
-    return door.getLocalPort();
+    return server.getLocalPort();
   }
 
   private void accept() {
-    while (!door.isClosed()) {
+    while (!server.isClosed()) {
       try {
-        SSLSocket socket = (SSLSocket) door.accept();
-        if (places.tryAcquire()) {
+        SSLSocket socket = (SSLSocket) server.accept();
+        if (permits.tryAcquire()) {
           Threads.start("table-hears", () -> serve(socket));
         } else {
           socket.close();
           log.accept("a connection from " + socket.getRemoteSocketAddress() + " was refused: too many connections");
         }
       } catch (IOException e) {
-        if (!door.isClosed()) {
+        if (!server.isClosed()) {
           log.accept("accepting a connection failed: " + e.getMessage());
         }
       }
@@ -87,29 +87,29 @@ final class TableDoor implements AutoCloseable {
 
   private void serve(SSLSocket socket) {
     try (socket;
-        Conversation conversation = new Conversation(socket)) {
-      come(conversation);
+        LineConnection connection = new LineConnection(socket)) {
+      register(connection);
       try {
-        Threads.start("table-speaks", () -> conversation.speak(mail));
-        conversation.hear(said);
+        Threads.start("table-speaks", () -> connection.send(mail));
+        connection.receive(said);
       } finally {
-        leave(conversation);
+        unregister(connection);
       }
     } catch (IOException e) {
-      if (!door.isClosed()) {
+      if (!server.isClosed()) {
         log.accept("a connection ended: " + e.getMessage());
       }
     } finally {
-      places.release();
+      permits.release();
     }
   }
 
-  private synchronized void come(Conversation conversation) {
-    present.add(conversation);
+  private synchronized void register(LineConnection connection) {
+    connections.add(connection);
   }
 
-  private synchronized void leave(Conversation conversation) {
-    present.remove(conversation);
+  private synchronized void unregister(LineConnection connection) {
+    connections.remove(connection);
     notifyAll();
   }
 
@@ -118,7 +118,7 @@ final class TableDoor implements AutoCloseable {
    */
   synchronized void awaitAllGone(Duration patience) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
-    for (long left = patience.toNanos(); left > 0 && !present.isEmpty(); ) {
+    for (long left = patience.toNanos(); left > 0 && !connections.isEmpty(); ) {
       TimeUnit.NANOSECONDS.timedWait(this, left);
       left = end - System.nanoTime();
     }
@@ -126,9 +126,9 @@ final class TableDoor implements AutoCloseable {
 
   @Override
   public synchronized void close() throws IOException {
-    door.close();
-    for (Conversation conversation : present) {
-      conversation.close();
+    server.close();
+    for (LineConnection connection : connections) {
+      connection.close();
     }
   }
 }

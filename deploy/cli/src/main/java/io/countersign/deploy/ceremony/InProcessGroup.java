@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Participants that run in the relay's process. They connect to it over TLS like any others.
  */
-final class SeatsHere implements Seats {
+final class InProcessGroup implements ParticipantGroup {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final SeatProcess process;
@@ -24,7 +24,7 @@ final class SeatsHere implements Seats {
    * @param person the roster confirmation that {@code process} uses
    * @param port the relay's port on this machine
    */
-  SeatsHere(SeatProcess process, TypedAnswer person, List<Plan.Seat> seats, int port) {
+  InProcessGroup(SeatProcess process, TypedAnswer person, List<Plan.Seat> seats, int port) {
     this.process = process;
     this.person = person;
     this.thread = Threads.started("seats-here", () -> run(seats, new Endpoint("127.0.0.1", port)));

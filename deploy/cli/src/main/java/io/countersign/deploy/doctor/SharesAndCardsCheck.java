@@ -25,8 +25,8 @@ import java.util.List;
  * Checks that a device's passphrase opens its share files, or that the PINs of an agents' node open its cards.
  * <p>Secrets: the vault key or a card, during the check. No share is decrypted: only the device does that, under its guard.
  */
-final class HoldingsCheck {
-  private HoldingsCheck() {}
+final class SharesAndCardsCheck {
+  private SharesAndCardsCheck() {}
 
   /**
    * @param soon cards that expire before this time are reported

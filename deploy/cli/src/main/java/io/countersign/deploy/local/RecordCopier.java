@@ -11,13 +11,13 @@ import java.util.Set;
 /**
  * Copies new configuration records from local coordinators to local heartbeat sources and satellites, which cannot receive them over the network. It runs in the supervisor, so it does not depend on the command that requested the change. Records are signed, so the copying need not be trusted (I3). Not thread-safe.
  */
-final class RecordCourier {
+final class RecordCopier {
   private final RingFolder ring;
   private List<RecordFolder> from = List.of();
-  private List<RecordFolder> deaf = List.of();
-  private long brought;
+  private List<RecordFolder> targets = List.of();
+  private long copied;
 
-  RecordCourier(RingFolder ring) {
+  RecordCopier(RingFolder ring) {
     this.ring = ring;
   }
 
@@ -25,24 +25,24 @@ final class RecordCourier {
    * Copies any records that have not been copied yet.
    * @throws IOException naming the file
    */
-  void look() throws IOException {
+  void poll() throws IOException {
     if (from.isEmpty()) {
       begin();
     }
     for (RecordFolder coordinator : from) {
-      if (Files.exists(coordinator.file(brought + 1))) {
-        for (RecordFolder folder : deaf) {
+      if (Files.exists(coordinator.file(copied + 1))) {
+        for (RecordFolder folder : targets) {
           coordinator.copyTo(folder);
         }
-        while (Files.exists(coordinator.file(brought + 1))) {
-          brought++;
+        while (Files.exists(coordinator.file(copied + 1))) {
+          copied++;
         }
       }
     }
   }
 
   private void begin() {
-    deaf = records(Set.of(Role.HEARTBEAT, Role.SATELLITE));
+    targets = records(Set.of(Role.HEARTBEAT, Role.SATELLITE));
     from = records(Set.of(Role.COORDINATOR)); // Copy from whichever coordinator has a record first.
   }
 

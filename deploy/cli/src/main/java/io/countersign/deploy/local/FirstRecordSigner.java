@@ -29,7 +29,7 @@ import java.util.Set;
 /**
  * Builds configuration record 0 and its key metadata, and signs them with the shares of the admin key before those are distributed.
  */
-final class RecordMaker {
+final class FirstRecordSigner {
   static final String MAIN = "main";
 
   private static final List<String> ALGORITHMS =
@@ -45,7 +45,7 @@ final class RecordMaker {
    * @param devices the devices' entries, by ascending index
    * @param serials the serials of the devices' identity keys, by name
    */
-  RecordMaker(
+  FirstRecordSigner(
       RingPlan plan,
       List<RingRecord.PartyEntry> devices,
       Map<String, String> serials,
@@ -57,8 +57,8 @@ final class RecordMaker {
     this.serials = Map.copyOf(serials);
     FirstSignature first = new FirstSignature(swaDealing, engine, random);
     this.swa =
-        octets ->
-            first.sign(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, octets).octets().toByteArray();
+        bytes ->
+            first.sign(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, bytes).octets().toByteArray();
     this.swaSerial = Ring.serial(publicKey(swaDealing.record(Family.ADD)));
   }
 
