@@ -79,9 +79,7 @@ class CeremonyFolderTest {
     assertThat(folder.path()).doesNotExist();
   }
 
-  /**
-   * Aborting a crashed ceremony must not destroy an installed node.
-   */
+  /** Aborting a crashed ceremony must not destroy an installed node. */
   @Test
   void abortingWhereTheTableIsElsewhereKeepsWhoIsInstalled() throws Exception {
     folder.begin(plan);

@@ -22,9 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * A whole ceremony like {@link LocalCeremony}, without child processes.
- */
+/** A whole ceremony like {@link LocalCeremony}, without child processes. */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 final class CeremonyInOneProcess {
   private static final Octets SOFTWARE = Octets.ofHex("07".repeat(32));
@@ -33,9 +31,7 @@ final class CeremonyInOneProcess {
 
   private CeremonyInOneProcess() {}
 
-  /**
-   * Creates the ring of a plan with at most three 2048-bit keys, from well-known primes.
-   */
+  /** Creates the ring of a plan with at most three 2048-bit keys, from well-known primes. */
   static Optional<Fault> make(Path home, Plan plan) throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());

@@ -3,17 +3,13 @@ package io.countersign.deploy.ceremony;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * The shipped example files, found from the project's directory or this module's.
- */
+/** The shipped example files, found from the project's directory or this module's. */
 public final class ExampleRing {
   private static final Path FOLDER = Path.of("docs/examples");
 
   private ExampleRing() {}
 
-  /**
-   * Returns the file of the single-owner ring.
-   */
+  /** Returns the file of the single-owner ring. */
   public static Path file() {
     return file("ring.conf");
   }

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the shipped examples with keys of several owners on shared devices: only a key's own approvers can use it, and only the devices that its owner chose hold its shares.
+ * Checks the shipped examples with keys of several owners on shared devices: only a key's own
+ * approvers can use it, and only the devices that its owner chose hold its shares.
  */
 class OwnersTest {
   private final Map<String, Set<String>> holders = new TreeMap<>();
@@ -49,9 +50,7 @@ class OwnersTest {
         .trial();
   }
 
-  /**
-   * Records the keys of which a device has shares on disk.
-   */
+  /** Records the keys of which a device has shares on disk. */
   private void noteShares(RingFolder ring, String device) throws IOException {
     try (Stream<Path> shares = Files.list(ring.node(device).path().resolve("shares"))) {
       shares

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that a rehearsal reports what its ring can and cannot do, and leaves nothing behind.
- */
+/** Checks that a rehearsal reports what its ring can and cannot do, and leaves nothing behind. */
 class RehearsalTest {
   private static final String RING =
       """
@@ -48,9 +46,7 @@ class RehearsalTest {
     plan = Optional.of(RingFileReader.read(file, "ab".repeat(16), Clock.systemUTC().instant()));
   }
 
-  /**
-   * Damage done between the ceremony and the trial.
-   */
+  /** Damage done between the ceremony and the trial. */
   private interface Harm {
     void to(RingFolder ring) throws IOException;
   }
@@ -83,9 +79,7 @@ class RehearsalTest {
     assertThat(places).singleElement().satisfies(place -> assertThat(place).doesNotExist());
   }
 
-  /**
-   * Keys on more than 16 devices use this family, which has no serial mode.
-   */
+  /** Keys on more than 16 devices use this family, which has no serial mode. */
   @Test
   void aKeyThatIsSharedByAPolynomialSignsWithEverySetOfDevices() throws Exception {
     Path file =

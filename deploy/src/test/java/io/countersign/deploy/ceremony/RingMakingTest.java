@@ -37,9 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that the ring of {@code up} is created completely or not at all.
- */
+/** Checks that the ring of {@code up} is created completely or not at all. */
 class RingMakingTest {
   private static final int JOURNAL_HEADER = 16;
   private static final Threshold BOTH = new Threshold(2, 2);
@@ -90,9 +88,7 @@ class RingMakingTest {
     }
   }
 
-  /**
-   * Otherwise the parties of both ceremonies would share one directory.
-   */
+  /** Otherwise the parties of both ceremonies would share one directory. */
   @Test
   void aRingThatACeremonyMakesIsNotMadeTwice() throws Exception {
     RingFolder ring = RingFolder.of(home, "local");

@@ -40,9 +40,7 @@ class RoomScriptTest {
     assertThat(String.join("\n", RoomScript.of(plan, false))).doesNotContain(first);
   }
 
-  /**
-   * The key is read on the lead device's machine, so its operator must be told.
-   */
+  /** The key is read on the lead device's machine, so its operator must be told. */
   @Test
   void aKeyThatExistsIsSaidToBeRead(@TempDir Path folder) throws IOException {
     String text =

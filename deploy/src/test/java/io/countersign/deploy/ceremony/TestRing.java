@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 
-/**
- * Test rings with well-known primes. Everything else is generated as usual.
- */
+/** Test rings with well-known primes. Everything else is generated as usual. */
 public final class TestRing {
   private static final ScryptCost CHEAP = new ScryptCost(14, 8, 1);
 

@@ -19,12 +19,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Creates disposable rings for tests. It runs the usual ceremony, but with all participants and the dealer in this process.
+ * Creates disposable rings for tests. It runs the usual ceremony, but with all participants and the
+ * dealer in this process.
  */
 public final class ThrowAwayMaking {
-  /**
-   * A dummy software hash: there is no other process to compare it with.
-   */
+  /** A dummy software hash: there is no other process to compare it with. */
   private static final Octets SOFTWARE = Octets.of(new byte[32]);
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -48,6 +47,7 @@ public final class ThrowAwayMaking {
 
   /**
    * Creates a ring.
+   *
    * @param main the document key; without it the ring cannot sign documents
    */
   public RingFolder make(Path home, RingPlan shape, Optional<LocalPlan.Main> main)

@@ -102,9 +102,7 @@ class RingFileReaderTest {
     }
   }
 
-  /**
-   * Row shares support at most 16 devices; polynomial shares support any number.
-   */
+  /** Row shares support at most 16 devices; polynomial shares support any number. */
   @Test
   void moreThanSixteenDevicesShareAPolynomialAndSignInParallelOnly() throws IOException {
     StringBuilder devices = new StringBuilder("devices = [\n");
@@ -147,9 +145,7 @@ class RingFileReaderTest {
         .contains("key main: family 'mult', want add or poly");
   }
 
-  /**
-   * A forgotten line must never grant a right.
-   */
+  /** A forgotten line must never grant a right. */
   @Test
   void whoMayApproveIsSaidOfEveryKeyOrOfNone() throws IOException {
     String one = example.replace("name = main,", "name = main, agents = [ quay, cleo, dan ],");
@@ -157,7 +153,9 @@ class RingFileReaderTest {
     assertThat(problems(one)).singleElement().asString().contains("key swa: agents is missing");
     String all =
         one.replace("name = swa, ", "name = swa, agents = [ quay, dock, mole, stranger ],");
-    assertThat(problems(all)).anyMatch(p -> p.contains("key swa: agents: 'stranger' is neither an agent nor an agents' node"));
+    assertThat(problems(all))
+        .anyMatch(
+            p -> p.contains("key swa: agents: 'stranger' is neither an agent nor an agents' node"));
   }
 
   @Test

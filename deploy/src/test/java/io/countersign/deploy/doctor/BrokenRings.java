@@ -21,7 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A helper of the acceptance script: copies a healthy, stopped ring, breaks one thing in each copy, and expects doctor to report it. Arguments: the ring's directory and a work directory. Exits with 1 if a defect is missed or the healthy ring is reported as broken.
+ * A helper of the acceptance script: copies a healthy, stopped ring, breaks one thing in each copy,
+ * and expects doctor to report it. Arguments: the ring's directory and a work directory. Exits with
+ * 1 if a defect is missed or the healthy ring is reported as broken.
  */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 public final class BrokenRings {
@@ -186,9 +188,7 @@ public final class BrokenRings {
     judge(what, wanted, verdict, new RingCheck(ring, Clock.systemUTC()).examine());
   }
 
-  /**
-   * Expects a finding with this text and verdict.
-   */
+  /** Expects a finding with this text and verdict. */
   private void judge(String what, String wanted, Verdict verdict, Diagnosis all) {
     List<Diagnosis> bad = all.leaves().filter(d -> d.verdict() != Verdict.GOOD).toList();
     boolean named = bad.stream().anyMatch(d -> d.verdict() == verdict && d.text().contains(wanted));
@@ -246,9 +246,7 @@ public final class BrokenRings {
     return ring.node("amber").keys().resolve(file);
   }
 
-  /**
-   * Replaces a file with the same file of the other device.
-   */
+  /** Replaces a file with the same file of the other device. */
   private static void other(RingFolder ring, String file) throws IOException {
     Path others = ring.node("basalt").keys().resolve(file);
     Files.copy(others, key(ring, file), StandardCopyOption.REPLACE_EXISTING);

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks states that doctor must not report as problems: a node run by systemd, a deleted key, a revoked device.
+ * Checks states that doctor must not report as problems: a node run by systemd, a deleted key, a
+ * revoked device.
  */
 class DoctorFindingsTest {
   @Test
@@ -32,7 +33,8 @@ class DoctorFindingsTest {
       Process node = standIn(home, words);
       try {
         assertThat(findings(ring))
-            .contains("runs with pid " + node.pid(), "nodes are started from outside, as by systemd");
+            .contains(
+                "runs with pid " + node.pid(), "nodes are started from outside, as by systemd");
       } finally {
         node.destroyForcibly().waitFor();
       }

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@code ring create} as a process, and checks that an unfinished ring leaves no private key behind.
+ * Runs {@code ring create} as a process, and checks that an unfinished ring leaves no private key
+ * behind.
  */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 class RingCreateTest {

@@ -12,13 +12,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Manufacturer-generated and certified keys, for parties that do not generate their own. They are copied to where this machine's ceremony participants look for them.
+ * Manufacturer-generated and certified keys, for parties that do not generate their own. They are
+ * copied to where this machine's ceremony participants look for them.
  */
 public final class BroughtKeys {
   private final Path folder;
 
   /**
-   * @param folder holds {@code DEVICE.pem} (PKCS#8) and {@code DEVICE.made.pem} (certificates) for each device, and {@code AGENT.p12} (with its certificates) and {@code AGENT.pin} for each card
+   * @param folder holds {@code DEVICE.pem} (PKCS#8) and {@code DEVICE.made.pem} (certificates) for
+   *     each device, and {@code AGENT.p12} (with its certificates) and {@code AGENT.pin} for each
+   *     card
    */
   public BroughtKeys(Path folder) {
     this.folder = folder;
@@ -26,6 +29,7 @@ public final class BroughtKeys {
 
   /**
    * Copies the keys found for each participant. A participant that already has keys keeps them.
+   *
    * @throws IOException if a key lacks its certificate or PIN file
    */
   public void give(CeremonyFolder ceremony, Plan plan, List<Plan.Seat> seats) throws IOException {

@@ -17,16 +17,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The working directory of a running ceremony: {@code rings/.RING.ceremony}, beside the ring's own directory. The relay (table) and the participants (seats) on one machine share it, each with its own files.
+ * The working directory of a running ceremony: {@code rings/.RING.ceremony}, beside the ring's own
+ * directory. The relay (table) and the participants (seats) on one machine share it, each with its
+ * own files.
+ *
  * @param ring the directory that the ring will have
  */
 public record CeremonyFolder(RingFolder ring) {
   private static final String BEGINS = ".begins-";
   private static final String ENDED = ".ended-";
 
-  /**
-   * Subdirectory that holds a device's shares during the ceremony.
-   */
+  /** Subdirectory that holds a device's shares during the ceremony. */
   static final String SHARES = "shares";
 
   public static CeremonyFolder of(Path home, String ring) {
@@ -38,8 +39,11 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Creates the directory for a new ceremony, or reuses that of the same ceremony. Never touches an existing ring.
-   * @throws FileAlreadyExistsException if the plan creates a ring that already exists, or another ceremony is unfinished
+   * Creates the directory for a new ceremony, or reuses that of the same ceremony. Never touches an
+   * existing ring.
+   *
+   * @throws FileAlreadyExistsException if the plan creates a ring that already exists, or another
+   *     ceremony is unfinished
    * @throws IOException if the directory is not writable
    */
   public void begin(Plan plan) throws IOException {
@@ -60,7 +64,8 @@ public record CeremonyFolder(RingFolder ring) {
         throw new FileAlreadyExistsException(
             path().toString(),
             null,
-            "another ceremony for a ring of this name is unfinished: end it with countersign" + " ceremony abort, or continue with its plan");
+            "another ceremony for a ring of this name is unfinished: end it with countersign"
+                + " ceremony abort, or continue with its plan");
       }
       return;
     }
@@ -75,9 +80,7 @@ public record CeremonyFolder(RingFolder ring) {
     PrivateFiles.move(fresh, path());
   }
 
-  /**
-   * Destroys the temporary directories that earlier ceremonies left in a crash.
-   */
+  /** Destroys the temporary directories that earlier ceremonies left in a crash. */
   private void sweep(Path rings) throws IOException {
     String name = "." + ring.path().getFileName();
     for (String left : List.of(name + BEGINS, name + ENDED)) {
@@ -90,7 +93,8 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Destroys the files of finished participants, and the whole directory once no participant or relay on this machine needs it.
+   * Destroys the files of finished participants, and the whole directory once no participant or
+   * relay on this machine needs it.
    */
   public void leave(List<Plan.Seat> seats) throws IOException {
     for (Plan.Seat seat : seats) {
@@ -102,7 +106,10 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Cleans up after participants whose relay is on another machine: those that are installed or, in a ceremony that adds keys, all of them. (A device that has not installed the new shares has not confirmed them, so the ring does not get the keys.) Skips running participants.
+   * Cleans up after participants whose relay is on another machine: those that are installed or, in
+   * a ceremony that adds keys, all of them. (A device that has not installed the new shares has not
+   * confirmed them, so the ring does not get the keys.) Skips running participants.
+   *
    * @return true if nothing is left of the ceremony
    */
   boolean leaveInstalled(Plan plan) throws IOException {
@@ -119,9 +126,7 @@ public record CeremonyFolder(RingFolder ring) {
     return Files.notExists(path());
   }
 
-  /**
-   * Returns true if any participant keeps its files in this directory.
-   */
+  /** Returns true if any participant keeps its files in this directory. */
   public boolean hasSeats() throws IOException {
     try (DirectoryStream<Path> seats = Files.newDirectoryStream(path().resolve("seats"))) {
       return seats.iterator().hasNext();
@@ -129,16 +134,15 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Destroys the relay's working transcript, after it was archived. Local participants clean up when they finish.
+   * Destroys the relay's working transcript, after it was archived. Local participants clean up
+   * when they finish.
    */
   void leaveTable() throws IOException {
     Destruction.ofTree(transcript());
     leave(List.of());
   }
 
-  /**
-   * Destroys the working directory of a finished ceremony.
-   */
+  /** Destroys the working directory of a finished ceremony. */
   void end() throws IOException {
     if (Files.exists(path())) {
       Path rings = path().resolveSibling("");
@@ -148,9 +152,7 @@ public record CeremonyFolder(RingFolder ring) {
     }
   }
 
-  /**
-   * Destroys the working directory of a stopped ceremony, and the ring that it began to create.
-   */
+  /** Destroys the working directory of a stopped ceremony, and the ring that it began to create. */
   void destroy(Plan plan) throws IOException {
     if (!plan.addsKeys()) {
       Destruction.ofTree(ring.path());
@@ -158,74 +160,57 @@ public record CeremonyFolder(RingFolder ring) {
     end();
   }
 
-  /**
-   * Returns the plan of the ceremony that was started here, if any.
-   */
+  /** Returns the plan of the ceremony that was started here, if any. */
   public Optional<Plan> known() throws IOException {
     return Files.exists(plan())
         ? Optional.of(Plan.read(Files.readAllBytes(plan())))
         : Optional.empty();
   }
 
-  /**
-   * Returns the lock file that the relay's process holds.
-   */
+  /** Returns the lock file that the relay's process holds. */
   Path lock() {
     return path().resolve("lock");
   }
 
-  /**
-   * Returns the file that asks the relay to abort. It contains the reason.
-   */
+  /** Returns the file that asks the relay to abort. It contains the reason. */
   Path abort() {
     return path().resolve("abort");
   }
 
-  /**
-   * Returns the file with the encoded plan.
-   */
+  /** Returns the file with the encoded plan. */
   public Path plan() {
     return path().resolve("plan");
   }
 
-  /**
-   * Returns the transcript file: the plan, then one line for each message.
-   */
+  /** Returns the transcript file: the plan, then one line for each message. */
   public Path transcript() {
     return path().resolve("transcript");
   }
 
-  /**
-   * Returns the file with the temporary administrator's private key.
-   */
+  /** Returns the file with the temporary administrator's private key. */
   Path administrator() {
     return path().resolve("administrator.pem");
   }
 
-  /**
-   * Returns a participant's working directory.
-   */
+  /** Returns a participant's working directory. */
   Path seat(String name) {
     return path().resolve("seats").resolve(name);
   }
 
-  /**
-   * Returns the staging directory of a party's files.
-   */
+  /** Returns the staging directory of a party's files. */
   Path making(String name) {
     return seat(name).resolve("party");
   }
 
   /**
-   * Returns the file with a participant's ephemeral secrets, which is destroyed by the end of the ceremony.
+   * Returns the file with a participant's ephemeral secrets, which is destroyed by the end of the
+   * ceremony.
    */
   Path secrets(String name) {
     return seat(name).resolve("secrets");
   }
 
-  /**
-   * Returns the paths of a device's secrets during the ceremony.
-   */
+  /** Returns the paths of a device's secrets during the ceremony. */
   SeatWorker.Places places(Plan plan, String device) throws IOException {
     Path party = making(device);
     Path passphrase =
@@ -236,7 +221,8 @@ public record CeremonyFolder(RingFolder ring) {
   }
 
   /**
-   * Returns the party's final directory or, when keys are added, the marker that its new shares are installed.
+   * Returns the party's final directory or, when keys are added, the marker that its new shares are
+   * installed.
    */
   Path place(Plan plan, Plan.Seat seat) {
     if (plan.addsKeys()) {

@@ -36,18 +36,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One party's participation (seat) in a ceremony. Executes the effects of its {@link SeatCore}, and persists enough to resume after a crash at any point.
- * <p>Secrets: the party's identity key; others only pass through. Everything but long-running work runs on {@link SeatProcess#core}.
+ * One party's participation (seat) in a ceremony. Executes the effects of its {@link SeatCore}, and
+ * persists enough to resume after a crash at any point.
+ *
+ * <p>Secrets: the party's identity key; others only pass through. Everything but long-running work
+ * runs on {@link SeatProcess#core}.
  */
 final class CeremonyParticipant {
-  /**
-   * Name of the file that marks the participant as stopped and holds the fault.
-   */
+  /** Name of the file that marks the participant as stopped and holds the fault. */
   private static final String STOPPED = "stopped";
 
-  /**
-   * Time allowed for the relay to record this participant's objection.
-   */
+  /** Time allowed for the relay to record this participant's objection. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final SeatProcess process;
@@ -60,9 +59,7 @@ final class CeremonyParticipant {
   private final CompletableFuture<Optional<Fault>> end = new CompletableFuture<>();
   private SeatState state;
 
-  /**
-   * Joins or rejoins the ceremony, and queues the messages sent before a restart.
-   */
+  /** Joins or rejoins the ceremony, and queues the messages sent before a restart. */
   CeremonyParticipant(SeatProcess process, Plan.Seat seat) throws IOException {
     this.process = process;
     this.seat = seat;
@@ -88,7 +85,8 @@ final class CeremonyParticipant {
             : NewParty.open(plan, seat, making, place, process.random());
     this.core =
         new SeatCore(
-            sent.before().isEmpty() ? newSetup() : restoredSetup(sent.before().get(0)), process.empty());
+            sent.before().isEmpty() ? newSetup() : restoredSetup(sent.before().get(0)),
+            process.empty());
     SeatStep first = core.begin(sent.before());
     sent.before().forEach(process.outgoing()::add);
     this.state = first.state();
@@ -132,7 +130,8 @@ final class CeremonyParticipant {
   }
 
   /**
-   * Rebuilds the setup from the stored hello message, because the ephemeral secrets may already be destroyed.
+   * Rebuilds the setup from the stored hello message, because the ephemeral secrets may already be
+   * destroyed.
    */
   private SeatSetup restoredSetup(String first) {
     Jws jws = Jws.parse(first, Kind.HELLO.type(), Jws.MAX_CHARS);
@@ -149,7 +148,8 @@ final class CeremonyParticipant {
   }
 
   /**
-   * Returns the fault that stopped the participant in an earlier run, if any, and destroys what that run left.
+   * Returns the fault that stopped the participant in an earlier run, if any, and destroys what
+   * that run left.
    */
   static Optional<Fault> stoppedBefore(CeremonyFolder folder, Plan plan, Plan.Seat seat)
       throws IOException {
@@ -164,15 +164,14 @@ final class CeremonyParticipant {
   }
 
   /**
-   * Returns a future of the fault that stopped the ceremony, or of empty once all parties are installed.
+   * Returns a future of the fault that stopped the ceremony, or of empty once all parties are
+   * installed.
    */
   CompletableFuture<Optional<Fault>> end() {
     return end;
   }
 
-  /**
-   * Feeds an input to the state machine, on its thread.
-   */
+  /** Feeds an input to the state machine, on its thread. */
   void step(SeatInput input) {
     run(
         process.core(),
@@ -186,7 +185,9 @@ final class CeremonyParticipant {
   }
 
   /**
-   * Handles the loss of the relay. An installed party finishes, and any other keeps waiting. When keys are added the relay still needs this party's confirmation, so the party fails and keeps its state for a later attempt.
+   * Handles the loss of the relay. An installed party finishes, and any other keeps waiting. When
+   * keys are added the relay still needs this party's confirmation, so the party fails and keeps
+   * its state for a later attempt.
    */
   void loseTable() {
     run(
@@ -197,11 +198,14 @@ final class CeremonyParticipant {
             end.completeExceptionally(
                 new IOException(
                     seat.name()
-                        + " has its shares, but the table went away before confirming that all devices do:" + " join again when it is back. If the ring already has the key, or never" + " will, clean up here with countersign ceremony abort"));
+                        + " has its shares, but the table went away before confirming that all"
+                        + " devices do: join again when it is back. If the ring already has the"
+                        + " key, or never will, clean up here with countersign ceremony abort"));
           } else if (installed && !end.isDone()) {
             process.say(
                 seat.name()
-                    + " is installed, and the table is gone: check in its transcript that all other parties are" + " too");
+                    + " is installed, and the table is gone: check in its transcript that all other"
+                    + " parties are too");
             end.complete(Optional.empty());
           }
           return installed;
@@ -221,7 +225,8 @@ final class CeremonyParticipant {
   }
 
   /**
-   * Reports a fault, and stops after a timeout even if the relay never records it. Destroys nothing once the ceremony has an outcome.
+   * Reports a fault, and stops after a timeout even if the relay never records it. Destroys nothing
+   * once the ceremony has an outcome.
    */
   private void raiseObjection(Fault fault) {
     process.say(seat.name() + " stops: " + fault);
@@ -277,9 +282,7 @@ final class CeremonyParticipant {
     }
   }
 
-  /**
-   * Runs slow work on a worker thread, and feeds its result to the state machine.
-   */
+  /** Runs slow work on a worker thread, and feeds its result to the state machine. */
   private void work(Callable<SeatInput> work) {
     run(process.work(), work, this::step);
   }
@@ -310,7 +313,8 @@ final class CeremonyParticipant {
   }
 
   /**
-   * Writes the stop marker before destroying the secrets, so that a crash in between cannot restart the participant.
+   * Writes the stop marker before destroying the secrets, so that a crash in between cannot restart
+   * the participant.
    */
   private void stop(Fault fault) throws IOException {
     PrivateFiles.replace(stopped, new String(Json.write(fault), StandardCharsets.UTF_8));

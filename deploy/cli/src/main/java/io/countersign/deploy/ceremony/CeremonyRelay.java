@@ -35,8 +35,11 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /**
- * The relay (table) of a ceremony. Executes the effects of its {@link TableCore}, and syncs each message to the transcript before broadcasting it, so that it can resume after a restart.
- * <p>Secrets: the temporary administrator's key, in its file and in memory until the ceremony ends. One thread handles all input.
+ * The relay (table) of a ceremony. Executes the effects of its {@link TableCore}, and syncs each
+ * message to the transcript before broadcasting it, so that it can resume after a restart.
+ *
+ * <p>Secrets: the temporary administrator's key, in its file and in memory until the ceremony ends.
+ * One thread handles all input.
  */
 final class CeremonyRelay implements AutoCloseable {
   private final CeremonyFolder folder;
@@ -55,6 +58,7 @@ final class CeremonyRelay implements AutoCloseable {
 
   /**
    * Starts or resumes the relay.
+   *
    * @param empty the initial board, shared within this process
    * @param folder the directory in which the ceremony was started
    * @param shown receives the roster as soon as it exists
@@ -83,7 +87,8 @@ final class CeremonyRelay implements AutoCloseable {
     TableStep begun = core.begin(lines.isEmpty() ? lines : lines.subList(1, lines.size()));
     this.state = begun.state();
     state.texts().forEach(mail::add);
-    this.listener = new RelayListener(listen, plan.seats().size(), mail, this::heard, say, clock.instant());
+    this.listener =
+        new RelayListener(listen, plan.seats().size(), mail, this::heard, say, clock.instant());
     run(() -> execute(begun));
   }
 
@@ -111,30 +116,25 @@ final class CeremonyRelay implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the port on which the relay listens.
-   */
+  /** Returns the port on which the relay listens. */
   int port() {
     return listener.port();
   }
 
   /**
-   * Returns a future of the fault that stopped the ceremony, or of empty once all parties are installed.
+   * Returns a future of the fault that stopped the ceremony, or of empty once all parties are
+   * installed.
    */
   CompletableFuture<Optional<Fault>> end() {
     return end;
   }
 
-  /**
-   * Aborts the ceremony at the request of the relay's operator.
-   */
+  /** Aborts the ceremony at the request of the relay's operator. */
   void abort(String reason) {
     step(new TableInput.Abort(reason));
   }
 
-  /**
-   * Waits for connected participants to receive the last messages and disconnect.
-   */
+  /** Waits for connected participants to receive the last messages and disconnect. */
   void awaitAllGone(Duration patience) throws InterruptedException {
     listener.awaitAllGone(patience);
   }
@@ -147,16 +147,15 @@ final class CeremonyRelay implements AutoCloseable {
     run(() -> execute(core.step(state, input)));
   }
 
-  /**
-   * An action on the relay's thread that may fail.
-   */
+  /** An action on the relay's thread that may fail. */
   @FunctionalInterface
   private interface Action {
     void run() throws IOException;
   }
 
   /**
-   * Runs an action on the relay's thread. Any failure ends the relay; an unrecorded message was never broadcast.
+   * Runs an action on the relay's thread. Any failure ends the relay; an unrecorded message was
+   * never broadcast.
    */
   private void run(Action action) {
     thread.execute(
@@ -203,9 +202,7 @@ final class CeremonyRelay implements AutoCloseable {
     }
   }
 
-  /**
-   * Reports each arrival in the stages that wait for people.
-   */
+  /** Reports each arrival in the stages that wait for people. */
   private void reportArrival(Said said) {
     if (said.kind() == Kind.HELLO || said.kind() == Kind.AGREED) {
       say.accept("  " + said);

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Participants that share a child process. The child is restarted if it exits early, and resumes where it was. It exits with this process, when its standard input closes. A dedicated thread watches it.
+ * Participants that share a child process. The child is restarted if it exits early, and resumes
+ * where it was. It exits with this process, when its standard input closes. A dedicated thread
+ * watches it.
  */
 final class ChildProcessGroup implements ParticipantGroup {
   private static final int HEAP = 160;
@@ -71,7 +73,10 @@ final class ChildProcessGroup implements ParticipantGroup {
       }
       over.completeExceptionally(
           new IOException(
-              "the process of " + names + " keeps failing, see above: fix the cause and run the same command to" + " resume"));
+              "the process of "
+                  + names
+                  + " keeps failing, see above: fix the cause and run the same command to"
+                  + " resume"));
     } catch (IOException e) {
       over.completeExceptionally(e);
     } catch (InterruptedException e) {

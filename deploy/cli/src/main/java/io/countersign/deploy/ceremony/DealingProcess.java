@@ -22,19 +22,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Deals keys in a child process that exits before its result is used, so that no memory that held a whole key survives (I1). The child reads the task from standard input, which stays open as long as the parent lives, and writes the result to standard output.
+ * Deals keys in a child process that exits before its result is used, so that no memory that held a
+ * whole key survives (I1). The child reads the task from standard input, which stays open as long
+ * as the parent lives, and writes the result to standard output.
  */
 public final class DealingProcess implements Dealing {
   private static final int HEAP = 256;
 
-  /**
-   * The child's input: all ceremony messages so far.
-   */
+  /** The child's input: all ceremony messages so far. */
   record Task(List<String> texts) {}
 
-  /**
-   * The child's output. One list has one element, and the other is empty.
-   */
+  /** The child's output. One list has one element, and the other is empty. */
   record Result(List<CeremonyMessage.Dealt> dealt, List<Fault> fault) {}
 
   private final Path home;
@@ -83,9 +81,7 @@ public final class DealingProcess implements Dealing {
     }
   }
 
-  /**
-   * Returns the command line for a process that will hold a whole key.
-   */
+  /** Returns the command line for a process that will hold a whole key. */
   static List<String> command(int heapMegabytes, List<String> arguments) {
     List<String> command = new ArrayList<>(JavaCommand.self(heapMegabytes, arguments));
     command.addAll(1, SecretProcess.JAVA_OPTIONS);
@@ -97,9 +93,7 @@ public final class DealingProcess implements Dealing {
     return ("\n" + json + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * Extracts the result line. The JVM and Java agents also write warnings to standard output.
-   */
+  /** Extracts the result line. The JVM and Java agents also write warnings to standard output. */
   static Result result(byte[] output) throws IOException {
     String answer =
         new String(output, StandardCharsets.UTF_8)
@@ -112,6 +106,7 @@ public final class DealingProcess implements Dealing {
 
   /**
    * Runs the child's side of the dealing.
+   *
    * @param task the line read from standard input
    * @param say receives the progress of the prime search
    * @return the bytes for standard output

@@ -1,6 +1,5 @@
 package io.countersign.deploy.ceremony;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -13,6 +12,7 @@ import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -25,8 +25,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A device of an existing ring that receives shares of added keys. Its node may keep running: it loads the new shares once a configuration record lists the keys, and cannot use them before.
- * <p>Secrets: the identity and agreement keys, until {@link #close}. Shares are handled only in sealed form.
+ * A device of an existing ring that receives shares of added keys. Its node may keep running: it
+ * loads the new shares once a configuration record lists the keys, and cannot use them before.
+ *
+ * <p>Secrets: the identity and agreement keys, until {@link #close}. Shares are handled only in
+ * sealed form.
  */
 final class ExistingDevice implements SeatParty {
   private final NodeKeys keys;
@@ -49,8 +52,10 @@ final class ExistingDevice implements SeatParty {
   /**
    * @param made directory in which the ceremony stages the shares
    * @param place marker directory that exists once the shares are installed
-   * @param begins true if the device has sent nothing yet; the configuration may change later in the ceremony
-   * @throws CeremonyException {@code ceremony:record} if, at the start, the device's current configuration record differs from the plan's hash or excerpt
+   * @param begins true if the device has sent nothing yet; the configuration may change later in
+   *     the ceremony
+   * @throws CeremonyException {@code ceremony:record} if, at the start, the device's current
+   *     configuration record differs from the plan's hash or excerpt
    */
   static ExistingDevice open(
       Plan plan, NodeConfig config, Path made, Path place, boolean begins, Clock clock)
@@ -82,14 +87,16 @@ final class ExistingDevice implements SeatParty {
         plan.keys().stream().anyMatch(key -> key.devices().contains(config.node())));
   }
 
-  /**
-   * Reads the configuration of a device's node on this machine.
-   */
+  /** Reads the configuration of a device's node on this machine. */
   static NodeConfig config(CeremonyFolder folder, String name) throws IOException {
     Path file = folder.ring().node(name).config();
     if (Files.notExists(file)) {
       throw new IOException(
-          "the node of " + name + " is not on this machine, there is no " + file + ": run countersign join on its own machine, with --home naming its directory");
+          "the node of "
+              + name
+              + " is not on this machine, there is no "
+              + file
+              + ": run countersign join on its own machine, with --home naming its directory");
     }
     return NodeConfigReader.read(file);
   }
@@ -131,8 +138,11 @@ final class ExistingDevice implements SeatParty {
   }
 
   /**
-   * Installs each share file atomically; a repeated call completes what a crash interrupted. A lead device may have no share.
-   * @throws FileAlreadyExistsException if a different share has the same file name; shares are never replaced
+   * Installs each share file atomically; a repeated call completes what a crash interrupted. A lead
+   * device may have no share.
+   *
+   * @throws FileAlreadyExistsException if a different share has the same file name; shares are
+   *     never replaced
    */
   @Override
   public void install(Outcome outcome, Clock clock) throws IOException {
@@ -161,7 +171,8 @@ final class ExistingDevice implements SeatParty {
         throw new FileAlreadyExistsException(
             target.toString(),
             null,
-            "a share of another key has this name and is not replaced: abort this ceremony, and let another" + " device deal");
+            "a share of another key has this name and is not replaced: abort this ceremony, and let"
+                + " another device deal");
       }
       return;
     }
@@ -171,9 +182,7 @@ final class ExistingDevice implements SeatParty {
     DurableFiles.move(fresh, target);
   }
 
-  /**
-   * Discards the staged shares, leaving the device as it was before the ceremony.
-   */
+  /** Discards the staged shares, leaving the device as it was before the ceremony. */
   @Override
   public void destroy() throws IOException {
     keys.close();

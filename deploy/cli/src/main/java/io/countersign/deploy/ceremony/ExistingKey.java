@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Inspects an existing RSA key that a plan imports. A short-lived child process reads the key, so that no memory that held it survives (I1). The lead device reads it again when it deals.
+ * Inspects an existing RSA key that a plan imports. A short-lived child process reads the key, so
+ * that no memory that held it survives (I1). The lead device reads it again when it deals.
  */
 public final class ExistingKey {
   private static final int HEAP = 64;
@@ -27,15 +28,14 @@ public final class ExistingKey {
 
   /**
    * The public properties of the key.
+   *
    * @param bits modulus length
    * @param modes signing modes that the key supports
    * @param refused the reason why the key cannot be imported, or empty
    */
   record View(int bits, List<SigningMode> modes, String refused) {}
 
-  /**
-   * Runs the child's side of the inspection, and returns the bytes for standard output.
-   */
+  /** Runs the child's side of the inspection, and returns the bytes for standard output. */
   public static byte[] run(PlanKey.Existing existing) throws IOException {
     try {
       ImportedKey key = read(existing);
@@ -47,9 +47,7 @@ public final class ExistingKey {
     }
   }
 
-  /**
-   * Reads the private key. Only a process that exits soon may call this.
-   */
+  /** Reads the private key. Only a process that exits soon may call this. */
   static ImportedKey read(PlanKey.Existing existing) throws IOException {
     return RsaKeyFile.read(
         Path.of(existing.file()),
@@ -58,6 +56,7 @@ public final class ExistingKey {
 
   /**
    * Describes the key as the document key of a local ring.
+   *
    * @throws IllegalArgumentException with the reason, if the key cannot be imported
    */
   public static LocalPlan.Main main(PlanKey.Existing existing)
@@ -68,6 +67,7 @@ public final class ExistingKey {
 
   /**
    * Checks every key that a plan imports, so that problems show before the ceremony starts.
+   *
    * @throws IllegalArgumentException if a key cannot be imported or does not match the plan
    */
   public static void require(Plan plan) throws IOException, InterruptedException {

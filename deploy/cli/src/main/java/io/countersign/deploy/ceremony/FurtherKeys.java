@@ -15,11 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Adds keys to an existing ring: plans them from a file, deals them in a {@link LocalCeremony} while the devices keep running, and reads the result from the transcript. The keys become usable once a configuration record lists them.
+ * Adds keys to an existing ring: plans them from a file, deals them in a {@link LocalCeremony}
+ * while the devices keep running, and reads the result from the transcript. The keys become usable
+ * once a configuration record lists them.
  */
 public final class FurtherKeys {
   /**
-   * Accepts the roster unasked: the configuration record already fixes the participants and their keys.
+   * Accepts the roster unasked: the configuration record already fixes the participants and their
+   * keys.
    */
   private static final Person KNOWN = roster -> CompletableFuture.completedFuture(Optional.empty());
 
@@ -42,6 +45,7 @@ public final class FurtherKeys {
 
   /**
    * Returns the plan of a new ceremony, or of the unfinished one that was started here.
+   *
    * @throws io.countersign.deploy.config.ConfigException listing all problems of the file
    */
   public Plan plan(Path file) throws IOException {
@@ -55,6 +59,7 @@ public final class FurtherKeys {
 
   /**
    * Deals the keys to the devices on this machine.
+   *
    * @return the fault that stopped the ceremony, or empty if the devices have their shares
    * @throws IOException on a local failure; calling again resumes
    */
@@ -64,16 +69,16 @@ public final class FurtherKeys {
     }
   }
 
-  /**
-   * Returns the path of the ceremony's archived transcript.
-   */
+  /** Returns the path of the ceremony's archived transcript. */
   public Path transcript(Plan plan) {
     return Records.folder(home, plan).resolve("transcript");
   }
 
   /**
    * Verifies a transcript and returns the keys that its ceremony added.
-   * @throws EvidenceException {@code ceremony:transcript} if the ceremony is unfinished, or added no keys to an existing ring
+   *
+   * @throws EvidenceException {@code ceremony:transcript} if the ceremony is unfinished, or added
+   *     no keys to an existing ring
    * @throws io.countersign.protocol.ceremony.CeremonyException if the transcript was altered
    */
   public static Outcome ofTranscript(Path transcript) throws IOException {
@@ -86,7 +91,8 @@ public final class FurtherKeys {
                 () ->
                     new EvidenceException(
                         "ceremony:transcript",
-                        transcript + " is not the transcript of a ceremony that added keys to a ring"));
+                        transcript
+                            + " is not the transcript of a ceremony that added keys to a ring"));
     if (!made.isHeld()) {
       throw new EvidenceException(
           "ceremony:transcript",

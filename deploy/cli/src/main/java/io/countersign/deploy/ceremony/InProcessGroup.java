@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Participants that run in the relay's process. They connect to it over TLS like any others.
- */
+/** Participants that run in the relay's process. They connect to it over TLS like any others. */
 final class InProcessGroup implements ParticipantGroup {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -20,6 +18,7 @@ final class InProcessGroup implements ParticipantGroup {
 
   /**
    * Starts the participants.
+   *
    * @param process runs them, and is closed with this group
    * @param person the roster confirmation that {@code process} uses
    * @param port the relay's port on this machine

@@ -31,8 +31,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A ring whose parties are all on this machine, loaded for a signing trial. Each node is loaded from its own {@code node.conf}, configuration record and keys, as at startup. No node may be running.
- * <p>Secrets: every share and every card of the ring. Use it only for a ring whose keys will be discarded. Not thread-safe.
+ * A ring whose parties are all on this machine, loaded for a signing trial. Each node is loaded
+ * from its own {@code node.conf}, configuration record and keys, as at startup. No node may be
+ * running.
+ *
+ * <p>Secrets: every share and every card of the ring. Use it only for a ring whose keys will be
+ * discarded. Not thread-safe.
  */
 final class InstalledRing implements AutoCloseable {
   private final SecretArithmetic engine;
@@ -45,6 +49,7 @@ final class InstalledRing implements AutoCloseable {
 
   /**
    * Identifies a share.
+   *
    * @param device the device's index in the key
    */
   private record Place(KeyId key, int device) {}
@@ -137,7 +142,8 @@ final class InstalledRing implements AutoCloseable {
   }
 
   /**
-   * Returns the ring as the requester knows it. Each node was loaded with its own copy of the record.
+   * Returns the ring as the requester knows it. Each node was loaded with its own copy of the
+   * record.
    */
   Ring ring() {
     return requester.ring();
@@ -147,30 +153,22 @@ final class InstalledRing implements AutoCloseable {
     return engine;
   }
 
-  /**
-   * Returns one message for each share or card that could not be opened.
-   */
+  /** Returns one message for each share or card that could not be opened. */
   List<String> problems() {
     return List.copyOf(problems);
   }
 
-  /**
-   * Returns the share of the device with this index, or empty if it could not be opened.
-   */
+  /** Returns the share of the device with this index, or empty if it could not be opened. */
   Optional<KeyShare> share(PublicRecord record, int device) {
     return Optional.ofNullable(shares.get(new Place(record.keyId(), device)));
   }
 
-  /**
-   * Returns an agent's card, or empty if it could not be opened.
-   */
+  /** Returns an agent's card, or empty if it could not be opened. */
   Optional<Card> card(String agent) {
     return Optional.ofNullable(cards.get(agent));
   }
 
-  /**
-   * Returns a request builder for the ring's requester.
-   */
+  /** Returns a request builder for the ring's requester. */
   Requests requests() {
     return new Requests(
         client.folder().resolve("requests"),

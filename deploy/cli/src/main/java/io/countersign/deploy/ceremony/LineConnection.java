@@ -14,23 +14,19 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A TLS connection between a participant and the relay. It carries one ASCII line for each message in both directions; an empty line is a keep-alive.
+ * A TLS connection between a participant and the relay. It carries one ASCII line for each message
+ * in both directions; an empty line is a keep-alive.
+ *
  * <p>One thread reads, one writes, and any may close.
  */
 final class LineConnection implements AutoCloseable {
-  /**
-   * Idle time after which a keep-alive is sent.
-   */
+  /** Idle time after which a keep-alive is sent. */
   static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
-  /**
-   * Silence after which the peer counts as gone.
-   */
+  /** Silence after which the peer counts as gone. */
   static final Duration READ_TIMEOUT = Duration.ofSeconds(40);
 
-  /**
-   * Maximum message length, enough for any signed object.
-   */
+  /** Maximum message length, enough for any signed object. */
   static final int MAX_BYTES = Jws.MAX_CHARS;
 
   private static final int FIRST_BUFFER = 8 * 1024;
@@ -39,9 +35,7 @@ final class LineConnection implements AutoCloseable {
   private final InputStream in;
   private final OutputStream out;
 
-  /**
-   * Performs the TLS handshake.
-   */
+  /** Performs the TLS handshake. */
   LineConnection(SSLSocket socket) throws IOException {
     this.socket = socket;
     socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
@@ -51,7 +45,8 @@ final class LineConnection implements AutoCloseable {
   }
 
   /**
-   * Sends the queue's messages from the first on, until the connection closes. The reading thread reports the closure.
+   * Sends the queue's messages from the first on, until the connection closes. The reading thread
+   * reports the closure.
    */
   void send(ReplayQueue mailbox) {
     try (this) {
@@ -70,9 +65,7 @@ final class LineConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Passes each incoming message to the consumer until the peer closes the connection.
-   */
+  /** Passes each incoming message to the consumer until the peer closes the connection. */
   void receive(Consumer<String> message) throws IOException {
     for (Optional<String> line = line(); line.isPresent(); line = line()) {
       if (!line.get().isEmpty()) {
@@ -83,6 +76,7 @@ final class LineConnection implements AutoCloseable {
 
   /**
    * Reads the next line, or returns empty at the end of the stream.
+   *
    * @throws IOException if the line is too long or not printable ASCII
    */
   private Optional<String> line() throws IOException {

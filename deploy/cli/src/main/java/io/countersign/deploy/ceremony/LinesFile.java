@@ -1,7 +1,7 @@
 package io.countersign.deploy.ceremony;
 
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An append-only file of ASCII lines, synced after each line. Opening it discards a last line that a crash left incomplete. Not thread-safe.
+ * An append-only file of ASCII lines, synced after each line. Opening it discards a last line that
+ * a crash left incomplete. Not thread-safe.
  */
 final class LinesFile implements AutoCloseable {
   private final FileChannel channel;
@@ -23,9 +24,7 @@ final class LinesFile implements AutoCloseable {
     this.before = before;
   }
 
-  /**
-   * Opens the file, creating it with mode 0600 if necessary.
-   */
+  /** Opens the file, creating it with mode 0600 if necessary. */
   static LinesFile open(Path file) throws IOException {
     if (Files.notExists(file)) {
       PrivateFiles.create(file, "");
@@ -41,16 +40,12 @@ final class LinesFile implements AutoCloseable {
     return new LinesFile(channel, List.copyOf(lines));
   }
 
-  /**
-   * Returns the lines that the file held when it was opened.
-   */
+  /** Returns the lines that the file held when it was opened. */
   List<String> before() {
     return before;
   }
 
-  /**
-   * Appends a line and syncs it.
-   */
+  /** Appends a line and syncs it. */
   void append(String line) throws IOException {
     DurableFiles.writeAndSync(channel, (line + "\n").getBytes(StandardCharsets.US_ASCII));
   }

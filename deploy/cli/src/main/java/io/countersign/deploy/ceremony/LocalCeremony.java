@@ -20,7 +20,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Runs a whole ceremony on one machine, for a new ring or to add keys to one. The devices share a child process and all other parties run in the relay's process, so no process holds both shares and approvers' cards. Dealing always happens in a further, short-lived process.
+ * Runs a whole ceremony on one machine, for a new ring or to add keys to one. The devices share a
+ * child process and all other parties run in the relay's process, so no process holds both shares
+ * and approvers' cards. Dealing always happens in a further, short-lived process.
+ *
  * <p>One thread runs the ceremony; any thread may close it.
  */
 public final class LocalCeremony implements AutoCloseable {
@@ -35,9 +38,7 @@ public final class LocalCeremony implements AutoCloseable {
   private Optional<String> answer = Optional.empty();
   private boolean closed;
 
-  /**
-   * Starts all participants of a ceremony on this machine.
-   */
+  /** Starts all participants of a ceremony on this machine. */
   @FunctionalInterface
   interface Hosts {
     /**
@@ -63,8 +64,10 @@ public final class LocalCeremony implements AutoCloseable {
 
   /**
    * Runs or resumes the ceremony.
+   *
    * @param apart true to give each participant its own process
-   * @return the fault that stopped the ceremony, or empty if the ring or the new shares are installed
+   * @return the fault that stopped the ceremony, or empty if the ring or the new shares are
+   *     installed
    * @throws IOException on a local failure; running again resumes
    */
   public Optional<Fault> run(boolean apart) throws IOException, InterruptedException {
@@ -119,18 +122,14 @@ public final class LocalCeremony implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops all participants. They write nothing after this returns, and {@link #run} soon fails.
-   */
+  /** Stops all participants. They write nothing after this returns, and {@link #run} soon fails. */
   @Override
   public synchronized void close() {
     closed = true;
     groups.forEach(ParticipantGroup::close);
   }
 
-  /**
-   * Asks one person to confirm the roster for all local participants.
-   */
+  /** Asks one person to confirm the roster for all local participants. */
   private void ask(RosterView roster) {
     CompletionStage<Void> unused =
         person
@@ -156,7 +155,8 @@ public final class LocalCeremony implements AutoCloseable {
           throw new IllegalStateException("only a device deals, in a short-lived process");
         };
     // Start the child process first, because it is slow to come up.
-    ParticipantGroup devices = process(plan.seats(Role.DEVICE).stream().map(Plan.Seat::name).toList(), port);
+    ParticipantGroup devices =
+        process(plan.seats(Role.DEVICE).stream().map(Plan.Seat::name).toList(), port);
     if (others.isEmpty()) {
       return List.of(devices);
     }

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads the two files that describe a ring to be created: the hand-written ring file (HOCON), and the plan generated from it for one ceremony (JSON).
+ * Reads the two files that describe a ring to be created: the hand-written ring file (HOCON), and
+ * the plan generated from it for one ceremony (JSON).
  */
 public final class PlanFile {
   private static final Pattern BEGIN = Pattern.compile("\\{\\s*\"v\"\\s*:");
@@ -25,9 +26,7 @@ public final class PlanFile {
 
   private PlanFile() {}
 
-  /**
-   * Returns true if the file is a generated plan, as written by {@code ceremony plan --output}.
-   */
+  /** Returns true if the file is a generated plan, as written by {@code ceremony plan --output}. */
   public static boolean isOfOneCeremony(Path file) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
       throw new IllegalArgumentException(
@@ -42,20 +41,20 @@ public final class PlanFile {
 
   /**
    * Reads a generated plan, which all parties of a ceremony share.
+   *
    * @throws IllegalArgumentException if the file is a hand-written ring file
    */
   public static Plan readShared(Path file) throws IOException {
     if (!isOfOneCeremony(file)) {
       throw new IllegalArgumentException(
           file
-              + " is not a shared ceremony plan: generate one with countersign ceremony plan FILE" + " --output PLAN, and give it to every party");
+              + " is not a shared ceremony plan: generate one with countersign ceremony plan FILE"
+              + " --output PLAN, and give it to every party");
     }
     return shared(file);
   }
 
-  /**
-   * Reads either kind of file. A ring file yields the plan of a new ceremony that starts now.
-   */
+  /** Reads either kind of file. A ring file yields the plan of a new ceremony that starts now. */
   public static Plan read(Path file, Clock clock) throws IOException {
     if (isOfOneCeremony(file)) {
       return shared(file);
@@ -64,7 +63,8 @@ public final class PlanFile {
   }
 
   /**
-   * Reads either kind of file. A ring file yields a plan with the nonce and start time of {@code other}.
+   * Reads either kind of file. A ring file yields a plan with the nonce and start time of {@code
+   * other}.
    */
   public static Plan readLike(Path file, Plan other) throws IOException {
     return isOfOneCeremony(file)
@@ -72,9 +72,7 @@ public final class PlanFile {
         : RingFileReader.read(file, other.nonce(), Instant.ofEpochSecond(other.issued()));
   }
 
-  /**
-   * Returns a random nonce, which distinguishes ceremonies made from the same ring file.
-   */
+  /** Returns a random nonce, which distinguishes ceremonies made from the same ring file. */
   static String nonce() {
     byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
@@ -82,7 +80,9 @@ public final class PlanFile {
   }
 
   /**
-   * Reads either kind of file. A ring file resumes its unfinished ceremony in this home directory, if there is one.
+   * Reads either kind of file. A ring file resumes its unfinished ceremony in this home directory,
+   * if there is one.
+   *
    * @throws io.countersign.deploy.config.ConfigException listing all problems of the file
    */
   public static Plan read(Path file, Path home, Clock clock) throws IOException {

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The dealer's source of primes: searches for safe primes on all processors and reports progress, or reads an imported key.
+ * The dealer's source of primes: searches for safe primes on all processors and reports progress,
+ * or reads an imported key.
  */
 public final class PrimeSearch implements SeatWorker.PrimeSource {
   private static final long SAY_EVERY = 5_000;

@@ -14,16 +14,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The archive of a finished ceremony, in {@code ceremonies/RING-ID}: the transcript and, for a new ring, its first configuration record and certificates. It holds no secrets.
+ * The archive of a finished ceremony, in {@code ceremonies/RING-ID}: the transcript and, for a new
+ * ring, its first configuration record and certificates. It holds no secrets.
  */
 public final class Records {
   private static final int ID_DIGITS = 8;
 
   private Records() {}
 
-  /**
-   * Returns the archive directory of a ceremony.
-   */
+  /** Returns the archive directory of a ceremony. */
   public static Path folder(Path home, Plan plan) {
     return home.resolve("ceremonies")
         .resolve(plan.ring() + "-" + plan.id().substring(0, ID_DIGITS));
@@ -31,6 +30,7 @@ public final class Records {
 
   /**
    * Verifies the transcript and archives it.
+   *
    * @param begins supplies the initial board for the verification
    * @return the ceremony's outcome, if it reached one
    */

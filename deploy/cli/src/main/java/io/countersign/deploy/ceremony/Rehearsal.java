@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A dry run: a whole ceremony with disposable keys in a temporary directory, followed by a check that the ring can sign. Leaves nothing behind.
+ * A dry run: a whole ceremony with disposable keys in a temporary directory, followed by a check
+ * that the ring can sign. Leaves nothing behind.
+ *
  * <p>Secrets: all of the disposable ring's, until the run returns.
  */
 public final class Rehearsal {
@@ -22,9 +24,7 @@ public final class Rehearsal {
   private final Consumer<String> say;
   private final Clock clock;
 
-  /**
-   * Creates a plan's ring in a home directory, or returns the fault that stopped it.
-   */
+  /** Creates a plan's ring in a home directory, or returns the fault that stopped it. */
   @FunctionalInterface
   interface Maker {
     Optional<Fault> make(Path home, Plan plan) throws IOException, InterruptedException;
@@ -32,6 +32,7 @@ public final class Rehearsal {
 
   /**
    * The result of a rehearsal.
+   *
    * @param fault the fault that stopped the ceremony, in which case no trial ran
    */
   public record Result(Optional<Fault> fault, RingTrial.Report trial) {}
@@ -45,7 +46,9 @@ public final class Rehearsal {
   }
 
   /**
-   * Rehearses a plan under a fresh nonce, so that nothing signed by the disposable keys refers to the real ceremony.
+   * Rehearses a plan under a fresh nonce, so that nothing signed by the disposable keys refers to
+   * the real ceremony.
+   *
    * @throws IOException on a local failure
    */
   public Result run(Plan plan) throws IOException, InterruptedException {

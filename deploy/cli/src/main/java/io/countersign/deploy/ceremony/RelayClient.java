@@ -13,7 +13,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * A participant process's connection to the relay, which reconnects until closed. On each new connection both sides resend all their messages. Runs its own threads, and is thread-safe.
+ * A participant process's connection to the relay, which reconnects until closed. On each new
+ * connection both sides resend all their messages. Runs its own threads, and is thread-safe.
  */
 final class RelayClient implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -33,7 +34,8 @@ final class RelayClient implements AutoCloseable {
    * @param outgoing the participants' messages
    * @param heard receives the relay's messages, unverified
    * @param log receives the reason why the relay is unreachable, whenever it changes
-   * @param lost runs when the relay has been unreachable for {@code patience}; reconnecting continues
+   * @param lost runs when the relay has been unreachable for {@code patience}; reconnecting
+   *     continues
    */
   RelayClient(
       Endpoint table,
@@ -50,9 +52,7 @@ final class RelayClient implements AutoCloseable {
     this.lost = lost;
   }
 
-  /**
-   * Starts the thread that connects and reconnects.
-   */
+  /** Starts the thread that connects and reconnects. */
   void start() {
     Threads.start("seats-hear", this::run);
   }
@@ -62,7 +62,8 @@ final class RelayClient implements AutoCloseable {
     long reached = System.nanoTime();
     while (!isClosed()) {
       try (Socket plain = new Socket()) {
-        plain.connect(new InetSocketAddress(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
+        plain.connect(
+            new InetSocketAddress(table.host(), table.port()), (int) CONNECT_TIMEOUT.toMillis());
         last = "";
         reached = System.nanoTime();
         try {

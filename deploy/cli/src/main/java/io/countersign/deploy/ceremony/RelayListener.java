@@ -15,11 +15,14 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The relay's TLS listener. Connections are anonymous and carry no authority: each receives all messages from the first on, and incoming messages are trusted only by their signatures. Runs its own threads, and is thread-safe.
+ * The relay's TLS listener. Connections are anonymous and carry no authority: each receives all
+ * messages from the first on, and incoming messages are trusted only by their signatures. Runs its
+ * own threads, and is thread-safe.
  */
 final class RelayListener implements AutoCloseable {
   /**
-   * Connections allowed beyond one for each participant, for broken ones that have not timed out yet.
+   * Connections allowed beyond one for each participant, for broken ones that have not timed out
+   * yet.
    */
   private static final int SPARE = 16;
 
@@ -34,6 +37,7 @@ final class RelayListener implements AutoCloseable {
 
   /**
    * Starts listening.
+   *
    * @param listen port 0 lets the system choose
    * @param seats the number of participants
    * @param mail the messages to broadcast
@@ -60,9 +64,7 @@ final class RelayListener implements AutoCloseable {
     Threads.start("relay-accept", this::accept);
   }
 
-  /**
-   * Returns the local port.
-   */
+  /** Returns the local port. */
   int port() {
     return server.getLocalPort();
   }
@@ -75,7 +77,10 @@ final class RelayListener implements AutoCloseable {
           Threads.start("table-hears", () -> serve(socket));
         } else {
           socket.close();
-          log.accept("a connection from " + socket.getRemoteSocketAddress() + " was refused: too many connections");
+          log.accept(
+              "a connection from "
+                  + socket.getRemoteSocketAddress()
+                  + " was refused: too many connections");
         }
       } catch (IOException e) {
         if (!server.isClosed()) {
@@ -113,9 +118,7 @@ final class RelayListener implements AutoCloseable {
     notifyAll();
   }
 
-  /**
-   * Waits until all connections have closed, or the timeout passes.
-   */
+  /** Waits until all connections have closed, or the timeout passes. */
   synchronized void awaitAllGone(Duration patience) throws InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
     for (long left = patience.toNanos(); left > 0 && !connections.isEmpty(); ) {

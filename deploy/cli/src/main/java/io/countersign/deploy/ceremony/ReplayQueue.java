@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An append-only list of outgoing messages. Every connection replays it from the start, so a peer that reconnects misses nothing and no acknowledgements are needed. Thread-safe.
+ * An append-only list of outgoing messages. Every connection replays it from the start, so a peer
+ * that reconnects misses nothing and no acknowledgements are needed. Thread-safe.
  */
 final class ReplayQueue {
   private final List<String> messages = new ArrayList<>();
@@ -19,6 +20,7 @@ final class ReplayQueue {
 
   /**
    * Waits for the message with this index.
+   *
    * @param number index, from 0
    * @param patience the timeout
    * @return empty on timeout

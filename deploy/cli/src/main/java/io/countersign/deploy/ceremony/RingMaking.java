@@ -20,7 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Creates the ring for {@code up}, {@code demo} and {@code ring create}, by running a {@link LocalCeremony} with a generated plan. The roster needs no confirmation, because all its keys are generated here. An interrupted run leaves nothing, and the next one starts over.
+ * Creates the ring for {@code up}, {@code demo} and {@code ring create}, by running a {@link
+ * LocalCeremony} with a generated plan. The roster needs no confirmation, because all its keys are
+ * generated here. An interrupted run leaves nothing, and the next one starts over.
  */
 public final class RingMaking {
   private static final Person ONE_FOR_ALL =
@@ -31,14 +33,10 @@ public final class RingMaking {
   private final Clock clock;
   private final UnaryOperator<String> hosts;
 
-  /**
-   * Runs one ceremony.
-   */
+  /** Runs one ceremony. */
   @FunctionalInterface
   interface Run {
-    /**
-     * Returns the fault that stopped the ceremony, or empty if the ring was created.
-     */
+    /** Returns the fault that stopped the ceremony, or empty if the ring was created. */
     Optional<Fault> of(LocalCeremony ceremony, Path home, Plan plan)
         throws IOException, InterruptedException;
   }
@@ -58,15 +56,14 @@ public final class RingMaking {
     this.hosts = hosts;
   }
 
-  /**
-   * Returns a copy that takes each party's host from a function of its name.
-   */
+  /** Returns a copy that takes each party's host from a function of its name. */
   public RingMaking at(UnaryOperator<String> addresses) {
     return new RingMaking(home, say, clock, addresses);
   }
 
   /**
    * Creates a ring, first waiting for any other process that is creating it.
+   *
    * @throws java.nio.file.FileAlreadyExistsException if a ring of that name exists
    * @throws CeremonyException naming the party, if one violated the protocol
    */
@@ -93,7 +90,8 @@ public final class RingMaking {
       making.become(target);
       return target;
     } catch (ClosedByInterruptException | FileLockInterruptionException e) {
-      InterruptedException interrupted = new InterruptedException("interrupted while creating the ring");
+      InterruptedException interrupted =
+          new InterruptedException("interrupted while creating the ring");
       interrupted.initCause(e);
       throw interrupted;
     }

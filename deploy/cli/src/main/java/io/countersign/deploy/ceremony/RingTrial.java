@@ -35,7 +35,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A signing test of a newly created ring. For each key and mode, every trial set of t devices ({@link io.countersign.protocol.thresholdrsa.Threshold#trials}) signs a document with the shares on its disks. Every agent's card also approves the document: each device must reach its quorum, and agents without the right to the key must be rejected.
+ * A signing test of a newly created ring. For each key and mode, every trial set of t devices
+ * ({@link io.countersign.protocol.thresholdrsa.Threshold#trials}) signs a document with the shares
+ * on its disks. Every agent's card also approves the document: each device must reach its quorum,
+ * and agents without the right to the key must be rejected.
  */
 public final class RingTrial {
   private static final byte[] DOCUMENT = "a rehearsal".getBytes(StandardCharsets.US_ASCII);
@@ -52,15 +55,15 @@ public final class RingTrial {
   /** A signature that verified under the key. */
   public record Signed(String key, String mode, List<String> devices) {}
 
-  /**
-   * An agent's approval at their device.
-   */
+  /** An agent's approval at their device. */
   public record Approved(String agent, String device, String key) {}
 
   /**
    * The results of a trial.
+   *
    * @param approved approvals that were accepted
-   * @param refused approvals that were correctly rejected, because the agent has no right to the key
+   * @param refused approvals that were correctly rejected, because the agent has no right to the
+   *     key
    * @param problems one sentence for each failure
    */
   public record Report(
@@ -82,9 +85,7 @@ public final class RingTrial {
     this.problems = new ArrayList<>(installed.problems());
   }
 
-  /**
-   * Runs the trial for every key.
-   */
+  /** Runs the trial for every key. */
   static Report of(InstalledRing installed, Clock clock) throws IOException, InterruptedException {
     RingTrial trial = new RingTrial(installed, clock);
     for (Ring.KeySet key : installed.ring().keys()) {
@@ -128,7 +129,8 @@ public final class RingTrial {
   }
 
   /**
-   * Returns true if the agent's approval counts. An agent without the right to the key must be rejected.
+   * Returns true if the agent's approval counts. An agent without the right to the key must be
+   * rejected.
    */
   private boolean approves(Ring.Agent agent, Card card, SignedRequest request) {
     String key = request.request().key();
@@ -141,7 +143,12 @@ public final class RingTrial {
       problems.add(
           wrong
               .map(e -> "the approval of " + agent.name() + " is rejected: " + e.getMessage())
-              .orElse("the approval of " + agent.name() + " is accepted for " + key + ", which that agent may not use"));
+              .orElse(
+                  "the approval of "
+                      + agent.name()
+                      + " is accepted for "
+                      + key
+                      + ", which that agent may not use"));
     }
     return wrong.isEmpty() && may;
   }
@@ -198,9 +205,7 @@ public final class RingTrial {
     }
   }
 
-  /**
-   * Signs with these shares. Returns the reason for a failure, or empty on success.
-   */
+  /** Signs with these shares. Returns the reason for a failure, or empty on success. */
   private Optional<String> sign(
       Ring.KeySet key,
       PublicRecord record,

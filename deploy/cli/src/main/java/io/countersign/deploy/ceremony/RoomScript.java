@@ -17,12 +17,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The numbered runbook of a ceremony: who runs which command, and which fingerprints are compared aloud.
+ * The numbered runbook of a ceremony: who runs which command, and which fingerprints are compared
+ * aloud.
  */
 public final class RoomScript {
-  /**
-   * The runbook's name for the file that {@code ceremony plan} writes.
-   */
+  /** The runbook's name for the file that {@code ceremony plan} writes. */
   private static final String FILE = "ring.plan";
 
   private final Plan plan;
@@ -35,6 +34,7 @@ public final class RoomScript {
 
   /**
    * Returns the lines of the runbook.
+   *
    * @param written true if the plan is a shared file; only then is its fingerprint worth comparing
    */
   public static List<String> of(Plan plan, boolean written) {
@@ -101,7 +101,9 @@ public final class RoomScript {
   private static String erasing(Duration after) {
     return after.equals(HeartbeatPolicy.NEVER)
         ? "and never erases"
-        : "and " + Durations.text(after) + " of silence while a device runs erases its shares for good";
+        : "and "
+            + Durations.text(after)
+            + " of silence while a device runs erases its shares for good";
   }
 
   private String existed(PlanKey key) {
@@ -109,9 +111,7 @@ public final class RoomScript {
         .formatted(key.existing().file(), plan.leadOf(key));
   }
 
-  /**
-   * Adds the line that lists the approved manufacturers of devices or of cards.
-   */
+  /** Adds the line that lists the approved manufacturers of devices or of cards. */
   private void manufacturers(
       String things,
       List<Plan.Manufacturer> manufacturers,
@@ -169,7 +169,9 @@ public final class RoomScript {
       more("countersign join " + FILE + " --seat " + seat.name() + " --table TABLE:7400");
     }
     step("EVERYBODY sees the roster: parties, their keys, the hash of the software, 16 words.");
-    more(lead() + " reads the words aloud; everyone checks them on their own screen, then types yes.");
+    more(
+        lead()
+            + " reads the words aloud; everyone checks them on their own screen, then types yes.");
     more("Anyone who sees different words or an unknown party types no, which ends the ceremony.");
     step(
         "EVERYBODY waits. %s generates primes, which takes minutes, deals the shares, and erases the key."
@@ -180,14 +182,15 @@ public final class RoomScript {
     }
     more("The devices check their shares, then sign all certificates together.");
     step(
-        "EACH SCREEN shows that its party is installed, and the hash of the configuration record: compare" + " it.");
+        "EACH SCREEN shows that its party is installed, and the hash of the configuration record:"
+            + " compare it.");
     step("AUDITORS take the transcript from the table and run, offline:");
     more("countersign ceremony verify TRANSCRIPT");
-    step("EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and keys/AGENT.pin,");
-    more(
-        "from their agents' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
-    more(
-        "A card left on the node approves every request, including changes to the ring.");
+    step(
+        "EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and"
+            + " keys/AGENT.pin,");
+    more("from their agents' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
+    more("A card left on the node approves every request, including changes to the ring.");
     step("EACH PARTY starts its node: countersign node run --conf .../nodes/NAME/node.conf");
     lines.add("");
     lines.add(
@@ -195,9 +198,7 @@ public final class RoomScript {
     lines.add("All on one machine instead: countersign ceremony run FILE --home DIR");
   }
 
-  /**
-   * Adds the closing steps of a ceremony that adds keys.
-   */
+  /** Adds the closing steps of a ceremony that adds keys. */
   private void furtherKeys() {
     more("The devices check and store their shares. They keep running meanwhile.");
     step("AUDITORS take the transcript from the table and run, offline:");

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A temporary directory for secrets, destroyed on close and when a signal ends the process. SIGKILL leaves it in the system's temporary directory.
+ * A temporary directory for secrets, destroyed on close and when a signal ends the process. SIGKILL
+ * leaves it in the system's temporary directory.
  */
 final class ScratchDirectory implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
@@ -26,9 +27,7 @@ final class ScratchDirectory implements AutoCloseable {
     this.atExit = new Thread(() -> endWithProcess(user), "throw-away");
   }
 
-  /**
-   * Creates the directory. The calling thread is interrupted if a signal ends the process.
-   */
+  /** Creates the directory. The calling thread is interrupted if a signal ends the process. */
   static ScratchDirectory make(String prefix, Consumer<String> say) throws IOException {
     ScratchDirectory made = new ScratchDirectory(Files.createTempDirectory(prefix), say);
     Runtime.getRuntime().addShutdownHook(made.atExit);
@@ -41,7 +40,8 @@ final class ScratchDirectory implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    boolean interrupted = Thread.interrupted(); // An interrupted thread cannot write to a file channel.
+    boolean interrupted =
+        Thread.interrupted(); // An interrupted thread cannot write to a file channel.
     try {
       Destruction.ofTree(path);
     } finally {
@@ -62,7 +62,8 @@ final class ScratchDirectory implements AutoCloseable {
   }
 
   /**
-   * Shutdown hook: interrupts the writing thread, waits for it, and destroys the directory. A signal runs no finally block.
+   * Shutdown hook: interrupts the writing thread, waits for it, and destroys the directory. A
+   * signal runs no finally block.
    */
   private void endWithProcess(Thread user) {
     user.interrupt();

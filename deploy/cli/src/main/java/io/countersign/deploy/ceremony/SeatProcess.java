@@ -28,7 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The participants (seats) that run in one process, and their shared connection to the relay (table). One thread runs all their state machines, and two run their slow work.
+ * The participants (seats) that run in one process, and their shared connection to the relay
+ * (table). One thread runs all their state machines, and two run their slow work.
  */
 public final class SeatProcess implements AutoCloseable {
   private static final int WORKERS = 2;
@@ -123,6 +124,7 @@ public final class SeatProcess implements AutoCloseable {
 
   /**
    * Runs the given participants until the ceremony ends.
+   *
    * @return the fault that stopped the ceremony, or empty if all parties are installed
    * @throws IOException on a local failure; a restart resumes
    */
@@ -166,7 +168,8 @@ public final class SeatProcess implements AutoCloseable {
   }
 
   /**
-   * Rejects a clock outside the plan's validity. It would misdate the audit log and misjudge certificates.
+   * Rejects a clock outside the plan's validity. It would misdate the audit log and misjudge
+   * certificates.
    */
   private static void requireTime(Plan plan, Instant now) {
     Instant from = Instant.ofEpochSecond(plan.issued());
@@ -189,10 +192,9 @@ public final class SeatProcess implements AutoCloseable {
             () -> new IOException("another process on this machine has the seat " + seat.name())));
   }
 
-  /**
-   * Waits for all participants and returns the first fault. A fault that stops one stops all.
-   */
-  private Optional<Fault> outcome(List<CeremonyParticipant> seats) throws IOException, InterruptedException {
+  /** Waits for all participants and returns the first fault. A fault that stops one stops all. */
+  private Optional<Fault> outcome(List<CeremonyParticipant> seats)
+      throws IOException, InterruptedException {
     CompletableFuture<Optional<Fault>> all = CompletableFuture.completedFuture(Optional.empty());
     for (CeremonyParticipant seat : seats) {
       all = all.thenCombine(seat.end(), (one, other) -> one.isPresent() ? one : other);
@@ -263,9 +265,7 @@ public final class SeatProcess implements AutoCloseable {
     say.accept(line);
   }
 
-  /**
-   * Stops all work and waits for it. If {@link #run} has not returned, it fails.
-   */
+  /** Stops all work and waits for it. If {@link #run} has not returned, it fails. */
   @Override
   public void close() {
     core.shutdownNow();

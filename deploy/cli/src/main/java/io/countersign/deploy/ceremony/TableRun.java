@@ -26,17 +26,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Runs a ceremony's relay (table) from start to end. A lock admits one process at a time; another process can ask it to abort.
+ * Runs a ceremony's relay (table) from start to end. A lock admits one process at a time; another
+ * process can ask it to abort.
  */
 public final class TableRun implements AutoCloseable {
-  /**
-   * Polling interval for an abort request.
-   */
+  /** Polling interval for an abort request. */
   private static final Duration ABORT_POLL = Duration.ofMillis(300);
 
-  /**
-   * Time allowed for connected participants to receive the last messages.
-   */
+  /** Time allowed for connected participants to receive the last messages. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
   private final CeremonyFolder folder;
@@ -51,6 +48,7 @@ public final class TableRun implements AutoCloseable {
 
   /**
    * Starts or resumes a ceremony's relay.
+   *
    * @param listen port 0 lets the system choose
    * @param shown receives the roster as soon as it exists
    * @throws FileAlreadyExistsException if another process runs the relay
@@ -85,24 +83,25 @@ public final class TableRun implements AutoCloseable {
                     new FileAlreadyExistsException(
                         folder.path().toString(),
                         null,
-                        "another process runs this ceremony: wait for it, or run countersign ceremony" + " abort"));
+                        "another process runs this ceremony: wait for it, or run countersign"
+                            + " ceremony abort"));
     try {
-      return new TableRun(folder, lock, new CeremonyRelay(empty, folder, listen, shown, say, clock));
+      return new TableRun(
+          folder, lock, new CeremonyRelay(empty, folder, listen, shown, say, clock));
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
     }
   }
 
-  /**
-   * Returns the port on which the relay listens.
-   */
+  /** Returns the port on which the relay listens. */
   public int port() {
     return table.port();
   }
 
   /**
    * Waits for the ceremony to end.
+   *
    * @param broken completes if something else that the ceremony needs has failed permanently
    * @return the fault that stopped the ceremony, or empty if all parties are installed
    */
@@ -123,16 +122,12 @@ public final class TableRun implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for connected participants to receive the last messages and disconnect.
-   */
+  /** Waits for connected participants to receive the last messages and disconnect. */
   public void farewell() throws InterruptedException {
     table.awaitAllGone(DRAIN_TIMEOUT);
   }
 
-  /**
-   * Archives the transcript and removes the relay's working files.
-   */
+  /** Archives the transcript and removes the relay's working files. */
   public void leave(Path home) throws IOException {
     Records.keep(home, folder, Board::of);
     folder.leaveTable();
@@ -140,7 +135,9 @@ public final class TableRun implements AutoCloseable {
 
   /**
    * Aborts the ceremony in a directory, whether or not its relay is running.
-   * @return true if the ceremony has ended here; false if a restarted relay must still notify remote parties, or local parties are waiting for a remote relay
+   *
+   * @return true if the ceremony has ended here; false if a restarted relay must still notify
+   *     remote parties, or local parties are waiting for a remote relay
    * @throws CeremonyException {@code ceremony:concluded} if it is too late to abort
    */
   public static boolean abort(
@@ -166,14 +163,16 @@ public final class TableRun implements AutoCloseable {
       throw new CeremonyException(
           "ceremony:concluded",
           "",
-          "its devices have their shares, so it can no longer be aborted: finish it" + " with the command that started it, or with countersign ceremony resume");
+          "its devices have their shares, so it can no longer be aborted: finish it"
+              + " with the command that started it, or with countersign ceremony resume");
     }
     if (!folder.hasSeats()) {
       if (outcome.isEmpty()) {
         return false;
       }
       say.accept(
-          "parties on other machines can no longer be notified: where countersign join is still waiting," + " stop it and run countersign ceremony abort there");
+          "parties on other machines can no longer be notified: where countersign join is still"
+              + " waiting, stop it and run countersign ceremony abort there");
     }
     InetSocketAddress nowhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (TableRun run = begin(plan.get(), folder, nowhere, roster -> {}, say, clock)) {

@@ -5,22 +5,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Thread and executor factories for a ceremony.
- */
+/** Thread and executor factories for a ceremony. */
 final class Threads {
   private Threads() {}
 
-  /**
-   * Starts a daemon thread.
-   */
+  /** Starts a daemon thread. */
   static void start(String name, Runnable work) {
     Thread unused = started(name, work);
   }
 
-  /**
-   * Starts a daemon thread and returns it, for a caller that will join it.
-   */
+  /** Starts a daemon thread and returns it, for a caller that will join it. */
   static Thread started(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
@@ -28,9 +22,7 @@ final class Threads {
     return thread;
   }
 
-  /**
-   * Returns a fixed thread pool that discards tasks submitted after shutdown.
-   */
+  /** Returns a fixed thread pool that discards tasks submitted after shutdown. */
   static ExecutorService working(int threads) {
     return new ThreadPoolExecutor(
         threads,

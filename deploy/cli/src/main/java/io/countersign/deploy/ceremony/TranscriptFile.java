@@ -25,12 +25,11 @@ import java.util.stream.Stream;
 
 /**
  * A ceremony transcript read from disk: the plan on the first line, then the relay's entries.
+ *
  * @param lines the lines after the first, without terminators
  */
 public record TranscriptFile(Plan plan, List<String> lines) {
-  /**
-   * Larger than any real transcript.
-   */
+  /** Larger than any real transcript. */
   private static final int MAX_BYTES = 256 * 1024 * 1024;
 
   private static final int MOST_LINES = 1 << 20;
@@ -38,8 +37,10 @@ public record TranscriptFile(Plan plan, List<String> lines) {
 
   /**
    * Reads a transcript, leaving out an unterminated last line that the relay may be writing.
+   *
    * @param whole true if the last line must be terminated
-   * @throws EvidenceException if there is no plan, or if {@code whole} is set and the last line is cut off
+   * @throws EvidenceException if there is no plan, or if {@code whole} is set and the last line is
+   *     cut off
    */
   public static TranscriptFile read(Path file, boolean whole) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -63,6 +64,7 @@ public record TranscriptFile(Plan plan, List<String> lines) {
 
   /**
    * Collects the terminated lines, byte for byte.
+   *
    * @return true if nothing follows the last of them
    * @throws EvidenceException if a line is too long or there are too many, before memory runs out
    */
@@ -79,7 +81,9 @@ public record TranscriptFile(Plan plan, List<String> lines) {
       if (lines.size() > MOST_LINES || line.size() > LONGEST_LINE) {
         throw new EvidenceException(
             "ceremony:transcript",
-            "line " + (lines.size() + 1) + " is longer, or there are more lines, than in any ceremony");
+            "line "
+                + (lines.size() + 1)
+                + " is longer, or there are more lines, than in any ceremony");
       }
     }
     return line.size() == 0;
@@ -87,6 +91,7 @@ public record TranscriptFile(Plan plan, List<String> lines) {
 
   /**
    * Verifies the transcript.
+   *
    * @throws io.countersign.protocol.ceremony.CeremonyException naming the first invalid line
    */
   public TranscriptCheck.Report check() {
@@ -94,7 +99,8 @@ public record TranscriptFile(Plan plan, List<String> lines) {
   }
 
   /**
-   * Returns the temporary DER certificates of devices and agents by name, and their issuer's as {@code administrator}. Empty if there is no roster yet.
+   * Returns the temporary DER certificates of devices and agents by name, and their issuer's as
+   * {@code administrator}. Empty if there is no roster yet.
    */
   public Map<String, Octets> temporary() {
     Map<String, Octets> found = new LinkedHashMap<>();

@@ -9,7 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A roster confirmation typed by an operator: {@code yes}, {@code yes} with the roster's hash, or {@code no} with a reason. It is asked once for all participants in a process. A {@code yes} typed before the question counts only if it includes the hash. Thread-safe.
+ * A roster confirmation typed by an operator: {@code yes}, {@code yes} with the roster's hash, or
+ * {@code no} with a reason. It is asked once for all participants in a process. A {@code yes} typed
+ * before the question counts only if it includes the hash. Thread-safe.
  */
 public final class TypedAnswer implements Person {
   private static final String YES = "yes";
@@ -25,15 +27,14 @@ public final class TypedAnswer implements Person {
     this.show = show;
   }
 
-  /**
-   * Returns an instance that gets its answer through {@link #typed}.
-   */
+  /** Returns an instance that gets its answer through {@link #typed}. */
   static TypedAnswer elsewhere() {
     return new TypedAnswer(roster -> {});
   }
 
   /**
    * Starts a thread that reads answers until the input ends.
+   *
    * @param show displays the roster and the possible answers
    * @param ended runs when the input has ended
    */
@@ -71,9 +72,7 @@ public final class TypedAnswer implements Person {
     refuseIfGone();
   }
 
-  /**
-   * Refuses once the input has ended, because no answer can come any more.
-   */
+  /** Refuses once the input has ended, because no answer can come any more. */
   private void refuseIfGone() {
     if (gone && asked.isPresent()) {
       answer.complete(

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * The result of one check, with the results of its sub-checks.
+ *
  * @param subject the thing checked: a node's name, or a few words
  * @param verdict the worst of its own and its parts' verdicts
  * @param text one sentence with the finding and, for a problem, the next step
@@ -13,22 +14,14 @@ import java.util.stream.Stream;
  */
 public record Diagnosis(String subject, Verdict verdict, String text, List<Diagnosis> parts) {
 
-  /**
-   * Severity, from best to worst.
-   */
+  /** Severity, from best to worst. */
   public enum Verdict {
     GOOD,
-    /**
-     * Working, but worth the operator's attention.
-     */
+    /** Working, but worth the operator's attention. */
     NOTE,
-    /**
-     * A problem on another machine, or something unreachable from here.
-     */
+    /** A problem on another machine, or something unreachable from here. */
     AWAY,
-    /**
-     * A local problem that keeps a node or the ring from working.
-     */
+    /** A local problem that keeps a node or the ring from working. */
     WRONG
   }
 
@@ -48,18 +41,14 @@ public record Diagnosis(String subject, Verdict verdict, String text, List<Diagn
     return of(subject, Verdict.WRONG, text);
   }
 
-  /**
-   * Returns a group whose verdict is the worst of its parts'.
-   */
+  /** Returns a group whose verdict is the worst of its parts'. */
   static Diagnosis group(String subject, List<Diagnosis> parts) {
     Verdict worst =
         parts.stream().map(Diagnosis::verdict).max(Comparator.naturalOrder()).orElse(Verdict.GOOD);
     return new Diagnosis(subject, worst, "", parts);
   }
 
-  /**
-   * Returns the leaves of this tree, or this diagnosis if it has no parts.
-   */
+  /** Returns the leaves of this tree, or this diagnosis if it has no parts. */
   public Stream<Diagnosis> leaves() {
     return parts.isEmpty() ? Stream.of(this) : parts.stream().flatMap(Diagnosis::leaves);
   }

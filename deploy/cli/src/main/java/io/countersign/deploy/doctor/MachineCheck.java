@@ -9,16 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Checks the machine's arithmetic engine and free disk space.
- */
+/** Checks the machine's arithmetic engine and free disk space. */
 final class MachineCheck {
   private static final String FIRST_ENGINE = "openssl";
   private static final long MEBI = 1024 * 1024;
 
-  /**
-   * Below this, audit log writes are about to fail, which halts a node.
-   */
+  /** Below this, audit log writes are about to fail, which halts a node. */
   private static final long LEAST_FREE = 64 * MEBI;
 
   private static final long LITTLE_FREE = 1024 * MEBI;

@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one node's configuration, keys, shares or cards, audit log, process and address. It makes the checks of the node's own startup, in the same order, because later ones depend on earlier ones.
+ * Checks one node's configuration, keys, shares or cards, audit log, process and address. It makes
+ * the checks of the node's own startup, in the same order, because later ones depend on earlier
+ * ones.
+ *
  * <p>Secrets: the node's identity, agreement and TLS keys, during the check.
  */
 final class NodeCheck {
@@ -80,7 +83,9 @@ final class NodeCheck {
         parts.add(
             Diagnosis.wrong(
                 "keys",
-                "configuration record " + ring.sequence() + " revokes this node, so all others ignore it: remove its directory"));
+                "configuration record "
+                    + ring.sequence()
+                    + " revokes this node, so all others ignore it: remove its directory"));
         return;
       }
       parts.add(
@@ -88,7 +93,8 @@ final class NodeCheck {
               .inForce(ring)
               .map(own -> certificate(own, ring.party(config.node()).orElseThrow()))
               .orElseGet(() -> Diagnosis.good("keys", "they match the configuration record")));
-      parts.addAll(SharesAndCardsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
+      parts.addAll(
+          SharesAndCardsCheck.of(config, ring, clock.instant().plus(ExpiryWarnings.AHEAD)));
       ErasingNotice.lines(ring, config)
           .forEach(line -> parts.add(Diagnosis.of("guard", Verdict.NOTE, line)));
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
@@ -108,7 +114,8 @@ final class NodeCheck {
       return Diagnosis.wrong(
           "database",
           e.getMessage()
-              + ": no coordinator can serve without the database; check coordinator.database in node.conf");
+              + ": no coordinator can serve without the database; check coordinator.database in"
+              + " node.conf");
     }
   }
 
@@ -116,7 +123,11 @@ final class NodeCheck {
     if (!own.certificate().equals(party.tls())) {
       return Diagnosis.wrong(
           "keys",
-          "it does not hold the TLS key that the configuration record pins, and the next renewal drops its" + " former key: run 'countersign node new-certificate' here, then 'countersign admin" + " renew " + party.name() + " --certificate FILE'");
+          "it does not hold the TLS key that the configuration record pins, and the next renewal"
+              + " drops its former key: run 'countersign node new-certificate' here, then"
+              + " 'countersign admin renew "
+              + party.name()
+              + " --certificate FILE'");
     }
     Instant end = own.certificate().getNotAfter().toInstant();
     if (clock.instant().isAfter(end)) {
@@ -141,7 +152,9 @@ final class NodeCheck {
             damaged.file()
                 + (damaged.line() == 0 ? ": " : " line " + damaged.line() + ": ")
                 + damaged.reason()
-                + ". The node will not act. Keep the directory and find out who changed it (countersign" + " audit verify). Restore a copy made after the node last ran, or else run" + " countersign admin revoke "
+                + ". The node will not act. Keep the directory and find out who changed it"
+                + " (countersign audit verify). Restore a copy made after the node last ran, or"
+                + " else run countersign admin revoke "
                 + config.node());
       }
       return Diagnosis.good("log", "all entries and seals are intact");
@@ -150,9 +163,7 @@ final class NodeCheck {
     }
   }
 
-  /**
-   * Reports the state of the node's process, and returns true if it is running.
-   */
+  /** Reports the state of the node's process, and returns true if it is running. */
   private boolean process() {
     NodeProcess node = new NodeProcess(folder);
     try {
@@ -170,7 +181,11 @@ final class NodeCheck {
         parts.add(
             Diagnosis.wrong(
                 "process",
-                "was given up (" + givenUp.get() + "): fix the problem reported here or at the end of " + folder.run().resolve("node.log") + ", then run countersign node start "
+                "was given up ("
+                    + givenUp.get()
+                    + "): fix the problem reported here or at the end of "
+                    + folder.run().resolve("node.log")
+                    + ", then run countersign node start "
                     + node.name()));
       } else {
         parts.add(Diagnosis.of("process", Verdict.NOTE, "does not run"));
@@ -182,9 +197,7 @@ final class NodeCheck {
     }
   }
 
-  /**
-   * Checks that a stopped node could bind its address.
-   */
+  /** Checks that a stopped node could bind its address. */
   private static Diagnosis address(NodeConfig config) {
     Endpoint listen = config.bind().listen();
     if (config.role() == Role.HEARTBEAT || config.role() == Role.SATELLITE) {
@@ -198,7 +211,11 @@ final class NodeCheck {
       return Diagnosis.wrong(
           "address",
           listen
-              + " cannot be used (" + e.getMessage() + "): find the program that holds it with 'ss -ltnp' and stop it, or bring the address" + " up on this machine, or add bind { host = \"0.0.0.0\" } to node.conf if others" + " reach it through NAT");
+              + " cannot be used ("
+              + e.getMessage()
+              + "): find the program that holds it with 'ss -ltnp' and stop it, or bring the"
+              + " address up on this machine, or add bind { host = \"0.0.0.0\" } to node.conf if"
+              + " others reach it through NAT");
     }
   }
 }

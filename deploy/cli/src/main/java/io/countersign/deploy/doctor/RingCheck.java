@@ -10,9 +10,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Checks the parts of a ring that are on this machine, then the service as a requester sees it.
- */
+/** Checks the parts of a ring that are on this machine, then the service as a requester sees it. */
 public final class RingCheck {
   private final RingFolder ring;
   private final Clock clock;
@@ -22,9 +20,7 @@ public final class RingCheck {
     this.clock = clock;
   }
 
-  /**
-   * Runs all checks. A failed check does not prevent the others.
-   */
+  /** Runs all checks. A failed check does not prevent the others. */
   public Diagnosis examine() throws InterruptedException {
     String name = "ring " + ring.path().getFileName();
     if (!Files.isDirectory(ring.path())) {
@@ -46,15 +42,14 @@ public final class RingCheck {
     if (Files.isDirectory(ring.ceremony())) {
       return Diagnosis.wrong(
           "ceremony",
-          "the ceremony that creates this ring is not finished: run the same command again, or end it" + " with countersign ceremony abort");
+          "the ceremony that creates this ring is not finished: run the same command again, or end"
+              + " it with countersign ceremony abort");
     }
     return Diagnosis.wrong(
         "folder", ring.path() + " is missing: create a ring with countersign up, or give --home");
   }
 
-  /**
-   * Checks that something restarts nodes that exit.
-   */
+  /** Checks that something restarts nodes that exit. */
   private Diagnosis supervisor() {
     try {
       if (new LocalRing(ring).supervisor().isPresent()) {

@@ -20,14 +20,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks the ring as a requester sees it: the requester's configuration and keys, whether the coordinator answers, and its report on devices, agents and keys, including remote ones.
+ * Checks the ring as a requester sees it: the requester's configuration and keys, whether the
+ * coordinator answers, and its report on devices, agents and keys, including remote ones.
  */
 final class ServiceCheck {
   private static final Duration SOON = Duration.ofDays(14);
 
-  /**
-   * Agent states that get no note of their own. Expiry is reported once for the whole ring.
-   */
+  /** Agent states that get no note of their own. Expiry is reported once for the whole ring. */
   private static final Set<String> SETTLED = Set.of("up", "revoked", "expired");
 
   private ServiceCheck() {}
@@ -37,7 +36,9 @@ final class ServiceCheck {
     try {
       ClientConfig config = NodeConfigReader.readClient(ring.clientConfig());
       try (NodeKeys keys = NodeKeys.open(config.sources(), clock)) {
-        parts.add(Diagnosis.good("requester", config.requester() + "'s keys match the configuration record"));
+        parts.add(
+            Diagnosis.good(
+                "requester", config.requester() + "'s keys match the configuration record"));
         parts.addAll(answers(config, keys, clock));
         for (String warning : ExpiryWarnings.of(keys.ring(), clock.instant())) {
           parts.add(Diagnosis.of("expiry", Verdict.NOTE, warning));
@@ -108,7 +109,8 @@ final class ServiceCheck {
     return switch (device.state()) {
       case "down" -> "does not answer: run countersign doctor on its machine";
       case "no-shares" ->
-          "has no usable shares: its guard has disarmed it (are its heartbeat sources up?), or they" + " are damaged; its log says which";
+          "has no usable shares: its guard has disarmed it (are its heartbeat sources up?), or they"
+              + " are damaged; its log says which";
       case "record-differs" ->
           "is at a different configuration record than the coordinator: run countersign admin take";
       default -> "is " + device.state() + (device.reason().isEmpty() ? "" : ": " + device.reason());

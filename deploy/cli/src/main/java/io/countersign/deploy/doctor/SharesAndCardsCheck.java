@@ -22,8 +22,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks that a device's passphrase opens its share files, or that the PINs of an agents' node open its cards.
- * <p>Secrets: the vault key or a card, during the check. No share is decrypted: only the device does that, under its guard.
+ * Checks that a device's passphrase opens its share files, or that the PINs of an agents' node open
+ * its cards.
+ *
+ * <p>Secrets: the vault key or a card, during the check. No share is decrypted: only the device
+ * does that, under its guard.
  */
 final class SharesAndCardsCheck {
   private SharesAndCardsCheck() {}

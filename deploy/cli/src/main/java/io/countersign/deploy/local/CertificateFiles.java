@@ -9,9 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Reads and writes X.509 certificates as {@code NAME.pem} files.
- */
+/** Reads and writes X.509 certificates as {@code NAME.pem} files. */
 public final class CertificateFiles {
   private static final Base64.Encoder LINES =
       Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
@@ -20,6 +18,7 @@ public final class CertificateFiles {
 
   /**
    * Returns all certificates in a PEM or DER file, in order.
+   *
    * @throws IOException if the file holds no certificate, or anything else
    */
   public static List<Octets> read(Path file) throws IOException {
@@ -28,6 +27,7 @@ public final class CertificateFiles {
 
   /**
    * Writes one PEM file for each certificate.
+   *
    * @param folder created if missing
    * @param certificates DER encodings by name
    */

@@ -4,24 +4,25 @@ import io.countersign.protocol.evidence.Role;
 import java.util.List;
 
 /**
- * JIT compiler settings for the nodes of a local ring. More compilation slows startup and lowers the steady-state cost of a signature; see {@code docs/performance.md}. The constants are spelled as on the command line.
+ * JIT compiler settings for the nodes of a local ring. More compilation slows startup and lowers
+ * the steady-state cost of a signature; see {@code docs/performance.md}. The constants are spelled
+ * as on the command line.
  */
 public enum Compilers {
-  /**
-   * C1 only, with little inlining: for a ring that runs for about a minute.
-   */
+  /** C1 only, with little inlining: for a ring that runs for about a minute. */
   brief,
-  /**
-   * C1 only.
-   */
+  /** C1 only. */
   quick,
   /**
-   * C1 and, for coordinators and devices, C2 with lower thresholds and less inlining than by default.
+   * C1 and, for coordinators and devices, C2 with lower thresholds and less inlining than by
+   * default.
    */
   both;
 
   /**
-   * Returns the JVM options for a node. BigInteger is nine times slower under C1, so the {@code java} engine keeps the JVM's defaults.
+   * Returns the JVM options for a node. BigInteger is nine times slower under C1, so the {@code
+   * java} engine keeps the JVM's defaults.
+   *
    * @param engine name of the arithmetic engine in use
    */
   List<String> options(Role role, String engine) {

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Templates of the generated {@code node.conf} and {@code client.conf}. Names are quoted, because {@code true}, {@code null} and {@code 1e5} are valid names.
+ * Templates of the generated {@code node.conf} and {@code client.conf}. Names are quoted, because
+ * {@code true}, {@code null} and {@code 1e5} are valid names.
  */
 final class ConfigText {
   private static final String SPLIT =
@@ -45,6 +46,7 @@ final class ConfigText {
 
   /**
    * Returns the {@code guard} block of a device's configuration.
+   *
    * @param listen the address for heartbeats, or empty if the device has no guard
    */
   static String guard(Optional<Endpoint> listen) {

@@ -19,14 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * Signs configuration records for a {@link ThrowAwayRing}, one for each copy of a device.
- */
+/** Signs configuration records for a {@link ThrowAwayRing}, one for each copy of a device. */
 @FunctionalInterface
 interface DrillRecordSigner {
-  /**
-   * Signs a record 0 with these guard policies.
-   */
+  /** Signs a record 0 with these guard policies. */
   Jws with(List<GuardPolicy> guards);
 
   /**
@@ -58,15 +54,14 @@ interface DrillRecordSigner {
                 List.of(RingRecord.SWA)));
       }
     }
-    FirstRecordSigner maker = new FirstRecordSigner(plan, devices, serials, dealing, engine, random);
+    FirstRecordSigner maker =
+        new FirstRecordSigner(plan, devices, serials, dealing, engine, random);
     List<RingRecord.PartyEntry> all = parties.values().stream().map(GeneratedParty::entry).toList();
     List<RingRecord.KeyEntry> keys = List.of(maker.key(RingRecord.SWA, "admin", dealing, false));
     return guards -> maker.ring(all, agents, keys, guards, now);
   }
 
-  /**
-   * Returns a placeholder public key with a random modulus. Its agent is revoked anyway.
-   */
+  /** Returns a placeholder public key with a random modulus. Its agent is revoked anyway. */
   private static String nobodysCard(SecureRandom random) {
     BigInteger modulus =
         new BigInteger(ThrowAwayRing.BITS, random).setBit(ThrowAwayRing.BITS - 1).setBit(0);

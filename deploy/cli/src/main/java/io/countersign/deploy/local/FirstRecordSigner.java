@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Builds configuration record 0 and its key metadata, and signs them with the shares of the admin key before those are distributed.
+ * Builds configuration record 0 and its key metadata, and signs them with the shares of the admin
+ * key before those are distributed.
  */
 final class FirstRecordSigner {
   static final String MAIN = "main";
@@ -64,6 +65,7 @@ final class FirstRecordSigner {
 
   /**
    * Returns the entry of a dealt key, with each of its share families.
+   *
    * @param imported true if the key existed as a whole before dealing
    */
   RingRecord.KeyEntry key(String name, String purpose, Dealing dealing, boolean imported) {

@@ -17,7 +17,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A party of a {@link ThrowAwayRing}, with freshly generated keys and its entry in the configuration record.
+ * A party of a {@link ThrowAwayRing}, with freshly generated keys and its entry in the
+ * configuration record.
+ *
  * <p>Secrets: its identity key, until {@link #close()}.
  */
 final class GeneratedParty implements AutoCloseable {

@@ -26,7 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes a new party's files other than keys and shares: configuration record, certificates, configuration file and audit log.
+ * Writes a new party's files other than keys and shares: configuration record, certificates,
+ * configuration file and audit log.
  */
 final class Installation {
   private static final List<String> WRITTEN =
@@ -46,9 +47,7 @@ final class Installation {
     this.clock = clock;
   }
 
-  /**
-   * Writes all files, first removing any that an interrupted attempt left.
-   */
+  /** Writes all files, first removing any that an interrupted attempt left. */
   void write(Outcome outcome) throws IOException {
     for (String name : WRITTEN) {
       PrivateFiles.deleteTree(folder.resolve(name));
@@ -63,7 +62,8 @@ final class Installation {
   }
 
   /**
-   * Selects the certificates of the admin key, of this party, and of the agents whose cards it hosts.
+   * Selects the certificates of the admin key, of this party, and of the agents whose cards it
+   * hosts.
    */
   private Map<String, Octets> own(Map<String, Octets> all) {
     Map<String, Octets> own = new LinkedHashMap<>(all);
@@ -130,7 +130,8 @@ final class Installation {
   }
 
   /**
-   * Creates the audit log and any journal. Only installation does this: a node that has lost them must not start new ones.
+   * Creates the audit log and any journal. Only installation does this: a node that has lost them
+   * must not start new ones.
    */
   private void beginLog() throws IOException {
     Path log = folder.resolve("log");

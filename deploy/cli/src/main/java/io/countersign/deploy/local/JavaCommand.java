@@ -13,17 +13,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Starts child processes of this program with the current Java runtime, class path and class data sharing (CDS) archive.
+ * Starts child processes of this program with the current Java runtime, class path and class data
+ * sharing (CDS) archive.
  */
 public final class JavaCommand implements NodeCommand {
-  /**
-   * System property with the path of the CDS archive, if any. Set by {@code bin/countersign}.
-   */
+  /** System property with the path of the CDS archive, if any. Set by {@code bin/countersign}. */
   public static final String ARCHIVE_PROPERTY = "countersign.archive";
 
-  /**
-   * System property that selects the nodes' log format: {@code text} or {@code json}.
-   */
+  /** System property that selects the nodes' log format: {@code text} or {@code json}. */
   private static final String LOG_FORM = "countersign.log.form";
 
   /** The main class of every process of this program. */
@@ -36,13 +33,12 @@ public final class JavaCommand implements NodeCommand {
   private final Compilers compilers;
 
   /**
-   * A hook that customizes a node's process, for example with a wrapper command or environment variables.
+   * A hook that customizes a node's process, for example with a wrapper command or environment
+   * variables.
    */
   @FunctionalInterface
   public interface Surroundings {
-    /**
-     * Adjusts the process builder just before the node starts.
-     */
+    /** Adjusts the process builder just before the node starts. */
     void prepare(RingFolder.NodeFolder node, ProcessBuilder process) throws IOException;
   }
 
@@ -53,9 +49,7 @@ public final class JavaCommand implements NodeCommand {
     this(endWithParent, (node, process) -> {});
   }
 
-  /**
-   * Creates a command that passes each process through a hook before starting it.
-   */
+  /** Creates a command that passes each process through a hook before starting it. */
   public JavaCommand(boolean endWithParent, Surroundings surroundings) {
     this(endWithParent, surroundings, Compilers.quick);
   }
@@ -66,9 +60,7 @@ public final class JavaCommand implements NodeCommand {
     this.compilers = compilers;
   }
 
-  /**
-   * Returns a copy with these compiler settings. The default is {@link Compilers#quick}.
-   */
+  /** Returns a copy with these compiler settings. The default is {@link Compilers#quick}. */
   public JavaCommand with(Compilers others) {
     return new JavaCommand(endWithParent, surroundings, others);
   }
@@ -100,7 +92,8 @@ public final class JavaCommand implements NodeCommand {
   }
 
   /**
-   * Returns options for fewer and cheaper garbage collections under load. Objects that survive one collection are retained requests, so they are tenured at once. Huge pages exist only on Linux.
+   * Returns options for fewer and cheaper garbage collections under load. Objects that survive one
+   * collection are retained requests, so they are tenured at once. Huge pages exist only on Linux.
    */
   private static List<String> collecting(int heapMegabytes) {
     return List.of(
@@ -118,6 +111,7 @@ public final class JavaCommand implements NodeCommand {
 
   /**
    * Returns the {@code java} executable and its options, without main class and arguments.
+   *
    * @param heapMegabytes maximum heap size
    */
   public static List<String> java(int heapMegabytes) {
@@ -164,9 +158,7 @@ public final class JavaCommand implements NodeCommand {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /**
-   * Returns the command line for a child process that is not a node.
-   */
+  /** Returns the command line for a child process that is not a node. */
   public static List<String> self(int heapMegabytes, List<String> arguments) {
     List<String> command = new ArrayList<>(java(heapMegabytes));
     command.addAll(LabJar.optionsFor(arguments));
@@ -175,9 +167,7 @@ public final class JavaCommand implements NodeCommand {
     return command;
   }
 
-  /**
-   * Like {@link #self}, for a process too short-lived to benefit from the C2 compiler.
-   */
+  /** Like {@link #self}, for a process too short-lived to benefit from the C2 compiler. */
   public static List<String> brief(int heapMegabytes, List<String> arguments) {
     List<String> command = self(heapMegabytes, arguments);
     command.addAll(1, Compilers.quick.options(Role.DEVICE, inUse(ANY_ENGINE)));

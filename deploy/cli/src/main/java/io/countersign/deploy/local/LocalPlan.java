@@ -22,17 +22,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Builds the ceremony plan of a local ring: one agents' node for each device, the admin key ({@code swa}) and one document key.
+ * Builds the ceremony plan of a local ring: one agents' node for each device, the admin key ({@code
+ * swa}) and one document key.
  */
 public final class LocalPlan {
-  /**
-   * Maps every party's name to the loopback address.
-   */
+  /** Maps every party's name to the loopback address. */
   public static final UnaryOperator<String> LOOPBACK = name -> "127.0.0.1";
 
-  /**
-   * Name of the document key.
-   */
+  /** Name of the document key. */
   public static final String MAIN = "main";
 
   private static final Duration VALIDITY = Duration.ofDays(825);
@@ -48,6 +45,7 @@ public final class LocalPlan {
 
   /**
    * The parameters of the document key.
+   *
    * @param bits modulus length
    * @param modes allowed signing modes
    */
@@ -56,9 +54,7 @@ public final class LocalPlan {
       modes = List.copyOf(modes);
     }
 
-    /**
-     * Returns the parameters of a newly generated key that allows both modes.
-     */
+    /** Returns the parameters of a newly generated key that allows both modes. */
     public static Main fresh(RingPlan shape) {
       return new Main(shape.bits(), List.of(SigningMode.values()), PlanKey.Existing.NONE);
     }
@@ -74,6 +70,7 @@ public final class LocalPlan {
 
   /**
    * Returns the plan of a new ceremony, with ports that are currently free.
+   *
    * @param main the document key; without it the ring cannot sign documents
    * @param hosts maps a party's name to its host
    * @throws IOException if there are too few free ports

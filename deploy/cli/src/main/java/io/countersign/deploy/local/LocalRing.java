@@ -15,16 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Controls a local ring from another process: starts its supervisor in the background, and stops all its processes.
+ * Controls a local ring from another process: starts its supervisor in the background, and stops
+ * all its processes.
  */
 public final class LocalRing {
   private static final int SUPERVISOR_HEAP = 32;
   private static final long PATIENCE_SECONDS = 25;
   private static final long BEGIN_SECONDS = 60;
 
-  /**
-   * Time allowed for a supervisor that holds the lock to write its pid file.
-   */
+  /** Time allowed for a supervisor that holds the lock to write its pid file. */
   private static final long OTHER_SECONDS = 5;
 
   private static final long POLL_MILLIS = 50;
@@ -35,15 +34,14 @@ public final class LocalRing {
     this.folder = folder;
   }
 
-  /**
-   * Returns the running supervisor, if any.
-   */
+  /** Returns the running supervisor, if any. */
   public Optional<ProcessHandle> supervisor() throws IOException {
     return ProcessId.read(folder.supervisorPid()).flatMap(ProcessId::alive);
   }
 
   /**
    * Starts a detached supervisor unless one is running, and waits for its pid file.
+   *
    * @return true if this call started it
    * @throws SupervisionException if no supervisor came up
    */
@@ -63,9 +61,7 @@ public final class LocalRing {
                 compilers.name())));
   }
 
-  /**
-   * Starts the supervisor with the given command, which must take the {@link Supervision}.
-   */
+  /** Starts the supervisor with the given command, which must take the {@link Supervision}. */
   boolean startSupervisor(List<String> supervise)
       throws IOException, InterruptedException, SupervisionException {
     if (supervisor().isPresent()) {
@@ -83,9 +79,7 @@ public final class LocalRing {
     return awaitSupervisor(process).pid() == process.pid();
   }
 
-  /**
-   * Waits for the started supervisor, or for a competing one that took the lock first.
-   */
+  /** Waits for the started supervisor, or for a competing one that took the lock first. */
   private ProcessHandle awaitSupervisor(Process started)
       throws IOException, InterruptedException, SupervisionException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(BEGIN_SECONDS);
@@ -115,8 +109,10 @@ public final class LocalRing {
 
   /**
    * Stops the supervisor and all nodes of the ring.
+   *
    * @return the number of processes that were running
-   * @throws SupervisionException if an unidentified process holds the supervisor lock; no node is stopped then
+   * @throws SupervisionException if an unidentified process holds the supervisor lock; no node is
+   *     stopped then
    */
   public int stop() throws IOException, InterruptedException, SupervisionException {
     List<NodeProcess> nodes =
@@ -145,6 +141,7 @@ public final class LocalRing {
 
   /**
    * The supervisor lock, taken after all supervisors were stopped.
+   *
    * @param ended the number of supervisors stopped
    */
   private record HeldLock(ProcessLock lock, int ended) {}
@@ -165,7 +162,10 @@ public final class LocalRing {
       }
       if (System.nanoTime() > end) {
         throw new SupervisionException(
-            "a supervisor without a pid file holds " + folder.supervisorLock() + ", and would restart every node: find its process with 'fuser' or 'lsof' on" + " that file, stop it with 'kill PID', and try again; no node was stopped");
+            "a supervisor without a pid file holds "
+                + folder.supervisorLock()
+                + ", and would restart every node: find its process with 'fuser' or 'lsof' on"
+                + " that file, stop it with 'kill PID', and try again; no node was stopped");
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
@@ -183,7 +183,8 @@ public final class LocalRing {
   }
 
   /**
-   * Returns {@code setsid} as a command prefix if it is available, so that terminal signals do not reach the child.
+   * Returns {@code setsid} as a command prefix if it is available, so that terminal signals do not
+   * reach the child.
    */
   private static List<String> detached() {
     for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {

@@ -10,8 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A temporary home directory in which a local ring is built before it is moved into place. It holds keys and passphrases, so it is deleted on failure, on a signal or, after SIGKILL, by the next attempt.
- * <p>A lock on the ring's name admits one builder at a time, so any such directory that the holder finds is abandoned.
+ * A temporary home directory in which a local ring is built before it is moved into place. It holds
+ * keys and passphrases, so it is deleted on failure, on a signal or, after SIGKILL, by the next
+ * attempt.
+ *
+ * <p>A lock on the ring's name admits one builder at a time, so any such directory that the holder
+ * finds is abandoned.
  */
 public final class MakingFolder implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
@@ -32,6 +36,7 @@ public final class MakingFolder implements AutoCloseable {
 
   /**
    * Creates the directory, first waiting for any other process that is building the same ring.
+   *
    * @throws FileAlreadyExistsException if the ring or a ceremony for it exists
    */
   public static MakingFolder begin(RingFolder target, Consumer<String> progress)
@@ -68,7 +73,8 @@ public final class MakingFolder implements AutoCloseable {
       throw new FileAlreadyExistsException(
           target.ceremony().toString(),
           null,
-          "a ceremony is creating the ring of this name: finish it, or run countersign ceremony abort");
+          "a ceremony is creating the ring of this name: finish it, or run countersign ceremony"
+              + " abort");
     }
   }
 
@@ -80,24 +86,18 @@ public final class MakingFolder implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the directory that stands in for {@code COUNTERSIGN_HOME} during the build.
-   */
+  /** Returns the directory that stands in for {@code COUNTERSIGN_HOME} during the build. */
   public Path home() {
     return path;
   }
 
-  /**
-   * Moves the finished ring into place atomically.
-   */
+  /** Moves the finished ring into place atomically. */
   public void become(RingFolder target) throws IOException {
     String ring = String.valueOf(target.path().getFileName());
     PrivateFiles.move(RingFolder.of(path, ring).path(), target.path());
   }
 
-  /**
-   * Deletes whatever was not moved into place.
-   */
+  /** Deletes whatever was not moved into place. */
   @Override
   public void close() throws IOException {
     try {
@@ -118,7 +118,8 @@ public final class MakingFolder implements AutoCloseable {
   }
 
   /**
-   * Shutdown hook: interrupts the building thread, waits for it, and deletes the directory. A signal runs no finally block.
+   * Shutdown hook: interrupts the building thread, waits for it, and deletes the directory. A
+   * signal runs no finally block.
    */
   private void endWithProcess(Thread maker) {
     maker.interrupt();

@@ -3,9 +3,7 @@ package io.countersign.deploy.local;
 import io.countersign.protocol.evidence.Ring;
 import java.util.List;
 
-/**
- * Names for the devices and agents of a local ring.
- */
+/** Names for the devices and agents of a local ring. */
 final class Names {
   static final List<String> DEVICES =
       List.of(

@@ -30,7 +30,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A party of a ring that is being created. Its keys are generated at the start, and its other files come from the ceremony's outcome. It is built in a staging directory and moved into place atomically. Manufacturer-supplied keys are taken from {@link #brought}.
+ * A party of a ring that is being created. Its keys are generated at the start, and its other files
+ * come from the ceremony's outcome. It is built in a staging directory and moved into place
+ * atomically. Manufacturer-supplied keys are taken from {@link #brought}.
+ *
  * <p>Secrets: its identity key, until {@link #close}; others only pass through.
  */
 public final class NewParty implements SeatParty {
@@ -56,6 +59,7 @@ public final class NewParty implements SeatParty {
 
   /**
    * Generates the party's keys, or opens its existing ones.
+   *
    * @param making the staging directory, whose parent must exist
    * @param place the party's final directory
    */
@@ -76,7 +80,9 @@ public final class NewParty implements SeatParty {
   }
 
   /**
-   * Returns the directory for manufacturer-supplied keys: {@code identity.pem} and {@code identity.made.pem} for a device, {@code AGENT.p12} and {@code AGENT.pin} for cards. {@link #open} moves them from there.
+   * Returns the directory for manufacturer-supplied keys: {@code identity.pem} and {@code
+   * identity.made.pem} for a device, {@code AGENT.p12} and {@code AGENT.pin} for cards. {@link
+   * #open} moves them from there.
    */
   public static Path brought(Path making) {
     return making.resolveSibling("brought");
@@ -117,18 +123,14 @@ public final class NewParty implements SeatParty {
     }
   }
 
-  /**
-   * Generates a passphrase and writes it to a file. The caller wipes the result.
-   */
+  /** Generates a passphrase and writes it to a file. The caller wipes the result. */
   private static char[] secret(Path file, SecureRandom random) throws IOException {
     char[] passphrase = PartyKeys.passphrase(random);
     PartyKeys.secret(file, passphrase);
     return passphrase;
   }
 
-  /**
-   * Returns the final directory once it exists, else the staging directory.
-   */
+  /** Returns the final directory once it exists, else the staging directory. */
   private Path path() {
     return Files.exists(place) ? place : making;
   }
@@ -192,9 +194,7 @@ public final class NewParty implements SeatParty {
     return cards;
   }
 
-  /**
-   * Writes the files that the party needs to run, and moves it into place.
-   */
+  /** Writes the files that the party needs to run, and moves it into place. */
   @Override
   public void install(Outcome outcome, Clock clock) throws IOException {
     if (Files.notExists(place)) {
@@ -204,9 +204,7 @@ public final class NewParty implements SeatParty {
     }
   }
 
-  /**
-   * Destroys all of the party's files, staged or installed.
-   */
+  /** Destroys all of the party's files, staged or installed. */
   @Override
   public void destroy() throws IOException {
     identity.close();

@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A node's process, tracked through files in its {@code run} directory: {@code pid} identifies it, {@code held} marks it as stopped on purpose, {@code given-up} marks a failure that a restart would not fix, and {@code node.out} holds its output.
+ * A node's process, tracked through files in its {@code run} directory: {@code pid} identifies it,
+ * {@code held} marks it as stopped on purpose, {@code given-up} marks a failure that a restart
+ * would not fix, and {@code node.out} holds its output.
  */
 public final class NodeProcess {
   private final RingFolder.NodeFolder folder;
@@ -24,9 +26,7 @@ public final class NodeProcess {
     return folder.name();
   }
 
-  /**
-   * Returns the process named in the pid file, if it is running.
-   */
+  /** Returns the process named in the pid file, if it is running. */
   public Optional<ProcessHandle> alive() throws IOException {
     return ProcessId.read(pidFile()).flatMap(ProcessId::alive);
   }
@@ -36,16 +36,12 @@ public final class NodeProcess {
     return alive().or(() -> NodeSearch.visible(folder.config()).stream().findFirst());
   }
 
-  /**
-   * Returns true if the node was stopped on purpose.
-   */
+  /** Returns true if the node was stopped on purpose. */
   public boolean held() {
     return Files.exists(heldFile());
   }
 
-  /**
-   * Marks the node as stopped on purpose. No supervisor starts it until {@link #release}.
-   */
+  /** Marks the node as stopped on purpose. No supervisor starts it until {@link #release}. */
   public void hold() throws IOException {
     PrivateFiles.folder(folder.run());
     if (!held()) {
@@ -62,15 +58,14 @@ public final class NodeProcess {
   }
 
   /**
-   * Returns true if the supervisor has stopped restarting the node, because a restart would not help.
+   * Returns true if the supervisor has stopped restarting the node, because a restart would not
+   * help.
    */
   public boolean givenUp() {
     return Files.exists(givenUpFile());
   }
 
-  /**
-   * Returns the reason why the supervisor gave up, if it did.
-   */
+  /** Returns the reason why the supervisor gave up, if it did. */
   public Optional<String> whyGivenUp() throws IOException {
     try {
       return Optional.of(Files.readString(givenUpFile()).strip());
@@ -79,9 +74,7 @@ public final class NodeProcess {
     }
   }
 
-  /**
-   * Clears the {@code given-up} mark.
-   */
+  /** Clears the {@code given-up} mark. */
   void tryAgain() throws IOException {
     Files.deleteIfExists(givenUpFile());
   }
@@ -92,6 +85,7 @@ public final class NodeProcess {
 
   /**
    * Sends SIGKILL to the node's processes, with or without a pid file, and waits for them to exit.
+   *
    * @return true if there was a process
    */
   public boolean kill() throws IOException {
@@ -105,9 +99,7 @@ public final class NodeProcess {
     return !running.isEmpty();
   }
 
-  /**
-   * Finds a running process of this node that lacks a pid file, and writes one for it.
-   */
+  /** Finds a running process of this node that lacks a pid file, and writes one for it. */
   Optional<ProcessHandle> recover() throws IOException {
     List<ProcessHandle> running = NodeSearch.running(folder.config());
     if (running.isEmpty()) {
@@ -119,7 +111,8 @@ public final class NodeProcess {
   }
 
   /**
-   * Starts the node and writes its pid file, or leaves nothing running on failure. A concurrent {@link #hold} is safe: either its caller finds the pid file, or the process is killed here.
+   * Starts the node and writes its pid file, or leaves nothing running on failure. A concurrent
+   * {@link #hold} is safe: either its caller finds the pid file, or the process is killed here.
    */
   Process start(NodeCommand command) throws IOException {
     PrivateFiles.folder(folder.run());
@@ -136,9 +129,7 @@ public final class NodeProcess {
     return process;
   }
 
-  /**
-   * Removes the pid file if the process has exited.
-   */
+  /** Removes the pid file if the process has exited. */
   void ended() throws IOException {
     if (alive().isEmpty()) {
       Files.deleteIfExists(pidFile());

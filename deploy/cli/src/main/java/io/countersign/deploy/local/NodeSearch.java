@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds a node's processes by their command line. A pid file can be missing if the supervisor was killed just after starting the process.
+ * Finds a node's processes by their command line. A pid file can be missing if the supervisor was
+ * killed just after starting the process.
  */
 final class NodeSearch {
   private static final List<String> RUN = List.of(JavaCommand.MAIN, "node", "run");
@@ -18,9 +19,7 @@ final class NodeSearch {
 
   private NodeSearch() {}
 
-  /**
-   * Returns this user's processes that run the node of a configuration file.
-   */
+  /** Returns this user's processes that run the node of a configuration file. */
   static List<ProcessHandle> running(Path config) {
     return ProcessHandle.allProcesses()
         .filter(process -> runs(process, config) && isOurs(process, config, false))
@@ -28,7 +27,8 @@ final class NodeSearch {
   }
 
   /**
-   * Like {@link #running}, but includes processes of the file's owner, since a service has its own account.
+   * Like {@link #running}, but includes processes of the file's owner, since a service has its own
+   * account.
    */
   static List<ProcessHandle> visible(Path config) {
     return ProcessHandle.allProcesses()
@@ -37,7 +37,8 @@ final class NodeSearch {
   }
 
   /**
-   * Checks the process's user and its view of the file. Any user can imitate the command line, and a container can have another file at the same path.
+   * Checks the process's user and its view of the file. Any user can imitate the command line, and
+   * a container can have another file at the same path.
    */
   private static boolean isOurs(ProcessHandle process, Path config, boolean orOwners) {
     Path all = Path.of("/proc");
@@ -53,7 +54,8 @@ final class NodeSearch {
           || Files.isSameFile(Path.of(root.toString() + config.toAbsolutePath()), config);
     } catch (IOException e) {
       return !Files.exists(
-          all.resolve("self")); // There is no /proc, or the process has exited, or it sees no such file.
+          all.resolve(
+              "self")); // There is no /proc, or the process has exited, or it sees no such file.
     }
   }
 
@@ -98,7 +100,8 @@ final class NodeSearch {
   }
 
   /**
-   * Reads the command line from /proc, because {@link ProcessHandle.Info} truncates it at one memory page.
+   * Reads the command line from /proc, because {@link ProcessHandle.Info} truncates it at one
+   * memory page.
    */
   private static List<String> words(ProcessHandle process) {
     try {

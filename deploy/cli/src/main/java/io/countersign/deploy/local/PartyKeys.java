@@ -1,10 +1,10 @@
 package io.countersign.deploy.local;
 
-import io.countersign.protocol.engine.SecretFile;
-import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.deploy.tls.SelfSigned;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.engine.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Generates the key files of a new party: {@code identity.pem}, {@code agreement.pem}, {@code tls.p12} and {@code tls.passphrase}. Secrets are written with mode 0600 and wiped from memory.
+ * Generates the key files of a new party: {@code identity.pem}, {@code agreement.pem}, {@code
+ * tls.p12} and {@code tls.passphrase}. Secrets are written with mode 0600 and wiped from memory.
  */
 final class PartyKeys {
   private static final int PASSPHRASE_BYTES = 24;
@@ -24,6 +25,7 @@ final class PartyKeys {
 
   /**
    * Generates the keys and writes them.
+   *
    * @param hosts additional names for the TLS certificate
    */
   static void create(
@@ -65,9 +67,7 @@ final class PartyKeys {
     Arrays.fill(pem, (byte) 0);
   }
 
-  /**
-   * Returns a passphrase or PIN of 192 random bits. The caller wipes it.
-   */
+  /** Returns a passphrase or PIN of 192 random bits. The caller wipes it. */
   static char[] passphrase(SecureRandom random) {
     byte[] bytes = new byte[PASSPHRASE_BYTES];
     random.nextBytes(bytes);

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds free loopback ports for a new ring. They are below the ephemeral port range, because the configuration record keeps them permanently.
+ * Finds free loopback ports for a new ring. They are below the ephemeral port range, because the
+ * configuration record keeps them permanently.
  */
 final class Ports {
   private static final int FIRST = 20_000;

@@ -14,28 +14,23 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates directories with mode 0700 and files with mode 0600.
- */
+/** Creates directories with mode 0700 and files with mode 0600. */
 public final class PrivateFiles {
   private PrivateFiles() {}
 
-  /**
-   * Creates a directory and any missing parents.
-   */
+  /** Creates a directory and any missing parents. */
   public static Path folder(Path folder) throws IOException {
     return Files.createDirectories(folder, DurableFiles.PRIVATE_DIRECTORY);
   }
 
-  /**
-   * Creates a uniquely named directory in {@code parent}.
-   */
+  /** Creates a uniquely named directory in {@code parent}. */
   public static Path temporary(Path parent, String prefix) throws IOException {
     return Files.createTempDirectory(parent, prefix, DurableFiles.PRIVATE_DIRECTORY);
   }
 
   /**
    * Writes a new file and syncs it.
+   *
    * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   public static void create(Path file, byte[] content) throws IOException {
@@ -46,37 +41,32 @@ public final class PrivateFiles {
     create(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Opens a lock file, creating it if necessary.
-   */
+  /** Opens a lock file, creating it if necessary. */
   static FileChannel lockFile(Path file) throws IOException {
     return FileChannel.open(
-        file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), DurableFiles.PRIVATE_FILE);
+        file,
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+        DurableFiles.PRIVATE_FILE);
   }
 
-  /**
-   * Replaces a file atomically and durably. Concurrent callers must hold a lock.
-   */
+  /** Replaces a file atomically and durably. Concurrent callers must hold a lock. */
   public static void replace(Path file, String text) throws IOException {
     DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Renames a file or directory atomically and durably.
-   */
+  /** Renames a file or directory atomically and durably. */
   public static void move(Path from, Path to) throws IOException {
     DurableFiles.move(from, to);
   }
 
-  /**
-   * Syncs a directory, so that changes to its entries survive a crash.
-   */
+  /** Syncs a directory, so that changes to its entries survive a crash. */
   public static void sync(Path folder) throws IOException {
     DurableFiles.syncDirectory(folder);
   }
 
   /**
-   * Deletes a directory tree without following links. Tolerates concurrent deletion by another process.
+   * Deletes a directory tree without following links. Tolerates concurrent deletion by another
+   * process.
    */
   public static void deleteTree(Path folder) throws IOException {
     if (!Files.exists(folder)) {

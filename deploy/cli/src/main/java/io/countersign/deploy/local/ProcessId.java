@@ -13,14 +13,15 @@ import java.util.regex.Pattern;
 
 /**
  * A process identified by pid and start time, so that a reused pid is never mistaken for it.
- * <p>Where {@code /proc} exists, the start time is in ticks since boot, which clock changes do not affect. The fallback is a wall-clock time, which moves with the clock.
+ *
+ * <p>Where {@code /proc} exists, the start time is in ticks since boot, which clock changes do not
+ * affect. The fallback is a wall-clock time, which moves with the clock.
+ *
  * @param started ticks since boot, or epoch milliseconds if {@code boot} is empty
  * @param boot the kernel's boot id; empty without {@code /proc}, and in files of earlier versions
  */
 record ProcessId(long pid, long started, String boot) {
-  /**
-   * Tolerance for comparing wall-clock start times.
-   */
+  /** Tolerance for comparing wall-clock start times. */
   private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
   private static final Pattern TEXT =
@@ -29,13 +30,12 @@ record ProcessId(long pid, long started, String boot) {
   private static final Path PROC = Path.of("/proc");
 
   /**
-   * Index of the start time (field 22 of {@code /proc/PID/stat}), counted from field 3, the first after the name.
+   * Index of the start time (field 22 of {@code /proc/PID/stat}), counted from field 3, the first
+   * after the name.
    */
   private static final int START_AFTER_NAME = 19;
 
-  /**
-   * States of a process that has exited but is not yet reaped.
-   */
+  /** States of a process that has exited but is not yet reaped. */
   private static final List<String> ENDED = List.of("Z", "X", "x");
 
   static ProcessId of(ProcessHandle handle) {
@@ -48,9 +48,7 @@ record ProcessId(long pid, long started, String boot) {
                     ""));
   }
 
-  /**
-   * Reads a pid file. Returns empty if it is missing or malformed.
-   */
+  /** Reads a pid file. Returns empty if it is missing or malformed. */
   static Optional<ProcessId> read(Path file) throws IOException {
     try {
       Matcher text = TEXT.matcher(Files.readString(file).strip());
@@ -71,9 +69,7 @@ record ProcessId(long pid, long started, String boot) {
     PrivateFiles.replace(file, (pid + " " + started + " " + boot).strip() + "\n");
   }
 
-  /**
-   * Returns the process if it is still running and its pid was not reused.
-   */
+  /** Returns the process if it is still running and its pid was not reused. */
   Optional<ProcessHandle> alive() {
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).filter(this::isSame);
   }
@@ -90,7 +86,8 @@ record ProcessId(long pid, long started, String boot) {
   }
 
   /**
-   * Reads the id from {@code /proc}. Returns empty if the process has exited or there is no {@code /proc}.
+   * Reads the id from {@code /proc}. Returns empty if the process has exited or there is no {@code
+   * /proc}.
    */
   private static Optional<ProcessId> ofKernel(long pid) {
     try {

@@ -9,7 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exclusive lock between processes, held as an operating system file lock and so released however the process ends. The file is never deleted, because that would admit a second holder.
+ * An exclusive lock between processes, held as an operating system file lock and so released
+ * however the process ends. The file is never deleted, because that would admit a second holder.
  */
 public final class ProcessLock implements AutoCloseable {
   private final FileChannel channel;
@@ -18,9 +19,7 @@ public final class ProcessLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /**
-   * Takes the lock, or returns empty if it is held, even by this process.
-   */
+  /** Takes the lock, or returns empty if it is held, even by this process. */
   public static Optional<ProcessLock> tryAcquire(Path file) throws IOException {
     FileChannel channel = PrivateFiles.lockFile(file);
     boolean locked = false;
@@ -36,6 +35,7 @@ public final class ProcessLock implements AutoCloseable {
 
   /**
    * Takes the lock, waiting until no other process holds it.
+   *
    * @param waiting runs once if the call has to wait
    */
   public static ProcessLock acquire(Path file, Runnable waiting) throws IOException {

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Copies new configuration records from local coordinators to local heartbeat sources and satellites, which cannot receive them over the network. It runs in the supervisor, so it does not depend on the command that requested the change. Records are signed, so the copying need not be trusted (I3). Not thread-safe.
+ * Copies new configuration records from local coordinators to local heartbeat sources and
+ * satellites, which cannot receive them over the network. It runs in the supervisor, so it does not
+ * depend on the command that requested the change. Records are signed, so the copying need not be
+ * trusted (I3). Not thread-safe.
  */
 final class RecordCopier {
   private final RingFolder ring;
@@ -23,6 +26,7 @@ final class RecordCopier {
 
   /**
    * Copies any records that have not been copied yet.
+   *
    * @throws IOException naming the file
    */
   void poll() throws IOException {

@@ -27,7 +27,9 @@ import java.util.Set;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
- * Generates a party's next TLS key, stored beside the current one under the same passphrase. The party switches to it once a configuration record pins its certificate. The key is written encrypted, with mode 0600.
+ * Generates a party's next TLS key, stored beside the current one under the same passphrase. The
+ * party switches to it once a configuration record pins its certificate. The key is written
+ * encrypted, with mode 0600.
  */
 public final class RenewedTls {
   private static final Duration SKEW = Duration.ofSeconds(60);
@@ -38,6 +40,7 @@ public final class RenewedTls {
 
   /**
    * Generates a key and its certificate.
+   *
    * @param files the party's TLS files
    * @param name the party's name
    * @throws io.countersign.deploy.tls.TlsException if the passphrase cannot be read
@@ -50,7 +53,8 @@ public final class RenewedTls {
   }
 
   /**
-   * Like {@link #make(NodeConfig.TlsFiles, String, Instant, Duration)}, but the certificate also proves, with the party's identity key, that the party holds the new key.
+   * Like {@link #make(NodeConfig.TlsFiles, String, Instant, Duration)}, but the certificate also
+   * proves, with the party's identity key, that the party holds the new key.
    */
   public static X509Certificate make(NodeKeys.Sources party, Instant now, Duration validity)
       throws IOException {
@@ -67,7 +71,8 @@ public final class RenewedTls {
       Optional<IdentitySigner> identity)
       throws IOException {
     if (validity.compareTo(Duration.ofSeconds(1)) < 0) {
-      throw new IllegalArgumentException("a certificate must be valid for at least a second, got " + validity);
+      throw new IllegalArgumentException(
+          "a certificate must be valid for at least a second, got " + validity);
     }
     char[] passphrase = Secrets.chars(files.passphraseFile());
     try {
@@ -86,9 +91,7 @@ public final class RenewedTls {
     }
   }
 
-  /**
-   * Returns the host names and IP addresses in the party's first certificate.
-   */
+  /** Returns the host names and IP addresses in the party's first certificate. */
   private static List<String> hosts(NodeConfig.TlsFiles files) {
     X509Certificate first =
         TlsIdentity.read(files.keystore(), files.passphraseFile()).certificate();
@@ -106,7 +109,8 @@ public final class RenewedTls {
   }
 
   /**
-   * Changes the file's owner, since root may generate the key for a node that runs as another user. Does not follow a link that this user might have put there meanwhile.
+   * Changes the file's owner, since root may generate the key for a node that runs as another user.
+   * Does not follow a link that this user might have put there meanwhile.
    */
   private static void giveTo(UserPrincipal owner, Path keystore) throws IOException {
     FileOwnerAttributeView file =

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The layout of a ring's directory.
+ *
  * @param path {@code $COUNTERSIGN_HOME/rings/RING}
  */
 public record RingFolder(Path path) {
@@ -25,16 +26,12 @@ public record RingFolder(Path path) {
     return Files.exists(record());
   }
 
-  /**
-   * Returns the sibling directory in which the ring's ceremony works.
-   */
+  /** Returns the sibling directory in which the ring's ceremony works. */
   public Path ceremony() {
     return path.resolveSibling("." + path.getFileName() + ".ceremony");
   }
 
-  /**
-   * Returns the file of configuration record 0, a compact JWS.
-   */
+  /** Returns the file of configuration record 0, a compact JWS. */
   public Path record() {
     return path.resolve("ring.jws");
   }
@@ -47,9 +44,7 @@ public record RingFolder(Path path) {
     return new NodeFolder(nodes().resolve(name));
   }
 
-  /**
-   * Returns the coordinators' directories, or the default one if none is found.
-   */
+  /** Returns the coordinators' directories, or the default one if none is found. */
   public List<NodeFolder> coordinators() {
     List<NodeFolder> found =
         nodeNames().stream()
@@ -59,9 +54,7 @@ public record RingFolder(Path path) {
     return found.isEmpty() ? List.of(node(Names.COORDINATOR)) : found;
   }
 
-  /**
-   * Returns the names of all nodes, sorted.
-   */
+  /** Returns the names of all nodes, sorted. */
   public List<String> nodeNames() {
     if (!Files.isDirectory(nodes())) {
       return List.of();
@@ -73,9 +66,7 @@ public record RingFolder(Path path) {
     }
   }
 
-  /**
-   * Returns the directory with the first requester's configuration and keys.
-   */
+  /** Returns the directory with the first requester's configuration and keys. */
   public Path client() {
     return path.resolve("client");
   }
@@ -84,16 +75,12 @@ public record RingFolder(Path path) {
     return requester().resolve("client.conf");
   }
 
-  /**
-   * Returns true if a requester is installed here, even as the ring's only local party.
-   */
+  /** Returns true if a requester is installed here, even as the ring's only local party. */
   public boolean hasRequester() {
     return Files.exists(clientConfig());
   }
 
-  /**
-   * Returns the first requester's directory or, if it is absent, that of another requester.
-   */
+  /** Returns the first requester's directory or, if it is absent, that of another requester. */
   private Path requester() {
     if (Files.exists(client()) || !Files.isDirectory(path)) {
       return client();
@@ -109,36 +96,29 @@ public record RingFolder(Path path) {
     }
   }
 
-  /**
-   * Returns the directory of the supervisor's files.
-   */
+  /** Returns the directory of the supervisor's files. */
   public Path run() {
     return path.resolve("run");
   }
 
-  /**
-   * Returns the supervisor's pid file. Only the holder of {@link #supervisorLock} writes it.
-   */
+  /** Returns the supervisor's pid file. Only the holder of {@link #supervisorLock} writes it. */
   Path supervisorPid() {
     return run().resolve("supervisor.pid");
   }
 
-  /**
-   * Returns the file that the supervisor keeps locked while it runs.
-   */
+  /** Returns the file that the supervisor keeps locked while it runs. */
   Path supervisorLock() {
     return run().resolve("supervisor.lock");
   }
 
-  /**
-   * Returns the file with the supervisor's output.
-   */
+  /** Returns the file with the supervisor's output. */
   Path supervisorLog() {
     return run().resolve("supervisor.log");
   }
 
   /**
    * The layout of one node's directory.
+   *
    * @param path {@code nodes/NODE}
    */
   public record NodeFolder(Path path) {
@@ -150,9 +130,7 @@ public record RingFolder(Path path) {
       return path.getFileName().toString();
     }
 
-    /**
-     * Returns the configured role, or empty if it cannot be read.
-     */
+    /** Returns the configured role, or empty if it cannot be read. */
     public Optional<Role> role() {
       try {
         return setting(ROLE).map(Role::ofLabel);
@@ -161,9 +139,7 @@ public record RingFolder(Path path) {
       }
     }
 
-    /**
-     * Returns the configured arithmetic engine, by default {@code auto}.
-     */
+    /** Returns the configured arithmetic engine, by default {@code auto}. */
     public String engine() {
       return setting(ENGINE).orElse("auto");
     }

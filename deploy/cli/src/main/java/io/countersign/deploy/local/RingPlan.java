@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * The parameters of a local ring.
+ *
  * @param ring its name
  * @param bits modulus length of both keys: 2048, 3072 or 4096
  * @param threshold the devices needed to sign, and their total
@@ -28,26 +29,21 @@ public record RingPlan(
   /** Agents registered at each device. */
   public static final int AGENTS = 3;
 
-  /**
-   * Approvals needed at each device.
-   */
+  /** Approvals needed at each device. */
   public static final int QUORUM = 2;
 
   private static final List<Integer> SIZES = List.of(2048, 3072, 4096);
   private static final int MOST_SOURCES = 9;
 
-  /**
-   * Name prefix of heartbeat sources.
-   */
+  /** Name prefix of heartbeat sources. */
   static final String SOURCE_PREFIX = "pulse-";
 
-  /**
-   * Name prefix of satellites.
-   */
+  /** Name prefix of satellites. */
   static final String SATELLITE_PREFIX = "sat-";
 
   /**
    * The heartbeat settings of a local ring's devices.
+   *
    * @param sources 0 (no guard) to 9 heartbeat sources, of which a majority is needed
    * @param satellites 0 to 9, of which a majority is needed; requires sources
    * @param period the interval between heartbeats
@@ -83,23 +79,17 @@ public record RingPlan(
       }
     }
 
-    /**
-     * Creates settings without satellites.
-     */
+    /** Creates settings without satellites. */
     public Guarding(int sources, Duration period, Duration disarmAfter, Duration eraseAfter) {
       this(sources, 0, period, disarmAfter, eraseAfter);
     }
 
-    /**
-     * Returns the number of sources that a device must hear: a majority.
-     */
+    /** Returns the number of sources that a device must hear: a majority. */
     public int need() {
       return sources / 2 + 1;
     }
 
-    /**
-     * Returns the number of satellites that must allow a device to continue: a majority.
-     */
+    /** Returns the number of satellites that must allow a device to continue: a majority. */
     public int needSatellites() {
       return satellites / 2 + 1;
     }
@@ -108,16 +98,12 @@ public record RingPlan(
       return IntStream.rangeClosed(1, satellites).mapToObj(i -> SATELLITE_PREFIX + i).toList();
     }
 
-    /**
-     * Returns the names of the heartbeat sources.
-     */
+    /** Returns the names of the heartbeat sources. */
     public List<String> names() {
       return IntStream.rangeClosed(1, sources).mapToObj(i -> SOURCE_PREFIX + i).toList();
     }
 
-    /**
-     * Returns these devices' guard policies for the configuration record.
-     */
+    /** Returns these devices' guard policies for the configuration record. */
     List<GuardPolicy> policies(List<String> devices) {
       if (sources == 0) {
         return List.of();
@@ -139,9 +125,7 @@ public record RingPlan(
     this(ring, bits, threshold, guarding, split, 1);
   }
 
-  /**
-   * A ring without separate message servers.
-   */
+  /** A ring without separate message servers. */
   public RingPlan(String ring, int bits, Threshold threshold, Guarding guarding) {
     this(ring, bits, threshold, guarding, false);
   }
@@ -183,16 +167,12 @@ public record RingPlan(
             .toList();
   }
 
-  /**
-   * Returns the names of the separate message servers.
-   */
+  /** Returns the names of the separate message servers. */
   List<String> messageServers() {
     return split ? devices().stream().map(Names::messageServer).toList() : List.of();
   }
 
-  /**
-   * Returns the device names in the order of their share indexes.
-   */
+  /** Returns the device names in the order of their share indexes. */
   public List<String> devices() {
     return Names.DEVICES.subList(0, threshold.n());
   }
@@ -204,9 +184,7 @@ public record RingPlan(
     return devices().stream().map(device -> agents(device).get(0)).toList();
   }
 
-  /**
-   * Returns the names of the agents registered at a device.
-   */
+  /** Returns the names of the agents registered at a device. */
   public List<String> agents(String device) {
     int first = Names.DEVICES.indexOf(device) * AGENTS;
     return Names.PEOPLE.subList(first, first + AGENTS);

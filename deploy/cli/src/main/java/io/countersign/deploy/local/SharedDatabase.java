@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * The PostgreSQL database that the coordinators of a local ring share. Each coordinator gets a copy of the password file.
+ * The PostgreSQL database that the coordinators of a local ring share. Each coordinator gets a copy
+ * of the password file.
+ *
  * @param url the JDBC URL
  * @param passwordFile holds the user's password on its first line
  */
@@ -17,6 +19,7 @@ public record SharedDatabase(String url, String user, Path passwordFile) {
 
   /**
    * Configures the database for every coordinator that has none.
+   *
    * @return true if any configuration changed
    */
   public boolean giveTo(RingFolder ring) throws IOException {

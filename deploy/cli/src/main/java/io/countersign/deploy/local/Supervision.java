@@ -7,7 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
- * This process's exclusive right to supervise a ring. Only the holder of the lock writes {@code supervisor.pid}, so the holder can always be found and stopped.
+ * This process's exclusive right to supervise a ring. Only the holder of the lock writes {@code
+ * supervisor.pid}, so the holder can always be found and stopped.
  */
 public final class Supervision implements AutoCloseable {
   private final RingFolder ring;
@@ -24,7 +25,9 @@ public final class Supervision implements AutoCloseable {
   }
 
   /**
-   * Takes the lock without starting any node. Nodes that an earlier supervisor gave up are tried again.
+   * Takes the lock without starting any node. Nodes that an earlier supervisor gave up are tried
+   * again.
+   *
    * @param events receives a message for each event
    * @return empty if another process supervises the ring
    */
@@ -52,9 +55,7 @@ public final class Supervision implements AutoCloseable {
     }
   }
 
-  /**
-   * Keeps the nodes running until this process is terminated, then stops them.
-   */
+  /** Keeps the nodes running until this process is terminated, then stops them. */
   public void untilEnded() throws InterruptedException {
     CountDownLatch ended = new CountDownLatch(1);
     Runtime.getRuntime()
@@ -69,9 +70,7 @@ public final class Supervision implements AutoCloseable {
     ended.await();
   }
 
-  /**
-   * Stops the nodes and releases the lock.
-   */
+  /** Stops the nodes and releases the lock. */
   @Override
   public void close() {
     supervisor.close();

@@ -24,14 +24,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the node processes of a ring running. It starts missing nodes, adopts those of an earlier supervisor, and restarts dead ones with exponential backoff. It leaves alone nodes that were stopped on purpose, or whose exit code shows that a restart would not help.
+ * Keeps the node processes of a ring running. It starts missing nodes, adopts those of an earlier
+ * supervisor, and restarts dead ones with exponential backoff. It leaves alone nodes that were
+ * stopped on purpose, or whose exit code shows that a restart would not help.
+ *
  * <p>All state is confined to its own thread, to which the public methods delegate.
  */
 public final class Supervisor implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /**
-   * Delay between starts. Many JVMs that start at once on few cores make each other's connections time out.
+   * Delay between starts. Many JVMs that start at once on few cores make each other's connections
+   * time out.
    */
   private static final Duration START_GAP = Duration.ofMillis(1200);
 
@@ -57,9 +61,7 @@ public final class Supervisor implements AutoCloseable {
   private long nextStartNanos = System.nanoTime();
   private @Nullable ScheduledFuture<?> polling;
 
-  /**
-   * A supervised node and its restart state.
-   */
+  /** A supervised node and its restart state. */
   private static final class Watched {
     private final NodeProcess node;
     private final Duration gap;
@@ -88,12 +90,15 @@ public final class Supervisor implements AutoCloseable {
       // A heartbeat source has no connections.
       boolean isHeartbeatSource = ring.node(name).role().equals(Optional.of(Role.HEARTBEAT));
       nodes.put(
-          name, new Watched(new NodeProcess(ring.node(name)), isHeartbeatSource ? Duration.ZERO : START_GAP));
+          name,
+          new Watched(
+              new NodeProcess(ring.node(name)), isHeartbeatSource ? Duration.ZERO : START_GAP));
     }
   }
 
   /**
-   * Returns the start order: coordinators, which the others join, then heartbeat sources, which devices wait for, then the rest.
+   * Returns the start order: coordinators, which the others join, then heartbeat sources, which
+   * devices wait for, then the rest.
    */
   private static int startOrder(RingFolder.NodeFolder node) {
     Optional<Role> role = node.role();
@@ -102,17 +107,14 @@ public final class Supervisor implements AutoCloseable {
         : role.equals(Optional.of(Role.HEARTBEAT)) ? 1 : 2;
   }
 
-  /**
-   * Starts the nodes that are not running, and supervises them from then on.
-   */
+  /** Starts the nodes that are not running, and supervises them from then on. */
   public void start() {
     polling =
-        thread.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(
+            this::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Returns the names of the running nodes.
-   */
+  /** Returns the names of the running nodes. */
   public List<String> running() {
     return ask(
         () ->
@@ -122,17 +124,13 @@ public final class Supervisor implements AutoCloseable {
                 .toList());
   }
 
-  /**
-   * Stops every node with SIGTERM and, after a few seconds, SIGKILL.
-   */
+  /** Stops every node with SIGTERM and, after a few seconds, SIGKILL. */
   @Override
   public void close() {
     close(PATIENCE);
   }
 
-  /**
-   * Kills every node at once, for a ring that is being discarded.
-   */
+  /** Kills every node at once, for a ring that is being discarded. */
   public void kill() {
     close(Duration.ZERO);
   }
@@ -236,7 +234,10 @@ public final class Supervisor implements AutoCloseable {
       giveUp(watched, ended);
       events.accept(
           watched.node.name()
-              + ": " + ended + ", which a restart does not fix; see its run/node.log, then run countersign node" + " start "
+              + ": "
+              + ended
+              + ", which a restart does not fix; see its run/node.log, then run countersign node"
+              + " start "
               + watched.node.name());
       return;
     }
@@ -258,9 +259,7 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
-  /**
-   * Schedules the next start and doubles the backoff, or resets it after a steady run.
-   */
+  /** Schedules the next start and doubles the backoff, or resets it after a steady run. */
   private void backOff(Watched watched) {
     boolean steady = System.nanoTime() - watched.startedNanos > STEADY.toNanos();
     Duration doubled = watched.pause.multipliedBy(2);

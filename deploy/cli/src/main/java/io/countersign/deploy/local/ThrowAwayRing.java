@@ -42,32 +42,27 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A disposable ring for drills: heartbeat sources, and devices with shares of one key that signs only configuration records. Each device can be copied any number of times in order to be erased; each copy has its own limits and so its own record. The agents have no cards and cannot approve.
+ * A disposable ring for drills: heartbeat sources, and devices with shares of one key that signs
+ * only configuration records. Each device can be copied any number of times in order to be erased;
+ * each copy has its own limits and so its own record. The agents have no cards and cannot approve.
+ *
  * <p>Secrets: the ring's disposable keys, until {@link #close}.
  */
 public final class ThrowAwayRing implements AutoCloseable {
-  /**
-   * Modulus length of its key: the minimum that nodes accept.
-   */
+  /** Modulus length of its key: the minimum that nodes accept. */
   public static final int BITS = 2048;
 
-  /**
-   * The lowest cost that a vault accepts, because a drill opens thousands.
-   */
+  /** The lowest cost that a vault accepts, because a drill opens thousands. */
   private static final ScryptCost COST = new ScryptCost(14, 8, 1);
 
   private static final String HOST = "127.0.0.1";
 
-  /**
-   * Name of a node's log file in its run directory.
-   */
+  /** Name of a node's log file in its run directory. */
   private static final String NODE_LOG = "node.log";
 
   static final String AGENTS = "agents";
 
-  /**
-   * Upper bound on the time that a process takes to open its devices.
-   */
+  /** Upper bound on the time that a process takes to open its devices. */
   private static final Duration OPENING = Duration.ofHours(1);
 
   private final RingFolder folder;
@@ -94,6 +89,7 @@ public final class ThrowAwayRing implements AutoCloseable {
 
   /**
    * Creates a ring.
+   *
    * @param home the home directory in which it is created
    * @param devices 2 to 16
    * @param sources heartbeat sources, 1 to 9
@@ -122,7 +118,8 @@ public final class ThrowAwayRing implements AutoCloseable {
         addresses.put(name, address);
         Path keys = folder.node(name).keys();
         parties.put(
-            name, GeneratedParty.make(name, party.getValue(), address.toString(), keys, now, random));
+            name,
+            GeneratedParty.make(name, party.getValue(), address.toString(), keys, now, random));
       }
       SecretArithmetic engine = Engines.best();
       Dealing dealing =
@@ -131,7 +128,8 @@ public final class ThrowAwayRing implements AutoCloseable {
                   primes.find(RingRecord.SWA, BITS, random), plan.threshold(), Set.of(Family.ADD));
       boolean made = false;
       try {
-        DrillRecordSigner records = DrillRecordSigner.of(plan, parties, dealing, engine, random, now);
+        DrillRecordSigner records =
+            DrillRecordSigner.of(plan, parties, dealing, engine, random, now);
         Jws record = records.with(guarding.policies(plan.devices()));
         for (String node : roles.keySet()) {
           PrivateFiles.create(folder.node(node).path().resolve("ring.jws"), record.text());
@@ -185,23 +183,17 @@ public final class ThrowAwayRing implements AutoCloseable {
     return keys;
   }
 
-  /**
-   * Returns the names of the devices.
-   */
+  /** Returns the names of the devices. */
   public List<String> devices() {
     return plan.devices();
   }
 
-  /**
-   * Returns the names of the heartbeat sources.
-   */
+  /** Returns the names of the heartbeat sources. */
   public List<String> sources() {
     return plan.guarding().names();
   }
 
-  /**
-   * Returns the number of sources that a device must hear, as in a local ring.
-   */
+  /** Returns the number of sources that a device must hear, as in a local ring. */
   public int need() {
     return plan.guarding().need();
   }
@@ -215,7 +207,9 @@ public final class ThrowAwayRing implements AutoCloseable {
   }
 
   /**
-   * Creates a fresh copy of a device, with its own audit log and guard mark. Its silence timer starts at {@link #beginSilence}.
+   * Creates a fresh copy of a device, with its own audit log and guard mark. Its silence timer
+   * starts at {@link #beginSilence}.
+   *
    * @param target the copy's directory, which must not exist
    * @param device the device to copy
    * @param beats the address on which it receives heartbeats
@@ -288,9 +282,7 @@ public final class ThrowAwayRing implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts a heartbeat source as an ordinary node process, which exits with this one.
-   */
+  /** Starts a heartbeat source as an ordinary node process, which exits with this one. */
   public Process start(String source, Duration period, List<NodeConfig.Target> targets)
       throws IOException {
     RingFolder.NodeFolder node = folder.node(source);
@@ -312,9 +304,7 @@ public final class ThrowAwayRing implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns true once a started source has logged that it is sending.
-   */
+  /** Returns true once a started source has logged that it is sending. */
   public boolean isSending(String source) throws IOException {
     Path log = folder.node(source).run().resolve(NODE_LOG);
     return Files.exists(log) && Files.readString(log).contains("heartbeat for");

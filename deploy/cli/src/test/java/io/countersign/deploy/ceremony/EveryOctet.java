@@ -19,7 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Flips the bytes of a transcript one at a time, and checks that {@code ceremony verify} would detect each change: {@code EveryOctet TRANSCRIPT SEED [SAMPLES]}. The lines before the changed one are verified only once and reading stops at the first fault, so a whole file takes minutes.
+ * Flips the bytes of a transcript one at a time, and checks that {@code ceremony verify} would
+ * detect each change: {@code EveryOctet TRANSCRIPT SEED [SAMPLES]}. The lines before the changed
+ * one are verified only once and reading stops at the first fault, so a whole file takes minutes.
  */
 final class EveryOctet {
   private static final int MOST_NAMED = 10;
@@ -70,9 +72,7 @@ final class EveryOctet {
     System.exit(missed.get() == 0 ? 0 : 1);
   }
 
-  /**
-   * Returns true if the change is detected in its own line or the next.
-   */
+  /** Returns true if the change is detected in its own line or the next. */
   private boolean isFound(int offset, byte flip) {
     int line = Collections.binarySearch(begins, offset);
     line = line < 0 ? -line - 2 : line;

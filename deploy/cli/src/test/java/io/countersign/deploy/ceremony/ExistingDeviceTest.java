@@ -13,9 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExistingDeviceTest {
   @TempDir private Path folder = Path.of("");
 
-  /**
-   * File names hold only 32 bits of the key id, so a dealer could search for a colliding key.
-   */
+  /** File names hold only 32 bits of the key id, so a dealer could search for a colliding key. */
   @Test
   void noShareReplacesAnother() throws IOException {
     Path fresh = Files.write(folder.resolve("fresh"), new byte[] {1, 2});

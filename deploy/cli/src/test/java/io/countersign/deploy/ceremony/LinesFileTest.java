@@ -11,9 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinesFileTest {
   @TempDir private Path folder = Path.of("");
 
-  /**
-   * An incomplete line was never synced, so it was never broadcast.
-   */
+  /** An incomplete line was never synced, so it was never broadcast. */
   @Test
   void aLineThatACrashCutShortNeverCounted() throws IOException {
     Path file = folder.resolve("said");

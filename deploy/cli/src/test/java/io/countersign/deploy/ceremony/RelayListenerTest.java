@@ -63,7 +63,7 @@ class RelayListenerTest {
   }
 
   @Test
-  void whoSaysSomethingElseThanLinesIsCutOffAndNobodyElse() throws Exception {
+  void closesOnlyTheConnectionThatSendsInvalidLines() throws Exception {
     try (RelayListener door = door(0);
         RelayClient line = line(door, new LinkedBlockingQueue<>())) {
       line.start();
@@ -78,7 +78,7 @@ class RelayListenerTest {
               Duration.ofDays(1),
               () -> {})) {
         other.start();
-        assertThat(next(log)).contains("octet 7 in a line");
+        assertThat(next(log)).contains("byte 7 in a line");
       }
       outgoing.add("hello");
       assertThat(next(atTable)).isEqualTo("hello");

@@ -37,9 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs a whole ceremony over real connections and files, with threads in place of processes.
- */
+/** Runs a whole ceremony over real connections and files, with threads in place of processes. */
 @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
 class SeatProcessTest {
   private static final String RING =
@@ -133,9 +131,7 @@ class SeatProcessTest {
     }
   }
 
-  /**
-   * Interrupts both sides repeatedly, a little later each time.
-   */
+  /** Interrupts both sides repeatedly, a little later each time. */
   @Test
   void aCeremonyThatIsCutAnywhereGoesOn() throws Exception {
     Plan plan = read.orElseThrow();
@@ -152,9 +148,7 @@ class SeatProcessTest {
     }
   }
 
-  /**
-   * Returns true if the ceremony was interrupted before it ended.
-   */
+  /** Returns true if the ceremony was interrupted before it ended. */
   private boolean cutAt(Plan plan, CeremonyFolder folder, int lines) throws Exception {
     CompletableFuture<Optional<Fault>> run;
     try (TableRun table = table(plan, folder)) {

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that a file that is not a transcript is rejected before it fills the memory.
- */
+/** Checks that a file that is not a transcript is rejected before it fills the memory. */
 class TranscriptFileTest {
   @TempDir private Path folder = Path.of("");
 

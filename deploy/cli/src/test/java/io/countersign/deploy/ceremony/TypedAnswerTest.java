@@ -29,9 +29,7 @@ class TypedAnswerTest {
     assertThat(answer("no who is basalt?\n")).contains("who is basalt?");
   }
 
-  /**
-   * Returns the reason for refusing, if any. All input is typed before the question.
-   */
+  /** Returns the reason for refusing, if any. All input is typed before the question. */
   private static String answer(String typed) throws Exception {
     CountDownLatch ended = new CountDownLatch(1);
     TypedAnswer person =

@@ -1,4 +1,2 @@
-/**
- * Tests of {@code countersign doctor} on deliberately broken rings.
- */
+/** Tests of {@code countersign doctor} on deliberately broken rings. */
 package io.countersign.deploy.doctor;

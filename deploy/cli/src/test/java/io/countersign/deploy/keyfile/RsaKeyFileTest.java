@@ -35,9 +35,7 @@ import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks every supported key format, and the errors for other files.
- */
+/** Checks every supported key format, and the errors for other files. */
 class RsaKeyFileTest {
   private static final String SECRET = "a secret";
 
@@ -153,9 +151,7 @@ AAAA
 """)));
   }
 
-  /**
-   * A file is scanned once, however many BEGIN lines it holds; rescanning could take seconds.
-   */
+  /** A file is scanned once, however many BEGIN lines it holds; rescanning could take seconds. */
   @Test
   void looksForNoKeyBehindABlockWithoutEnd() {
     byte[] key = pem("PRIVATE KEY", pkcs8);

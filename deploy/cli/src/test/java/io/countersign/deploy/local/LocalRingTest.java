@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs supervisors as separate processes, over a node that only sleeps.
- */
+/** Runs supervisors as separate processes, over a node that only sleeps. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class LocalRingTest {
   @TempDir private Path home = Path.of("");
@@ -132,9 +130,7 @@ class LocalRingTest {
         .hasMessageContaining(ring.supervisorLog().toString());
   }
 
-  /**
-   * Reads a supervisor's output until its node has started.
-   */
+  /** Reads a supervisor's output until its node has started. */
   private ProcessHandle awaitNode(Process supervisor) throws Exception {
     BufferedReader said = supervisor.inputReader();
     Optional<String> line =

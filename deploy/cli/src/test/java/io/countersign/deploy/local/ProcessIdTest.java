@@ -87,9 +87,7 @@ class ProcessIdTest {
     return ProcessId.read(Files.writeString(folder.resolve("old"), text + "\n")).orElseThrow();
   }
 
-  /**
-   * Reads field 22 independently, from the end: the last 31 of the 52 fields contain no space.
-   */
+  /** Reads field 22 independently, from the end: the last 31 of the 52 fields contain no space. */
   private String ticks() throws IOException {
     String stat = Files.readString(Path.of("/proc", Long.toString(child().pid()), "stat")).strip();
     String[] words = stat.split(" ", -1);

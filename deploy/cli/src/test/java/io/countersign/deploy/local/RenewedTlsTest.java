@@ -12,9 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks the host names in a party's renewed certificate.
- */
+/** Checks the host names in a party's renewed certificate. */
 class RenewedTlsTest {
   @Test
   void keepsTheHostsOfTheFirstCertificate(@TempDir Path keys) throws Exception {

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RingFolderTest {
   @TempDir private Path home = Path.of("");
 
-  /**
-   * A device's name must not affect which compilers it runs with.
-   */
+  /** A device's name must not affect which compilers it runs with. */
   @Test
   void aNodeIsWhatItsConfigurationSaysWhateverItsName() throws IOException {
     RingFolder ring = RingFolder.of(home, "harbour");
@@ -28,9 +26,7 @@ class RingFolderTest {
     assertThat(ring.node("nobody").role()).isEmpty();
   }
 
-  /**
-   * A plan's second requester may be the ring's only party on its machine.
-   */
+  /** A plan's second requester may be the ring's only party on its machine. */
   @Test
   void whoeverJoinedAloneIsTheRequesterHere() throws IOException {
     RingFolder ring = RingFolder.of(home, "harbour");

@@ -4,9 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A lightweight {@code ring supervise} whose nodes only sleep. Argument: the ring's directory.
- */
+/** A lightweight {@code ring supervise} whose nodes only sleep. Argument: the ring's directory. */
 final class SleepingRing {
   private static final int HEAP = 32;
 
@@ -19,9 +17,7 @@ final class SleepingRing {
         .untilEnded();
   }
 
-  /**
-   * Returns the command line that starts it.
-   */
+  /** Returns the command line that starts it. */
   static List<String> command(RingFolder ring) {
     List<String> command = new ArrayList<>(JavaCommand.java(HEAP));
     command.addAll(List.of(SleepingRing.class.getName(), ring.path().toString()));

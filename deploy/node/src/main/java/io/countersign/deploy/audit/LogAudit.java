@@ -16,8 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies audit logs independently of the nodes that wrote them. It checks every line and seal against the identity keys in the configuration record, and trusts nothing in the log's directory. It changes nothing and takes no lock, so it can audit a running node.
- * <p>Memory is bounded by one log batch and one {@link WitnessCheck} batch of checkpoints. Use it from one thread at a time.
+ * Verifies audit logs independently of the nodes that wrote them. It checks every line and seal
+ * against the identity keys in the configuration record, and trusts nothing in the log's directory.
+ * It changes nothing and takes no lock, so it can audit a running node.
+ *
+ * <p>Memory is bounded by one log batch and one {@link WitnessCheck} batch of checkpoints. Use it
+ * from one thread at a time.
  */
 public final class LogAudit {
   private static final LogHead NONE = new LogHead(0, "0".repeat(64));
@@ -33,6 +37,7 @@ public final class LogAudit {
 
   /**
    * The result of auditing one log.
+   *
    * @param node the log's expected or claimed owner
    * @param role that node's role, or empty if the ring has no such node
    * @param serial the serial of its identity key, 32 hexadecimal digits, or empty
@@ -52,9 +57,7 @@ public final class LogAudit {
       witnesses = List.copyOf(witnesses);
     }
 
-    /**
-     * Returns true if neither this log nor any witness shows a problem.
-     */
+    /** Returns true if neither this log nor any witness shows a problem. */
     public boolean isSound() {
       return result instanceof Sound
           && contradictions.count() == 0
@@ -64,6 +67,7 @@ public final class LogAudit {
 
   /**
    * Another node's log, and what it recorded about the audited node.
+   *
    * @param heads the number of checkpoints in it that the audited node signed
    * @param newest the highest position among them, or 0
    * @param wrong the first entry with a checkpoint that the audited node did not sign, or 0
@@ -76,9 +80,11 @@ public final class LogAudit {
 
   /**
    * Audits one log.
+   *
    * @param given a log directory, or a node directory that contains {@code log}
    * @param node the expected owner; if empty, the owner named in the first entry
-   * @throws IllegalArgumentException if the directory is a link or missing, if it holds no log and no node was named, or if the ring has no such node
+   * @throws IllegalArgumentException if the directory is a link or missing, if it holds no log and
+   *     no node was named, or if the ring has no such node
    * @throws IOException if it cannot be read
    */
   public Finding audit(Path given, Optional<String> node) throws IOException {
@@ -86,9 +92,13 @@ public final class LogAudit {
   }
 
   /**
-   * Audits a log against other nodes' logs: it must contain every checkpoint that they hold with this node's signature. The witnesses are read first, so the ring may keep running. A rollback that the log itself records is also a finding, even if an operator has accepted it.
+   * Audits a log against other nodes' logs: it must contain every checkpoint that they hold with
+   * this node's signature. The witnesses are read first, so the ring may keep running. A rollback
+   * that the log itself records is also a finding, even if an operator has accepted it.
+   *
    * @param others the directories of other nodes' logs
-   * @throws IllegalArgumentException as {@link #audit(Path, Optional)} does for any of the directories, or if a witness is a log of the same node
+   * @throws IllegalArgumentException as {@link #audit(Path, Optional)} does for any of the
+   *     directories, or if a witness is a log of the same node
    */
   public Finding audit(Path given, Optional<String> node, List<Path> others) throws IOException {
     Owner owner = owner(given, node);
@@ -127,6 +137,7 @@ public final class LogAudit {
 
   /**
    * The expected or claimed owner of a log directory.
+   *
    * @param claimed the name in the first entry, or empty
    * @param party that node, if the ring has it
    * @param why the damage to report if there is no such party
@@ -148,7 +159,7 @@ public final class LogAudit {
       throw new IllegalArgumentException(
           "there is no log in "
               + folder.path()
-              + ": give the folder that holds log-000001.jsonl, or --node NAME if a log of that"
+              + ": give the directory that holds log-000001.jsonl, or --node NAME if a log of that"
               + " node must be there");
     }
     String first = folder.path().resolve("log-000001.jsonl").toString();

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The listing of an untrusted log directory. Links are not followed, and the lists stay bounded however many files there are. Immutable.
+ * The listing of an untrusted log directory. Links are not followed, and the lists stay bounded
+ * however many files there are. Immutable.
+ *
  * @param path the log's own directory
  * @param segments the number of log segments
  * @param torn files with incomplete writes that the node set aside
@@ -20,9 +22,7 @@ import java.util.regex.Pattern;
  */
 public record LogFolder(
     Path path, int segments, List<String> torn, List<String> foreign, long notShown) {
-  /**
-   * Maximum number of names kept in each list.
-   */
+  /** Maximum number of names kept in each list. */
   public static final int MOST_NAMES = 100;
 
   private static final Pattern SEGMENT = Pattern.compile("log-[0-9]{6}\\.jsonl");
@@ -38,6 +38,7 @@ public record LogFolder(
 
   /**
    * Lists a log directory, or the {@code log} subdirectory of a node directory.
+   *
    * @throws IllegalArgumentException if the path is a link, missing or not a directory
    * @throws IOException if it cannot be read
    */
@@ -56,11 +57,11 @@ public record LogFolder(
   private static void requireFolder(Path folder) {
     if (Files.isSymbolicLink(folder)) {
       throw new IllegalArgumentException(
-          folder + " is a link, and links are not followed: give the folder itself");
+          folder + " is a link, and links are not followed: give the directory itself");
     }
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
       throw new IllegalArgumentException(
-          folder + " is no folder: give the folder that holds log-000001.jsonl");
+          folder + " is not a directory: give the directory that holds log-000001.jsonl");
     }
   }
 

@@ -24,12 +24,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Compares a node's log with the checkpoints (heads) that other nodes recorded of it. Checkpoints are held in bounded batches. The log is read once for each batch, always after the witness that supplied it. Not thread-safe.
+ * Compares a node's log with the checkpoints (heads) that other nodes recorded of it. Checkpoints
+ * are held in bounded batches. The log is read once for each batch, always after the witness that
+ * supplied it. Not thread-safe.
  */
 final class WitnessCheck {
-  /**
-   * Checkpoints in one batch.
-   */
+  /** Checkpoints in one batch. */
   private static final int BATCH = 50_000;
 
   private final Path folder;
@@ -49,9 +49,7 @@ final class WitnessCheck {
     this.batch = batch;
   }
 
-  /**
-   * Collects the audited node's checkpoints from one witness's log while that log is verified.
-   */
+  /** Collects the audited node's checkpoints from one witness's log while that log is verified. */
   final class Collector implements LogVerification.Visitor {
     private final String witness;
     private long heads;
@@ -106,7 +104,8 @@ final class WitnessCheck {
   }
 
   /**
-   * Checks the last batch, and returns the verdict on the log itself. A checkpoint that the node itself logged as missing also counts, with the node as its witness.
+   * Checks the last batch, and returns the verdict on the log itself. A checkpoint that the node
+   * itself logged as missing also counts, with the node as its witness.
    */
   Result finish() {
     Map<LogHead, Contradiction> own = new HashMap<>();
@@ -129,9 +128,7 @@ final class WitnessCheck {
     return new Contradictions(shown, count);
   }
 
-  /**
-   * Verifies the log, and removes the checkpoints that it contains from the missing ones.
-   */
+  /** Verifies the log, and removes the checkpoints that it contains from the missing ones. */
   private Result read(Consumer<LogRecord> reader) {
     try {
       return LogVerification.of(

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The {@code agents} lists of a ring file, which say who may approve for each key. Either every key has a list, or none has and all keys share one owner, so a forgotten line never grants a right.
+ * The {@code agents} lists of a ring file, which say who may approve for each key. Either every key
+ * has a list, or none has and all keys share one owner, so a forgotten line never grants a right.
  */
 final class AgentRights {
   private final Map<String, List<String>> named = new LinkedHashMap<>();
@@ -24,9 +25,7 @@ final class AgentRights {
     return !named.isEmpty();
   }
 
-  /**
-   * Returns the agents, each with the keys that they may approve for.
-   */
+  /** Returns the agents, each with the keys that they may approve for. */
   List<Plan.Agent> of(List<Plan.Agent> agents, List<PlanKey> keys, Problems problems) {
     if (named.isEmpty()) {
       return Plan.ofOneOwner(agents, keys);

@@ -18,7 +18,8 @@ final class BindReader {
   }
 
   /**
-   * Returns a socket's local address: its own setting, else the common host, else the announced address.
+   * Returns a socket's local address: its own setting, else the common host, else the announced
+   * address.
    */
   Endpoint of(String socket, Endpoint announced) {
     String localHost = host.orElse(announced.host());

@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The contents of a {@code client.conf}: the requester's identity and the coordinators' API addresses. Read by {@link NodeConfigReader#readClient}.
+ * The contents of a {@code client.conf}: the requester's identity and the coordinators' API
+ * addresses. Read by {@link NodeConfigReader#readClient}.
+ *
  * @param coordinators in the order in which they are tried
  * @param folder the file's directory, where unfinished requests are also kept
  */
@@ -24,22 +26,19 @@ public record ClientConfig(
 
   /**
    * A coordinator.
+   *
    * @param name the party that must answer at this address
    * @param api the address of its {@code /v1} API
    */
   public record Coordinator(String name, Endpoint api) {}
 
-  /**
-   * Returns a copy that uses only this coordinator.
-   */
+  /** Returns a copy that uses only this coordinator. */
   public ClientConfig only(Coordinator one) {
     return new ClientConfig(
         ring, requester, recordFile, recordPin, List.of(one), identity, tls, folder);
   }
 
-  /**
-   * Returns the paths of the requester's keys and configuration record.
-   */
+  /** Returns the paths of the requester's keys and configuration record. */
   public NodeKeys.Sources sources() {
     return new NodeKeys.Sources(ring, requester, recordFile, recordPin, identity, null, tls);
   }

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An invalid configuration. Lists all problems at once, each with its remedy.
- */
+/** An invalid configuration. Lists all problems at once, each with its remedy. */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,9 +12,7 @@ public final class ConfigException extends RuntimeException {
   private final boolean permissionsOnly;
   private final boolean timeOnly;
 
-  /**
-   * Used only within the process that failed to start; never serialized.
-   */
+  /** Used only within the process that failed to start; never serialized. */
   private final transient @Nullable NodeConfig erased;
 
   ConfigException(String what, List<String> problems, boolean permissionsOnly, boolean timeOnly) {
@@ -39,16 +35,12 @@ public final class ConfigException extends RuntimeException {
     this.timeOnly = timeOnly;
   }
 
-  /**
-   * Returns one sentence for each problem.
-   */
+  /** Returns one sentence for each problem. */
   public List<String> problems() {
     return problems;
   }
 
-  /**
-   * Returns true if all problems concern file permissions.
-   */
+  /** Returns true if all problems concern file permissions. */
   public boolean permissionsOnly() {
     return permissionsOnly;
   }
@@ -61,7 +53,8 @@ public final class ConfigException extends RuntimeException {
   }
 
   /**
-   * Returns the configuration if the device is erased, so that the caller can finish destroying its files.
+   * Returns the configuration if the device is erased, so that the caller can finish destroying its
+   * files.
    */
   public Optional<NodeConfig> erased() {
     return Optional.ofNullable(erased);

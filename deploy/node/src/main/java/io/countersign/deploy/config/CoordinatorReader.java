@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Reads the {@code coordinator} block of a {@code node.conf}.
- */
+/** Reads the {@code coordinator} block of a {@code node.conf}. */
 final class CoordinatorReader {
   private static final Duration VOTE = Duration.ofSeconds(2);
 

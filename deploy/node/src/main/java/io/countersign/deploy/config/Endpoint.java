@@ -2,6 +2,7 @@ package io.countersign.deploy.config;
 
 /**
  * A network address.
+ *
  * @param host name or literal address
  * @param port 1 to 65535
  */
@@ -20,6 +21,7 @@ public record Endpoint(String host, int port) {
 
   /**
    * Parses {@code host:port}.
+   *
    * @throws IllegalArgumentException if the text is malformed
    */
   public static Endpoint parse(String text) {

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A strict reader of one HOCON object. It tracks the keys that were read, and {@link #close} reports the rest as unknown. An invalid value is recorded as a problem and replaced by a placeholder, so that reading continues.
+ * A strict reader of one HOCON object. It tracks the keys that were read, and {@link #close}
+ * reports the rest as unknown. An invalid value is recorded as a problem and replaced by a
+ * placeholder, so that reading continues.
  */
 final class Fields {
   private static final Path NOWHERE = Path.of("/nowhere");
@@ -36,9 +38,7 @@ final class Fields {
     return config.hasPath(key);
   }
 
-  /**
-   * Returns the keys of this object that are valid names.
-   */
+  /** Returns the keys of this object that are valid names. */
   List<String> names() {
     List<String> names = new ArrayList<>();
     for (String key : config.root().keySet()) {
@@ -124,9 +124,7 @@ final class Fields {
     }
   }
 
-  /**
-   * Reads an optional duration, which must be within the given bounds.
-   */
+  /** Reads an optional duration, which must be within the given bounds. */
   Duration duration(String key, Duration otherwise, Duration least, Duration most) {
     asked.add(key);
     if (!config.hasPath(key)) {
@@ -154,9 +152,7 @@ final class Fields {
     }
   }
 
-  /**
-   * Reads a {@code "host:port"} address. Returns the empty string if it is invalid.
-   */
+  /** Reads a {@code "host:port"} address. Returns the empty string if it is invalid. */
   String address(String key) {
     String text = text(key);
     if (text.equals("?")) {
@@ -177,9 +173,7 @@ final class Fields {
     return endpoint;
   }
 
-  /**
-   * Reads the keys {@code host} and {@code port} of this object.
-   */
+  /** Reads the keys {@code host} and {@code port} of this object. */
   Endpoint endpoint() {
     String host = text("host");
     int port = number("port");
@@ -203,9 +197,7 @@ final class Fields {
     return new Fields(inner, prefix + key + ".", base, problems);
   }
 
-  /**
-   * Reads one object, or a non-empty list of objects.
-   */
+  /** Reads one object, or a non-empty list of objects. */
   List<Fields> oneOrMore(String key) {
     if (!config.hasPath(key) || config.getValue(key).valueType() != ConfigValueType.LIST) {
       return List.of(object(key));
@@ -232,9 +224,7 @@ final class Fields {
     return all;
   }
 
-  /**
-   * Reports the keys that were never read.
-   */
+  /** Reports the keys that were never read. */
   void close() {
     for (String key : config.root().keySet()) {
       if (!asked.contains(key)) {

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads the file that describes keys to add to a ring. It has {@code version}, {@code ring}, {@code lead} and {@code keys} as in a ring file; everything else comes from the configuration record. See {@code docs/keys.md}.
+ * Reads the file that describes keys to add to a ring. It has {@code version}, {@code ring}, {@code
+ * lead} and {@code keys} as in a ring file; everything else comes from the configuration record.
+ * See {@code docs/keys.md}.
  */
 public final class FurtherKeysReader {
-  /**
-   * Validity of the ceremony's plan. The keys last as long as the ring.
-   */
+  /** Validity of the ceremony's plan. The keys last as long as the ring. */
   private static final Duration VALIDITY = Duration.ofDays(30);
 
   private static final int LATEST_VERSION = 2;
@@ -38,6 +38,7 @@ public final class FurtherKeysReader {
 
   /**
    * Reads the file into a ceremony plan.
+   *
    * @param ring the ring at its current configuration record
    * @param nonce 32 hexadecimal digits, fresh for each ceremony
    * @param issued the ceremony's start time
@@ -63,14 +64,16 @@ public final class FurtherKeysReader {
     List<PlanKey> keys = fields.objects("keys").stream().map(keyFields::read).toList();
     fields.close();
     if (version < 1 || version > LATEST_VERSION) {
-      problems.add("version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
+      problems.add(
+          "version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
     }
     if (!name.equals(ring.name())) {
       problems.add("ring: the file is not for ring " + ring.name());
     }
     if (hasSeveralOwners() && !keyFields.namesAgents()) {
       problems.add(
-          "keys: agents is missing: this ring's keys have different approvers, so list" + " who may approve for the new ones");
+          "keys: agents is missing: this ring's keys have different approvers, so list"
+              + " who may approve for the new ones");
     }
     List<Plan.Agent> entitled =
         keyFields.entitled(agents(), keys).stream().filter(a -> !a.keys().isEmpty()).toList();
@@ -107,9 +110,7 @@ public final class FurtherKeysReader {
         Plan.VERSION, name, nonce, from, to, lead, seats, entitled, keys, none, List.of(), before);
   }
 
-  /**
-   * Returns true if some agent may not approve for a key of which their device holds a share.
-   */
+  /** Returns true if some agent may not approve for a key of which their device holds a share. */
   private boolean hasSeveralOwners() {
     return ring.keys().stream()
         .filter(key -> !key.deleted())

@@ -13,17 +13,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Reads the {@code guard} and {@code lock-out} blocks of a {@code node.conf}.
- */
+/** Reads the {@code guard} and {@code lock-out} blocks of a {@code node.conf}. */
 final class GuardReader {
   private static final Duration LEAST = Duration.ofMillis(100);
   private static final Duration LONGEST_LIMIT = Duration.ofDays(366);
   private static final Duration LONGEST_LOCK_OUT = Duration.ofDays(7);
 
-  /**
-   * Minimum window of a threat rule, which writes at most one log entry in each window.
-   */
+  /** Minimum window of a threat rule, which writes at most one log entry in each window. */
   private static final Duration LEAST_WITHIN = Duration.ofSeconds(1);
 
   private GuardReader() {}
@@ -71,7 +67,8 @@ final class GuardReader {
       // Reported below, like any other invalid URL.
     }
     problems.add(
-        "device.guard.alarms.webhook must be http://HOST... or https://HOST... without a user" + " name");
+        "device.guard.alarms.webhook must be http://HOST... or https://HOST... without a user"
+            + " name");
     return Optional.empty();
   }
 

@@ -113,22 +113,19 @@ final class KeyFields {
   }
 
   /**
-   * Returns an absolute path, since the lead device may run in another directory. Empty if the key is absent.
+   * Returns an absolute path, since the lead device may run in another directory. Empty if the key
+   * is absent.
    */
   private static String path(Fields fields, String key) {
     return fields.has(key) ? fields.path(key).toString() : "";
   }
 
-  /**
-   * Returns the agents, each with those of the given keys that they may approve for.
-   */
+  /** Returns the agents, each with those of the given keys that they may approve for. */
   List<Plan.Agent> entitled(List<Plan.Agent> agents, List<PlanKey> keys) {
     return rights.of(agents, keys, problems);
   }
 
-  /**
-   * Returns true if any key has an {@code agents} list.
-   */
+  /** Returns true if any key has an {@code agents} list. */
   boolean namesAgents() {
     return rights.isNamed();
   }

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The contents of a {@code node.conf}, with absolute paths, as read by {@link NodeConfigReader}. It names secret files but holds no secret, and the modules below {@code deploy} never see it. See {@code docs/reference/configuration.md}.
+ * The contents of a {@code node.conf}, with absolute paths, as read by {@link NodeConfigReader}. It
+ * names secret files but holds no secret, and the modules below {@code deploy} never see it. See
+ * {@code docs/reference/configuration.md}.
+ *
  * @param ring name of the ring
  * @param node this node's name in the configuration record
  * @param recordFile configuration record 0, a compact JWS
@@ -73,15 +76,16 @@ public record NodeConfig(
   }
 
   /**
-   * The local addresses of a node's sockets. Behind NAT, a port mapping or a load balancer they differ from the announced ones. A guard's is {@link GuardPart#listen}.
-   * @param listen the cluster port, the message server link, or the UDP port of a heartbeat source or satellite
+   * The local addresses of a node's sockets. Behind NAT, a port mapping or a load balancer they
+   * differ from the announced ones. A guard's is {@link GuardPart#listen}.
+   *
+   * @param listen the cluster port, the message server link, or the UDP port of a heartbeat source
+   *     or satellite
    * @param api a coordinator's HTTP API; if empty, {@link CoordinatorPart#api}
    */
   public record Bind(Endpoint listen, Optional<Endpoint> api) {}
 
-  /**
-   * Returns the node's role.
-   */
+  /** Returns the node's role. */
   public Role role() {
     if (part instanceof DevicePart) {
       return Role.DEVICE;
@@ -99,7 +103,8 @@ public record NodeConfig(
   }
 
   /**
-   * Returns true for a device with a separate message server. Such a device is not a cluster member.
+   * Returns true for a device with a separate message server. Such a device is not a cluster
+   * member.
    */
   public boolean isBehindMessageServer() {
     return part instanceof DevicePart device && device.split();
@@ -108,9 +113,7 @@ public record NodeConfig(
   /** A PKCS#12 file and the file of its passphrase. */
   public record TlsFiles(Path keystore, Path passphraseFile) {}
 
-  /**
-   * The role-specific settings.
-   */
+  /** The role-specific settings. */
   public sealed interface Part
       permits DevicePart,
           AgentsPart,
@@ -121,10 +124,12 @@ public record NodeConfig(
 
   /**
    * The settings of a signing device.
+   *
    * @param shares directory of its share files
    * @param passphraseFile holds the passphrase of the shares
    * @param engine {@code auto}, {@code openssl}, {@code conscrypt} or {@code java}
-   * @param split true if its message server is a separate node, which connects to {@link NodeConfig#listen}
+   * @param split true if its message server is a separate node, which connects to {@link
+   *     NodeConfig#listen}
    * @param lockOut the policy for locking out misbehaving senders
    * @param guard present exactly if the configuration record gives the device a guard
    */
@@ -138,7 +143,9 @@ public record NodeConfig(
       implements Part {}
 
   /**
-   * The local settings of a device's guard. The required heartbeat sources and the silence limits are in the configuration record.
+   * The local settings of a device's guard. The required heartbeat sources and the silence limits
+   * are in the configuration record.
+   *
    * @param listen UDP address for heartbeats
    * @param folder directory of the guard's persistent state (its mark)
    * @param threats rules that act when an event occurs too often
@@ -150,18 +157,18 @@ public record NodeConfig(
       threats = List.copyOf(threats);
     }
 
-    /**
-     * Name of the file in the guard's directory that marks the device as erased.
-     */
+    /** Name of the file in the guard's directory that marks the device as erased. */
     public static final String ERASED = "ERASED";
   }
 
   /**
    * The settings of a heartbeat source. It sends from the UDP address {@link NodeConfig#listen}.
+   *
    * @param period the interval between heartbeats to one device
    * @param kinds the kinds of heartbeat to send, one or both
    * @param targets the devices
-   * @param software SHA-256 hashes of software that devices may run besides the source's own, during an upgrade
+   * @param software SHA-256 hashes of software that devices may run besides the source's own,
+   *     during an upgrade
    */
   public record HeartbeatPart(
       Duration period, List<Beat.Kind> kinds, List<Target> targets, List<Octets> software)
@@ -175,23 +182,25 @@ public record NodeConfig(
 
   /**
    * The settings of a satellite. It answers queries at the UDP address {@link NodeConfig#listen}.
+   *
    * @param operators the agents who may switch devices off and on
    */
   public record SatellitePart(SatelliteOperators operators) implements Part {}
 
-  /**
-   * A device and the address of its guard.
-   */
+  /** A device and the address of its guard. */
   public record Target(String device, Endpoint address) {}
 
   /**
-   * The settings of a message server. The configuration record names its device and that device's address.
+   * The settings of a message server. The configuration record names its device and that device's
+   * address.
+   *
    * @param lockOut the policy for locking out misbehaving senders
    */
   public record MessageServerPart(LockOutPolicy lockOut) implements Part {}
 
   /**
    * The settings of an agents' node, which hosts cards.
+   *
    * @param people agents who keep their own cards and decide in person
    */
   public record AgentsPart(List<CardFiles> cards, List<String> people) implements Part {
@@ -203,6 +212,7 @@ public record NodeConfig(
 
   /**
    * A hosted card.
+   *
    * @param agent the agent's name
    * @param card PKCS#12 file with the user key
    * @param pinFile holds the card's PIN
@@ -211,6 +221,7 @@ public record NodeConfig(
   public record CardFiles(String agent, Path card, Path pinFile, String policy) {
     /**
      * Unlocks the card. The caller closes it.
+     *
      * @throws io.countersign.agent.CardException if it cannot be unlocked
      */
     public Card open() {
@@ -225,6 +236,7 @@ public record NodeConfig(
 
   /**
    * The settings of a coordinator.
+   *
    * @param api the address of the {@code /v1} API
    * @param journal directory of the embedded journal
    * @param voteDeadline time after which a signer that has not voted counts as unresponsive
@@ -243,12 +255,14 @@ public record NodeConfig(
 
   /**
    * A PostgreSQL database.
+   *
    * @param url the JDBC URL
    * @param passwordFile holds the user's password
    */
   public record DatabasePart(String url, String user, Path passwordFile) {
     /**
      * Returns a handle to the database with a fresh incarnation id.
+     *
      * @throws io.countersign.deploy.tls.TlsException if the password file holds no password
      */
     public Database open() {

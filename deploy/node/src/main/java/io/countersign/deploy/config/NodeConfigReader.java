@@ -26,7 +26,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads and validates a {@code node.conf} or {@code client.conf}. The format is HOCON without includes or substitutions, so the file alone determines the settings.
+ * Reads and validates a {@code node.conf} or {@code client.conf}. The format is HOCON without
+ * includes or substitutions, so the file alone determines the settings.
  */
 public final class NodeConfigReader {
 
@@ -38,6 +39,7 @@ public final class NodeConfigReader {
 
   /**
    * Reads a node's configuration.
+   *
    * @throws ConfigException listing all problems of the file and of the files that it names
    */
   public static NodeConfig read(Path file) {
@@ -62,6 +64,7 @@ public final class NodeConfigReader {
 
   /**
    * Reads a requester's configuration.
+   *
    * @throws ConfigException listing all problems of the file and of the files that it names
    */
   public static ClientConfig readClient(Path file) {
@@ -121,9 +124,7 @@ public final class NodeConfigReader {
     }
   }
 
-  /**
-   * Reports a newer format version on its own, because its keys would all be listed as unknown.
-   */
+  /** Reports a newer format version on its own, because its keys would all be listed as unknown. */
   private static void refuseLaterVersion(Config config, Problems problems) {
     if (problems.isEmpty()
         && config.root().get("version") != null
@@ -266,7 +267,8 @@ public final class NodeConfigReader {
       } else if (fields.has("card") || fields.has("pin-file")) {
         problems.add(
             agent
-                + " decides in person (policy = ask): give them their card and PIN, and remove card and" + " pin-file here");
+                + " decides in person (policy = ask): give them their card and PIN, and remove card"
+                + " and pin-file here");
         continue;
       } else {
         people.add(agent);
@@ -298,7 +300,8 @@ public final class NodeConfigReader {
   }
 
   /**
-   * Returns true if the device is marked as erased. Its missing files are then expected, and not reported.
+   * Returns true if the device is marked as erased. Its missing files are then expected, and not
+   * reported.
    */
   private static boolean isErased(NodeConfig config) {
     return config.part() instanceof DevicePart device
@@ -329,14 +332,14 @@ public final class NodeConfigReader {
     problems.secret("agreement key", config.agreement());
     problems.secret("TLS key", config.tls().keystore());
     problems.secret("passphrase of the TLS key", config.tls().passphraseFile());
-    problems.writableFolder("log folder", config.log());
+    problems.writableFolder("log directory", config.log());
     if (config.part() instanceof DevicePart device) {
       if (device.guard().isPresent()) {
-        problems.writableFolder("guard folder", device.guard().get().folder());
+        problems.writableFolder("guard directory", device.guard().get().folder());
         problems.itself("agreement key", config.agreement());
         problems.itself("passphrase of the shares", device.passphraseFile());
       }
-      problems.privateFolder("share folder", device.shares());
+      problems.privateFolder("share directory", device.shares());
       problems.secret("passphrase of the shares", device.passphraseFile());
     } else if (config.part() instanceof AgentsPart agents) {
       for (CardFiles card : agents.cards()) {
@@ -346,7 +349,7 @@ public final class NodeConfigReader {
     } else if (config.part() instanceof CoordinatorPart coordinator) {
       if (coordinator.database().isPresent()) {
         problems.secret("database password", coordinator.database().get().passwordFile());
-      } else if (problems.writableFolder("journal folder", coordinator.journal())) {
+      } else if (problems.writableFolder("journal directory", coordinator.journal())) {
         // A coordinator without its journal would have forgotten what it accepted (I6).
         problems.secret("journal", coordinator.journal().resolve(FileJournalStore.NAME));
       }

@@ -24,8 +24,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring's configuration and a party's own keys, loaded and checked against each other before startup.
- * <p>Secrets: the identity key, a node's agreement key and the TLS key. {@link #close} erases the first two.
+ * The ring's configuration and a party's own keys, loaded and checked against each other before
+ * startup.
+ *
+ * <p>Secrets: the identity key, a node's agreement key and the TLS key. {@link #close} erases the
+ * first two.
  */
 public final class NodeKeys implements AutoCloseable {
   private final Ring ring;
@@ -49,6 +52,7 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * A party's name and the paths of its configuration record and keys.
+   *
    * @param agreement a node's agreement key; null for a client, which sends no envelopes
    */
   public record Sources(
@@ -59,9 +63,7 @@ public final class NodeKeys implements AutoCloseable {
       Path identity,
       @Nullable Path agreement,
       NodeConfig.TlsFiles tls) {
-    /**
-     * Returns the sources in a node's configuration.
-     */
+    /** Returns the sources in a node's configuration. */
     public static Sources of(NodeConfig config) {
       return new Sources(
           config.ring(),
@@ -76,6 +78,7 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * Opens a node's keys, and also checks its role and address against the configuration record.
+   *
    * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(NodeConfig config, Clock clock) {
@@ -90,6 +93,7 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * Opens the keys of any party.
+   *
    * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(Sources sources, Clock clock) {
@@ -105,9 +109,7 @@ public final class NodeKeys implements AutoCloseable {
     return ring;
   }
 
-  /**
-   * Returns this party's store of the configuration records after record 0.
-   */
+  /** Returns this party's store of the configuration records after record 0. */
   public RecordFolder records() {
     return records;
   }
@@ -118,6 +120,7 @@ public final class NodeKeys implements AutoCloseable {
 
   /**
    * Returns a node's agreement key.
+   *
    * @throws IllegalStateException for a client
    */
   public AgreementKey agreement() {
@@ -163,7 +166,11 @@ public final class NodeKeys implements AutoCloseable {
               },
               () ->
                   problems.add(
-                      "ring " + ring.name() + " has no party " + sources.party() + ": check the setting node or requester"));
+                      "ring "
+                          + ring.name()
+                          + " has no party "
+                          + sources.party()
+                          + ": check the setting node or requester"));
     }
     if (tls != null && ring != null) {
       tls.inForce(ring)
@@ -176,7 +183,7 @@ public final class NodeKeys implements AutoCloseable {
       if (agreement != null) {
         agreement.close();
       }
-      problems.throwIfAny("This node's keys do not fit its ring");
+      problems.throwIfAny("This node's keys do not match its ring");
       throw new IllegalStateException("validation failed without reporting a problem");
     }
     RecordFolder records = RecordFolder.beside(sources.recordFile());
@@ -195,7 +202,11 @@ public final class NodeKeys implements AutoCloseable {
       return ring;
     } catch (EvidenceException | CheckFailed e) {
       problems.add(
-          "ring record " + sources.recordFile() + ": " + e.getMessage() + ": restore the record that the ceremony wrote, or correct record.sha256");
+          "ring record "
+              + sources.recordFile()
+              + ": "
+              + e.getMessage()
+              + ": restore the record that the ceremony wrote, or correct record.sha256");
     } catch (IOException e) {
       problems.add("ring record " + sources.recordFile() + " cannot be read: " + e.getMessage());
     }
@@ -203,7 +214,8 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   /**
-   * Checks the database, message server and guard settings against the configuration record, so that editing {@code node.conf} cannot remove a guard.
+   * Checks the database, message server and guard settings against the configuration record, so
+   * that editing {@code node.conf} cannot remove a guard.
    */
   private static void checkShape(NodeConfig config, Ring ring, Problems problems) {
     if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
@@ -223,14 +235,17 @@ public final class NodeKeys implements AutoCloseable {
         problems.add(
             served
                 ? "the record lists a message server of this device: set device.split = on"
-                : "device.split is on, but the record lists no message server of this device: set it to off");
+                : "device.split is on, but the record lists no message server of this device: set"
+                    + " it to off");
       }
       boolean guarded = ring.guard(config.node()).isPresent();
       if (guarded != device.guard().isPresent()) {
         problems.add(
             guarded
-                ? "device.guard is missing, but the ring's record gives this device a guard: add it," + " with listen and folder"
-                : "device.guard is set, but the ring's record gives this device no guard: remove" + " it");
+                ? "device.guard is missing, but the ring's record gives this device a guard: add"
+                    + " it, with listen and folder"
+                : "device.guard is set, but the ring's record gives this device no guard: remove"
+                    + " it");
       }
     }
   }
@@ -275,12 +290,15 @@ public final class NodeKeys implements AutoCloseable {
             .isPresent();
     if (!fits) {
       problems.add(
-          "no certificate in " + tls.keystore() + " or beside it is the one that the current configuration record pins");
+          "no certificate in "
+              + tls.keystore()
+              + " or beside it is the one that the current configuration record pins");
     }
   }
 
   /**
-   * Rejects a certificate that is not yet valid. An expired one is accepted, because the node must run for the ring to renew it.
+   * Rejects a certificate that is not yet valid. An expired one is accepted, because the node must
+   * run for the ring to renew it.
    */
   private static void checkValidity(X509Certificate certificate, Instant now, Problems problems) {
     Instant from = certificate.getNotBefore().toInstant();

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects all configuration problems before startup, so that an operator can fix them in one pass. Not thread-safe.
+ * Collects all configuration problems before startup, so that an operator can fix them in one pass.
+ * Not thread-safe.
  */
 public final class Problems {
   private static final Set<PosixFilePermission> OTHERS =
@@ -30,17 +31,13 @@ public final class Problems {
 
   private final List<String> found = new ArrayList<>();
 
-  /**
-   * Directories of secrets already checked, so that each is reported only once.
-   */
+  /** Directories of secrets already checked, so that each is reported only once. */
   private final Set<Path> folders = new HashSet<>();
 
   private int aboutPermissions;
   private int aboutTime;
 
-  /**
-   * Adds a problem, worded as its cause and remedy.
-   */
+  /** Adds a problem, worded as its cause and remedy. */
   public void add(String problem) {
     found.add(problem);
   }
@@ -51,6 +48,7 @@ public final class Problems {
 
   /**
    * Throws if any problem was added.
+   *
    * @param what the heading of the message
    * @throws ConfigException listing the problems
    */
@@ -61,14 +59,15 @@ public final class Problems {
     }
   }
 
-  /**
-   * Checks for a readable file, and returns true if it is one.
-   */
+  /** Checks for a readable file, and returns true if it is one. */
   public boolean readable(String what, Path file) {
     if (!Files.exists(file) && !Files.notExists(file)) {
       permission(
           what
-              + " " + file + " is not accessible: its parent directories must be open to the user who runs the node");
+              + " "
+              + file
+              + " is not accessible: its parent directories must be open to the user who runs the"
+              + " node");
       return false;
     }
     if (!Files.exists(file)) {
@@ -87,25 +86,25 @@ public final class Problems {
     return true;
   }
 
-  /**
-   * Checks for a readable file that only its owner can change, because its content is trusted.
-   */
+  /** Checks for a readable file that only its owner can change, because its content is trusted. */
   public boolean trusted(String what, Path file) {
     return readable(what, file) && hasNone(WRITE, what, file, "go-w");
   }
 
   /**
-   * Checks for a readable file that is private to its owner, in a private directory. Anyone who could write to the directory could replace the file.
+   * Checks for a readable file that is private to its owner, in a private directory. Anyone who
+   * could write to the directory could replace the file.
    */
   public boolean secret(String what, Path file) {
     Path folder = file.toAbsolutePath().normalize().resolveSibling("");
     return readable(what, file)
         && isPrivate(what, file, "600")
-        && (!folders.add(folder) || isPrivate("folder of the " + what, folder, "700"));
+        && (!folders.add(folder) || isPrivate("directory of the " + what, folder, "700"));
   }
 
   /**
-   * Checks that the file is not a symbolic link, because the guard must be able to destroy the secret itself.
+   * Checks that the file is not a symbolic link, because the guard must be able to destroy the
+   * secret itself.
    */
   public void itself(String what, Path file) {
     if (Files.isSymbolicLink(file)) {
@@ -117,9 +116,7 @@ public final class Problems {
     }
   }
 
-  /**
-   * Checks for a directory that is private to its owner.
-   */
+  /** Checks for a directory that is private to its owner. */
   public boolean privateFolder(String what, Path folder) {
     if (!Files.isDirectory(folder)) {
       add(what + " " + folder + " is missing: put it back, or create it with mode 0700");
@@ -133,7 +130,8 @@ public final class Problems {
   }
 
   /**
-   * Checks for a private, writable directory. Never creates it: a node that has lost its state must not start afresh.
+   * Checks for a private, writable directory. Never creates it: a node that has lost its state must
+   * not start afresh.
    */
   public boolean writableFolder(String what, Path folder) {
     if (!Files.isDirectory(folder)) {
@@ -179,9 +177,7 @@ public final class Problems {
     }
   }
 
-  /**
-   * Adds a problem that correcting this machine's clock would solve.
-   */
+  /** Adds a problem that correcting this machine's clock would solve. */
   void time(String problem) {
     aboutTime++;
     add(problem);

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A party's store of the configuration records after record 0: {@code records/000001.jws} and so on. Each is signed with the admin key and names its predecessor, so the directory need not be trusted (I3). A node that cannot receive records over the network gets them as files here. Thread-safe.
+ * A party's store of the configuration records after record 0: {@code records/000001.jws} and so
+ * on. Each is signed with the admin key and names its predecessor, so the directory need not be
+ * trusted (I3). A node that cannot receive records over the network gets them as files here.
+ * Thread-safe.
  */
 public final class RecordFolder implements RecordTaker.Keeper {
   private static final String READER = "reader-version";
@@ -27,9 +30,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
     this.files = new RecordFiles(first);
   }
 
-  /**
-   * Returns the store beside the file of record 0. The directory need not exist.
-   */
+  /** Returns the store beside the file of record 0. The directory need not exist. */
   public static RecordFolder beside(Path recordFile) {
     return new RecordFolder(recordFile.toAbsolutePath());
   }
@@ -38,9 +39,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
     return files.directory();
   }
 
-  /**
-   * Returns the file of the record with this sequence number.
-   */
+  /** Returns the file of the record with this sequence number. */
   public Path file(long sequence) {
     return files.file(sequence);
   }
@@ -55,9 +54,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
     }
   }
 
-  /**
-   * Returns the version that this directory's node has announced, if any.
-   */
+  /** Returns the version that this directory's node has announced, if any. */
   public OptionalInt readerVersion() throws IOException {
     try (InputStream in = Files.newInputStream(path().resolve(READER))) {
       String text = new String(in.readNBytes(16), StandardCharsets.US_ASCII).strip();
@@ -69,9 +66,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
     }
   }
 
-  /**
-   * A callback that runs before a record takes effect.
-   */
+  /** A callback that runs before a record takes effect. */
   @FunctionalInterface
   public interface Sink {
     /**
@@ -80,15 +75,14 @@ public final class RecordFolder implements RecordTaker.Keeper {
     void before(Ring.Next next) throws IOException;
   }
 
-  /**
-   * Like {@link #obey(Ring, Sink)}, without a callback.
-   */
+  /** Like {@link #obey(Ring, Sink)}, without a callback. */
   public int obey(Ring ring) throws IOException {
     return obey(ring, next -> {});
   }
 
   /**
    * Applies each stored record that follows the ring's current one.
+   *
    * @return the number of records applied
    * @throws EvidenceException naming the file, if it is not the next record
    * @throws IOException naming the file
@@ -104,6 +98,7 @@ public final class RecordFolder implements RecordTaker.Keeper {
 
   /**
    * Copies the records that another store lacks.
+   *
    * @throws IOException naming the file
    */
   public void copyTo(RecordFolder other) throws IOException {

@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a ring file, the hand-written HOCON description of a new ring, into a ceremony plan. The format and its defaults are in {@code docs/ceremony.md}.
+ * Reads a ring file, the hand-written HOCON description of a new ring, into a ceremony plan. The
+ * format and its defaults are in {@code docs/ceremony.md}.
  */
 public final class RingFileReader {
   /** Version 2 of the file allows a list of purposes. The plan made from it is the same. */
@@ -39,6 +40,7 @@ public final class RingFileReader {
 
   /**
    * Reads the file into a ceremony plan.
+   *
    * @param nonce 32 hexadecimal digits, fresh for each ceremony
    * @param issued the ceremony's start time
    * @throws ConfigException listing all problems of the file
@@ -48,7 +50,7 @@ public final class RingFileReader {
   }
 
   private Plan plan(Path file, String nonce, Instant issued) {
-    String heading = "No ring can be made with " + file;
+    String heading = "No ring can be created with " + file;
     Config config = com.typesafe.config.ConfigFactory.empty();
     if (problems.trusted("ring file", file)) {
       config = Hocon.parse(file, problems::add);
@@ -57,7 +59,8 @@ public final class RingFileReader {
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");
     if (version < 1 || version > LATEST_VERSION) {
-      problems.add("version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
+      problems.add(
+          "version " + version + " is not supported: this program reads 1 to " + LATEST_VERSION);
     }
     String ring = fields.text("ring");
     String lead = fields.text("lead");
@@ -96,9 +99,7 @@ public final class RingFileReader {
         Plan.VERSION, ring, nonce, from, to, lead, seats, entitled, keys, guard, makers);
   }
 
-  /**
-   * Reads an approved manufacturer of devices or cards, with its certificate.
-   */
+  /** Reads an approved manufacturer of devices or cards, with its certificate. */
   private Plan.Manufacturer manufacturer(Fields fields) {
     String name = fields.text("name");
     Path file = fields.path("certificate");

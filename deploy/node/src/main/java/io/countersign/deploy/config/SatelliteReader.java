@@ -4,15 +4,11 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.guard.SatelliteOperators;
 import java.util.List;
 
-/**
- * Reads the {@code satellite} block of a {@code node.conf}.
- */
+/** Reads the {@code satellite} block of a {@code node.conf}. */
 final class SatelliteReader {
   private SatelliteReader() {}
 
-  /**
-   * Reads the operators who may switch devices off and on.
-   */
+  /** Reads the operators who may switch devices off and on. */
   static NodeConfig.SatellitePart part(Fields fields, Problems problems) {
     List<String> names = fields.texts("operators");
     int needed = fields.has("operators-needed") ? fields.number("operators-needed") : 1;

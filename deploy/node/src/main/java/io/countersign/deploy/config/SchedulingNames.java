@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks the key and device names in a coordinator's scheduling settings, where an unknown name would be silently ignored. Deleted keys and revoked devices are allowed, so that a new configuration record never keeps a coordinator from starting.
+ * Checks the key and device names in a coordinator's scheduling settings, where an unknown name
+ * would be silently ignored. Deleted keys and revoked devices are allowed, so that a new
+ * configuration record never keeps a coordinator from starting.
  */
 final class SchedulingNames {
   private SchedulingNames() {}
@@ -31,6 +33,12 @@ final class SchedulingNames {
   }
 
   private static String unknown(String what, Ring ring, List<String> known) {
-    return ": record " + ring.sequence() + " of the ring has no " + what + " of that name, it has " + known + "; correct the name, or remove it";
+    return ": record "
+        + ring.sequence()
+        + " of the ring has no "
+        + what
+        + " of that name, it has "
+        + known
+        + "; correct the name, or remove it";
   }
 }

@@ -74,6 +74,7 @@ final class EncryptedKey {
 
   /**
    * Decrypts an {@code EncryptedPrivateKeyInfo}.
+   *
    * @throws CheckFailed {@code import:encryption}, or as {@link KeyPassphrase#open}
    */
   static ASN1Sequence decrypt(ASN1Sequence encrypted, Optional<Path> passphrase)

@@ -14,13 +14,16 @@ import java.util.function.Function;
 import org.bouncycastle.asn1.ASN1Sequence;
 
 /**
- * The passphrase of an encrypted key. Its file is read in two ways: as the visible first line, and as openssl reads it, including any byte-order mark and carriage return.
+ * The passphrase of an encrypted key. Its file is read in two ways: as the visible first line, and
+ * as openssl reads it, including any byte-order mark and carriage return.
  */
 final class KeyPassphrase {
   private KeyPassphrase() {}
 
   /**
-   * Returns the key that either reading of the file opens. Without a file, tries the empty passphrase.
+   * Returns the key that either reading of the file opens. Without a file, tries the empty
+   * passphrase.
+   *
    * @param opener returns the key for the right passphrase, else empty
    * @throws CheckFailed {@code import:passphrase-missing}, {@code import:passphrase}
    */
@@ -51,9 +54,7 @@ final class KeyPassphrase {
     }
   }
 
-  /**
-   * Decodes the passphrase as UTF-8 or, failing that, Latin-1. The caller wipes the result.
-   */
+  /** Decodes the passphrase as UTF-8 or, failing that, Latin-1. The caller wipes the result. */
   static char[] characters(byte[] passphrase) {
     CharBuffer chars = CharBuffer.allocate(passphrase.length);
     ByteBuffer bytes = ByteBuffer.wrap(passphrase);

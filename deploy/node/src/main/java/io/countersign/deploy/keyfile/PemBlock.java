@@ -7,7 +7,8 @@ import java.util.Base64;
 import java.util.Set;
 
 /**
- * Extracts the private key block of a PEM file (RFC 7468), without copying any of the key into a String.
+ * Extracts the private key block of a PEM file (RFC 7468), without copying any of the key into a
+ * String.
  */
 final class PemBlock {
   private static final byte[] BEGIN = ascii("-----BEGIN ");
@@ -20,8 +21,12 @@ final class PemBlock {
   private PemBlock() {}
 
   /**
-   * Returns the DER bytes of a PEM file's first private key, or a copy of a DER file. The caller wipes them.
-   * @throws CheckFailed {@code import:form} if there is no block or it is not base64, {@code import:type} if no block is a private key, {@code import:encryption} for legacy PEM encryption
+   * Returns the DER bytes of a PEM file's first private key, or a copy of a DER file. The caller
+   * wipes them.
+   *
+   * @throws CheckFailed {@code import:form} if there is no block or it is not base64, {@code
+   *     import:type} if no block is a private key, {@code import:encryption} for legacy PEM
+   *     encryption
    */
   static byte[] der(byte[] file) {
     int begin = indexOf(file, BEGIN, 0);

@@ -16,6 +16,7 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
 
 /**
  * Extracts the single private key of a PKCS#12 file (RFC 7292).
+ *
  * <p>Secrets: passphrase and key; the library's copies of both cannot be wiped.
  */
 final class Pkcs12Key {
@@ -23,7 +24,9 @@ final class Pkcs12Key {
 
   /**
    * Returns the key as PKCS#8.
-   * @throws CheckFailed {@code import:type} unless there is exactly one key, or as {@link KeyPassphrase#open}
+   *
+   * @throws CheckFailed {@code import:type} unless there is exactly one key, or as {@link
+   *     KeyPassphrase#open}
    */
   static ASN1Sequence read(ASN1Sequence pfx, Optional<Path> passphrase) throws IOException {
     byte[] file = pfx.getEncoded();

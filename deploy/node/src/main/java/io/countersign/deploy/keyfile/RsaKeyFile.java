@@ -21,6 +21,7 @@ import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 
 /**
  * Reads an RSA private key from a file in any common format.
+ *
  * <p>Handles the whole private key (see the package comment), and is not constant-time.
  */
 public final class RsaKeyFile {
@@ -32,8 +33,11 @@ public final class RsaKeyFile {
 
   /**
    * Reads and validates a key.
+   *
    * @param passphrase a file whose first line is the passphrase; read only for an encrypted key
-   * @throws CheckFailed {@code import:form}, {@code import:type}, {@code import:multi-prime}, {@code import:encryption}, {@code import:passphrase}, {@code import:passphrase-missing}, or as {@link ImportedKey#of}
+   * @throws CheckFailed {@code import:form}, {@code import:type}, {@code import:multi-prime},
+   *     {@code import:encryption}, {@code import:passphrase}, {@code import:passphrase-missing}, or
+   *     as {@link ImportedKey#of}
    * @throws IOException if a file cannot be read or is longer than 65536 bytes
    */
   public static ImportedKey read(Path file, Optional<Path> passphrase) throws IOException {
@@ -50,9 +54,7 @@ public final class RsaKeyFile {
     }
   }
 
-  /**
-   * Parses the key, telling the formats apart by the ASN.1 types of their first two elements.
-   */
+  /** Parses the key, telling the formats apart by the ASN.1 types of their first two elements. */
   private static RSAPrivateCrtKeySpec numbers(ASN1Sequence key, Optional<Path> passphrase)
       throws IOException {
     ASN1Encodable first = element(key, 0);
@@ -89,7 +91,9 @@ public final class RsaKeyFile {
     if (!info.getPrivateKeyAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption)) {
       throw new CheckFailed(
           "import:type",
-          "it is not an ordinary RSA key, its algorithm is " + info.getPrivateKeyAlgorithm().getAlgorithm() + ": only rsaEncryption keys can be imported");
+          "it is not an ordinary RSA key, its algorithm is "
+              + info.getPrivateKeyAlgorithm().getAlgorithm()
+              + ": only rsaEncryption keys can be imported");
     }
     byte[] inner = info.getPrivateKey().getOctets();
     try {
@@ -125,9 +129,7 @@ public final class RsaKeyFile {
     }
   }
 
-  /**
-   * Parses the bytes as exactly one ASN.1 sequence.
-   */
+  /** Parses the bytes as exactly one ASN.1 sequence. */
   static ASN1Sequence sequence(byte[] der) {
     try {
       if (ASN1Primitive.fromByteArray(der) instanceof ASN1Sequence sequence) {

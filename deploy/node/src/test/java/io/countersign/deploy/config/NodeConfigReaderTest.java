@@ -67,9 +67,7 @@ class NodeConfigReaderTest {
         .anyMatch(p -> p.contains("moost is not a setting"));
   }
 
-  /**
-   * Such files could overflow the parser's stack or fill the memory.
-   */
+  /** Such files could overflow the parser's stack or fill the memory. */
   @Test
   void refusesFilesThatAreBuiltToCostTooMuch() throws IOException {
     StringBuilder doubling = new StringBuilder("a0 = [x, x]\n");
@@ -81,7 +79,7 @@ class NodeConfigReaderTest {
             "a{\n".repeat(50_000), "nested",
             "a.".repeat(50_000), "characters",
             doubling.toString(), "refers to other values",
-            "#\n".repeat(200_000), "octets");
+            "#\n".repeat(200_000), "bytes");
     Path conf = node(GOOD);
     for (Map.Entry<String, String> entry : wrong.entrySet()) {
       Files.writeString(conf, entry.getKey());
@@ -158,9 +156,7 @@ class NodeConfigReaderTest {
         .anyMatch(p -> p.contains("forged-beat: count must be 1 to"));
   }
 
-  /**
-   * Otherwise erasing would destroy the link and leave the secret.
-   */
+  /** Otherwise erasing would destroy the link and leave the secret. */
   @Test
   void refusesLinksInThePlaceOfWhatAGuardMustDestroy() throws IOException {
     Path conf = node(GOOD);
@@ -191,9 +187,7 @@ class NodeConfigReaderTest {
         .allMatch(p -> p.contains("is a link") && p.contains("put the file itself there"));
   }
 
-  /**
-   * The setting belongs in the configuration record, which nobody can change alone.
-   */
+  /** The setting belongs in the configuration record, which nobody can change alone. */
   @Test
   void aConfigurationSaysNothingOfWhatADeviceNeedsToHear() throws IOException {
     Path conf =
@@ -281,14 +275,12 @@ class NodeConfigReaderTest {
     assertThat(failure.problems())
         .singleElement()
         .asString()
-        .contains("folder of the identity key")
+        .contains("directory of the identity key")
         .contains("chmod 700");
     assertThat(failure.permissionsOnly()).isTrue();
   }
 
-  /**
-   * Anyone who can write node.conf can change the pin, and so which record is trusted.
-   */
+  /** Anyone who can write node.conf can change the pin, and so which record is trusted. */
   @Test
   void refusesAConfigurationOrARecordThatOthersMayWrite() throws IOException {
     for (String name : new String[] {"node.conf", "ring.jws"}) {
@@ -308,9 +300,7 @@ class NodeConfigReaderTest {
     }
   }
 
-  /**
-   * Accepted requests must not be lost (I6) because a disk was not mounted.
-   */
+  /** Accepted requests must not be lost (I6) because a disk was not mounted. */
   @Test
   void refusesACoordinatorWhoseJournalOrLogIsGone() throws IOException {
     Path journal =

@@ -30,9 +30,7 @@ import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Checks the storage of the configuration records after record 0 on a node's disk.
- */
+/** Checks the storage of the configuration records after record 0 on a node's disk. */
 class RecordFolderTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 
@@ -77,7 +75,8 @@ class RecordFolderTest {
   }
 
   /**
-   * The UTF-8 digits zero and one in Arabic, Persian and Devanagari, independent of the current locale.
+   * The UTF-8 digits zero and one in Arabic, Persian and Devanagari, independent of the current
+   * locale.
    */
   @ParameterizedTest
   @CsvSource({"%D9%A0,%D9%A1", "%DB%B0,%DB%B1", "%E0%A5%A6,%E0%A5%A7"})
@@ -145,9 +144,7 @@ class RecordFolderTest {
     assertThat(records.path().toFile().list()).hasSize(1);
   }
 
-  /**
-   * The ring's processes and an admin command store each new record concurrently.
-   */
+  /** The ring's processes and an admin command store each new record concurrently. */
   @Test
   void manyMayGiveAFolderTheSameRecordAtOnce() throws Exception {
     int hands = 4;

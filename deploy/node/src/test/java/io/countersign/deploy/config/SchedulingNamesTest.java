@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that settings with unknown names are reported with a remedy.
- */
+/** Checks that settings with unknown names are reported with a remedy. */
 class SchedulingNamesTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
 
@@ -36,7 +34,8 @@ class SchedulingNamesTest {
             one -> assertThat(one).startsWith("coordinator.keys.mian: ").contains("[main, "),
             one -> assertThat(one).startsWith("coordinator.keys.swap: "),
             one -> assertThat(one).startsWith("coordinator.near has agents-1: "),
-            one -> assertThat(one).startsWith("coordinator.near has device-9: ").contains("mend"));
+            one ->
+                assertThat(one).startsWith("coordinator.near has device-9: ").contains("correct"));
   }
 
   @Test

@@ -13,9 +13,7 @@ import java.util.TreeMap;
 
 /** Warnings about the cards and TLS certificates of a ring that have expired or soon will. */
 public final class ExpiryWarnings {
-  /**
-   * Time before an expiry at which the warnings start.
-   */
+  /** Time before an expiry at which the warnings start. */
   public static final Duration AHEAD = Duration.ofDays(60);
 
   /** The advice in every warning. */

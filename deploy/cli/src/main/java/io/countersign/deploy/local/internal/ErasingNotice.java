@@ -16,14 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Builds the warnings that say which devices can erase their shares, and what would trigger it.
- */
+/** Builds the warnings that say which devices can erase their shares, and what would trigger it. */
 public final class ErasingNotice {
   private ErasingNotice() {}
 
   /**
-   * Returns one line for each trigger in the configuration record or in a local device's {@code node.conf}.
+   * Returns one line for each trigger in the configuration record or in a local device's {@code
+   * node.conf}.
    */
   public static List<String> lines(Ring ring, RingFolder folder) {
     Map<String, List<String>> devicesByTrigger = new LinkedHashMap<>();
@@ -41,9 +40,7 @@ public final class ErasingNotice {
         .toList();
   }
 
-  /**
-   * Returns one line for each trigger of one node. Empty if it is not a device or never erases.
-   */
+  /** Returns one line for each trigger of one node. Empty if it is not a device or never erases. */
   public static List<String> lines(Ring ring, NodeConfig config) {
     return ring.guard(config.node()).stream()
         .flatMap(guard -> triggers(guard, rules(config)).stream())
@@ -51,9 +48,7 @@ public final class ErasingNotice {
         .toList();
   }
 
-  /**
-   * Describes the effect of missing heartbeats on a device, as a clause.
-   */
+  /** Describes the effect of missing heartbeats on a device, as a clause. */
   public static String ofSilence(HeartbeatPolicy policy) {
     return policy.erases()
         ? ("a device destroys its shares for good after running for %s without %d of its %d"
@@ -62,9 +57,7 @@ public final class ErasingNotice {
         : "silence never erases";
   }
 
-  /**
-   * Describes the effect of {@code eraseWhenOff} on a device, as a clause.
-   */
+  /** Describes the effect of {@code eraseWhenOff} on a device, as a clause. */
   public static String ofSatellites(GuardPolicy guard) {
     return ("a device destroys its shares for good when %d of its %d satellites say that it is"
             + " switched off")

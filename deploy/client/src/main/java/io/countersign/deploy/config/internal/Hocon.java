@@ -10,16 +10,12 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/**
- * Parses a HOCON file with bounds on its length and nesting depth.
- */
+/** Parses a HOCON file with bounds on its length and nesting depth. */
 public final class Hocon {
   private static final int MOST_OCTETS = 256 * 1024;
   private static final int LONGEST_REASON = 1000;
 
-  /**
-   * Bounds the parser's time, which is quadratic in the depth of a path such as a.b.c.
-   */
+  /** Bounds the parser's time, which is quadratic in the depth of a path such as a.b.c. */
   private static final int LONGEST_LINE = 16 * 1024;
 
   /** A word processor's quotation mark, outside comments and quoted text. */
@@ -29,7 +25,9 @@ public final class Hocon {
   private Hocon() {}
 
   /**
-   * Parses a hand-written file, or reports a problem and returns an empty configuration. Includes are rejected so that the file is self-contained, and substitutions because they could expand a few lines to gigabytes.
+   * Parses a hand-written file, or reports a problem and returns an empty configuration. Includes
+   * are rejected so that the file is self-contained, and substitutions because they could expand a
+   * few lines to gigabytes.
    */
   public static Config parse(Path file, Consumer<String> problems) {
     try {

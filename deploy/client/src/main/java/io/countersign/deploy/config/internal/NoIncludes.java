@@ -5,9 +5,7 @@ import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigObject;
 
-/**
- * Rejects {@code include}, so that a configuration file is self-contained.
- */
+/** Rejects {@code include}, so that a configuration file is self-contained. */
 final class NoIncludes implements ConfigIncluder {
   @Override
   public ConfigIncluder withFallback(ConfigIncluder fallback) {
@@ -16,6 +14,7 @@ final class NoIncludes implements ConfigIncluder {
 
   @Override
   public ConfigObject include(ConfigIncludeContext context, String what) {
-    throw new ConfigException.Generic("include \"" + what + "\" is not allowed: put all settings in this file");
+    throw new ConfigException.Generic(
+        "include \"" + what + "\" is not allowed: put all settings in this file");
   }
 }

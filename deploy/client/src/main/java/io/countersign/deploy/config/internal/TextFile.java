@@ -24,9 +24,7 @@ public final class TextFile {
 
   private TextFile() {}
 
-  /**
-   * Opens the content as a UTF-8 stream. Only UTF-16 input is buffered in memory.
-   */
+  /** Opens the content as a UTF-8 stream. Only UTF-16 input is buffered in memory. */
   public static InputStream open(Path file, int maxBytes) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a folder: name a file");
@@ -34,9 +32,7 @@ public final class TextFile {
     return converted(Files.newInputStream(file), maxBytes);
   }
 
-  /**
-   * Converts content that has already been read.
-   */
+  /** Converts content that has already been read. */
   public static byte[] toUtf8(byte[] content) throws IOException {
     return converted(new ByteArrayInputStream(content), content.length).readAllBytes();
   }
@@ -59,18 +55,14 @@ public final class TextFile {
     }
   }
 
-  /**
-   * Returns the content as UTF-8.
-   */
+  /** Returns the content as UTF-8. */
   public static byte[] bytes(Path file, int maxBytes) throws IOException {
     try (InputStream in = open(file, maxBytes)) {
       return in.readNBytes(maxBytes + 1);
     }
   }
 
-  /**
-   * Returns the content of a one-line file, without surrounding white space.
-   */
+  /** Returns the content of a one-line file, without surrounding white space. */
   public static String line(Path file, int maxBytes) throws IOException {
     return new String(bytes(file, maxBytes + 2), StandardCharsets.UTF_8).strip();
   }
