@@ -52,7 +52,7 @@ class BoundedBodyTest {
             "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + length + "\r\n\r\n";
         line.getOutputStream().write((head + body).getBytes(StandardCharsets.US_ASCII));
         if (!body.isEmpty()) {
-          // Which ends when the client hangs up.
+          // This ends when the client hangs up.
           line.getInputStream().transferTo(OutputStream.nullOutputStream());
         }
         return answer.get();
