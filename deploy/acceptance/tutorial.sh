@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the commands of docs/tutorial.md and compares their output with the page. CS may name another launcher, such as the tarball's.
+# VERBOSE=1 shows all output, for updating the page.
 #
 # In a "console" block, a line that starts with "$ " is a command, and each line after it must occur in that command's output.
 # There "..." stands for any text, and ids, times, durations and the approvers in evidence may differ. A command must exit with 0, unless "echo $?" follows it.
@@ -24,7 +25,7 @@ printed() {
   normalize <"$work/output" | has_line -xE -- "$pattern"
 }
 
-status=0 commands=0 command=
+status=0 commands=0 missing=0
 for index in "${!lines[@]}"; do
   line=${lines[index]}
   if [ "$line" = '$ echo $?' ]; then
@@ -37,8 +38,13 @@ for index in "${!lines[@]}"; do
     next=$(printf '%s\n' "${lines[@]:index+1}" | awk '/^\$ / && !seen++')
     [ "$status" -eq 0 ] || [ "$next" = '$ echo $?' ] || fail "exit $status: $(cat "$work/output")"
   elif [ -n "$line" ] && [ "$line" != ... ]; then
-    printed "$line" || fail "'$command' did not print '$line', but: $(cat "$work/output")"
+    if ! printed "$line"; then
+      missing=$((missing + 1))
+      say "NOT PRINTED: $line"
+      cat "$work/output"
+    fi
   fi
 done
 [ "$commands" -gt 0 ] || fail "the tutorial has no commands"
+[ "$missing" -eq 0 ] || fail "$missing lines of the tutorial were not printed"
 say "all $commands commands of the tutorial printed what it shows"
