@@ -25,3 +25,5 @@ sed -e "s#/run/systemd/system#$work/systemd#" -e "s#/usr/lib/#$work/deb/usr/lib/
 [ "$(sh "$work/prerm" remove)" = 'stop countersign@*.service' ] || fail "removal leaves the units running"
 [ -z "$(sh "$work/prerm" upgrade)" ] || fail "an upgrade stops the units"
 say "lintian finds no error, every library has its notice, all links lead somewhere, removal stops the units"
+
+CS=$installed bash "$root/deploy/acceptance/tutorial.sh" || fail "the tutorial, with the tarball's launcher"
