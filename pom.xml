@@ -477,6 +477,23 @@
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <excludes>
                   <exclude>*.internal</exclude>
+                  <!-- Package-private interfaces of the release. Their nested types are public in bytecode, but no other package can name them. -->
+                  <exclude>io.countersign.coordinator.CombineJob</exclude>
+                  <exclude>io.countersign.coordinator.CombineOutcome</exclude>
+                  <exclude>io.countersign.coordinator.CoordinatorNews</exclude>
+                  <exclude>io.countersign.coordinator.Phase</exclude>
+                  <exclude>io.countersign.coordinator.RequestCommand</exclude>
+                  <exclude>io.countersign.coordinator.RequestEffect</exclude>
+                  <exclude>io.countersign.coordinator.RequestEvent</exclude>
+                  <exclude>io.countersign.coordinator.RequestInput</exclude>
+                  <exclude>io.countersign.coordinator.TokenEvent</exclude>
+                  <exclude>io.countersign.deploy.chaos.Harm</exclude>
+                  <exclude>io.countersign.device.CoreMessage</exclude>
+                  <exclude>io.countersign.device.DeviceRecord</exclude>
+                  <exclude>io.countersign.device.Effect</exclude>
+                  <exclude>io.countersign.device.GuardMessage</exclude>
+                  <exclude>io.countersign.device.Input</exclude>
+                  <exclude>io.countersign.device.Job</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
