@@ -79,6 +79,15 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
     return ring.view().nextUnsigned(parse(octets)).record;
   }
 
+  /**
+   * Like {@link #proposed}, with the access policy.
+   *
+   * @throws EvidenceException if it is not a valid next record
+   */
+  public static Configuration proposedConfiguration(byte[] octets, Ring ring) {
+    return ring.view().nextUnsigned(parse(octets)).configuration();
+  }
+
   /** Parses a signing input, adding the dummy signature that the parser requires. */
   private static Jws parse(byte[] octets) {
     String text = new String(octets, StandardCharsets.ISO_8859_1) + ".AA";

@@ -23,15 +23,34 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
    *     records
    */
   public static RecordDraft of(Ring ring, RingRecord wanted, int earliest, int maxBytes) {
+    return of(ring, new Configuration(wanted, ring.policy()), earliest, maxBytes);
+  }
+
+  /**
+   * Like {@link #of(Ring, RingRecord, int, int)}, for a change that may include members and policy.
+   *
+   * @param content from {@link RingChange#configuration}
+   */
+  public static RecordDraft of(Ring ring, Configuration content, int earliest, int maxBytes) {
     RingView view = ring.view();
-    int needed = Math.max(view.formatVersion, RingView.keyFormatVersion(wanted));
+    RingRecord wanted = content.record();
+    int needed =
+        Math.max(
+            RingSuccession.versionFor(
+                view, new Configuration(following(ring, wanted), content.policy())),
+            RingView.keyFormatVersion(wanted));
     if (Math.max(earliest, needed) == RingRecord.VERSION) {
       Jws.Unsigned whole = RingChange.unsigned(ring, following(ring, wanted));
       if (whole.input().length() <= maxBytes) {
         return new RecordDraft(whole, RingRecord.VERSION, 0);
       }
     }
-    String changes = Json.writeAscii(RecordDelta.between(view.record, wanted));
+    int version = Math.max(RingRecordV2.VERSION, Math.max(earliest, needed));
+    String changes =
+        Json.writeAscii(
+            version == RingRecordV2.VERSION
+                ? RecordDelta.between(view.record, wanted)
+                : ConfigurationDelta.between(view.configuration(), content));
     int from = view.pending.carriedOf(changes);
     int room = room(view, maxBytes);
     int to = endOfPart(changes, from, room);
@@ -41,7 +60,7 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
     }
     RingRecordV2 part =
         new RingRecordV2(
-            RingRecordV2.VERSION,
+            version,
             view.record.ring(),
             view.record.sequence() + 1,
             view.hash.hex(),
@@ -49,7 +68,7 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
             changes.length(),
             from,
             changes.substring(from, to));
-    return new RecordDraft(unsigned(view, part), RingRecordV2.VERSION, remaining);
+    return new RecordDraft(unsigned(view, part), version, remaining);
   }
 
   /** Returns the same content, renumbered to follow the current record. */

@@ -390,6 +390,40 @@ public final class Ring {
     return Optional.ofNullable(view.byTls.get(Octets.of(certificate)));
   }
 
+  /** Returns the current access policy; {@link AccessPolicy#NONE} if the records have none. */
+  public AccessPolicy policy() {
+    return view.policy;
+  }
+
+  /** Returns the current record's content together with the policy. */
+  public Configuration configuration() {
+    return view.configuration();
+  }
+
+  /** Returns a key's approval settings, or the defaults if the policy has no entry for it. */
+  public AccessPolicy.Key settings(String key) {
+    return view.settings(key);
+  }
+
+  /** Returns the approvals that a device needs now for a key. It overrides the key's metadata. */
+  public int quorum(KeySet key, String device) {
+    return view.quorum(key, device);
+  }
+
+  /** Returns an agent's registrations, one for each device. Only a person can have several. */
+  public List<Agent> registrations(String name) {
+    return view.registrations.stream().filter(agent -> agent.name().equals(name)).toList();
+  }
+
+  /** Returns an agent's registration at one device. */
+  public Optional<Agent> agent(String name, String device) {
+    return agentsOf(device).stream().filter(agent -> agent.name().equals(name)).findFirst();
+  }
+
+  /**
+   * Returns an agent's first registration. Card, expiry and revocation are the same in all of them;
+   * for device and keys, use {@link #registrations} or {@link #agent(String, String)}.
+   */
   public Optional<Agent> agent(String name) {
     return Optional.ofNullable(view.agents.get(name));
   }

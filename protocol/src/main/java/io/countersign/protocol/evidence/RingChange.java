@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A builder for the ring's next configuration record (I3), starting from the current one. The admin
@@ -26,6 +27,7 @@ public final class RingChange {
   private final List<String> names;
 
   private final List<GuardPolicy> guards;
+  private AccessPolicy policy;
 
   private RingChange(Ring ring) {
     this.ring = ring;
@@ -34,6 +36,7 @@ public final class RingChange {
     this.keys = new ArrayList<>(ring.record().keys());
     this.names = new ArrayList<>(ring.keys().stream().map(Ring.KeySet::name).toList());
     this.guards = new ArrayList<>(ring.record().guards());
+    this.policy = ring.policy();
   }
 
   /** Starts a change from the current record. */
@@ -55,10 +58,12 @@ public final class RingChange {
     }
     RingRecord.AgentEntry old = agent(name);
     require(!old.revoked(), name + " is revoked already");
-    agents.set(
-        agents.indexOf(old),
-        new RingRecord.AgentEntry(
-            name, old.device(), old.node(), old.userKey(), old.notAfter(), true, old.keys()));
+    agents.replaceAll(
+        a ->
+            a.name().equals(name)
+                ? new RingRecord.AgentEntry(
+                    name, a.device(), a.node(), a.userKey(), a.notAfter(), true, a.keys())
+                : a);
     return this;
   }
 
@@ -91,7 +96,7 @@ public final class RingChange {
     require(
         until.getEpochSecond() > old.notAfter(),
         "the card of " + name + " counts until " + Instant.ofEpochSecond(old.notAfter()));
-    agents.set(agents.indexOf(old), old.until(until.getEpochSecond()));
+    agents.replaceAll(a -> a.name().equals(name) ? a.until(until.getEpochSecond()) : a);
     return this;
   }
 
@@ -179,13 +184,40 @@ public final class RingChange {
     return this;
   }
 
+  /** Adds a party, or replaces the entry of that name. */
+  public RingChange put(RingRecord.PartyEntry entry) {
+    parties.replaceAll(old -> old.name().equals(entry.name()) ? entry : old);
+    if (!parties.contains(entry)) {
+      parties.add(entry);
+    }
+    return this;
+  }
+
+  /** Registers an agent at a device, or replaces their entry for that device. */
+  public RingChange put(RingRecord.AgentEntry entry) {
+    agents.replaceAll(
+        old ->
+            old.name().equals(entry.name()) && old.device().equals(entry.device()) ? entry : old);
+    if (!agents.contains(entry)) {
+      agents.add(entry);
+    }
+    return this;
+  }
+
+  /** Changes the access policy, starting from the result of earlier calls. */
+  public RingChange policy(UnaryOperator<AccessPolicy> change) {
+    policy = change.apply(policy);
+    return this;
+  }
+
   /** Returns true if the next record would equal the current one. */
   public boolean changesNothing() {
     RingRecord last = ring.record();
     return parties.equals(last.parties())
         && agents.equals(last.agents())
         && keys.equals(last.keys())
-        && guards.equals(last.guards());
+        && guards.equals(last.guards())
+        && policy.equals(ring.policy());
   }
 
   /**
@@ -194,20 +226,37 @@ public final class RingChange {
    * @throws EvidenceException as {@link Ring#requireNext}
    */
   public RingRecord record(Instant now) {
-    RingRecord last = ring.record();
-    RingRecord next =
-        new RingRecord(
-            RingRecord.VERSION,
-            last.ring(),
-            last.sequence() + 1,
-            ring.hash().hex(),
-            Math.max(now.getEpochSecond(), last.issued()),
-            parties,
-            agents,
-            keys,
-            guards);
+    RingRecord next = build(now);
     ring.requireNext(next, Octets.of(Json.write(next)).sha256());
     return next;
+  }
+
+  /**
+   * Builds and validates the next configuration. Unlike {@link #record}, it allows changes of
+   * members and policy. {@link RecordDraft} turns it into a document.
+   *
+   * @throws EvidenceException as {@link Ring#requireNext}
+   */
+  public Configuration configuration(Instant now) {
+    RingView view = ring.view();
+    Configuration next = new Configuration(build(now), policy);
+    Octets hash = Octets.of(Json.write(next)).sha256();
+    Ring.requireProposal(view, view.next(next, hash, RingSuccession.versionFor(view, next)));
+    return next;
+  }
+
+  private RingRecord build(Instant now) {
+    RingRecord last = ring.record();
+    return new RingRecord(
+        RingRecord.VERSION,
+        last.ring(),
+        last.sequence() + 1,
+        ring.hash().hex(),
+        Math.max(now.getEpochSecond(), last.issued()),
+        parties,
+        agents,
+        keys,
+        guards);
   }
 
   /** Returns the document, of purpose admin, that the admin key signs for a record. */

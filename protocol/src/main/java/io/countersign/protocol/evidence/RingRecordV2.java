@@ -9,7 +9,7 @@ import java.util.List;
  * record's hash fixes the rest. Changes too long for one signed document span consecutive records,
  * and only the last of these takes effect.
  *
- * @param v version, 2
+ * @param v version: 2 for a {@link RecordDelta}, 3 for a {@link ConfigurationDelta}
  * @param previous SHA-256 of the preceding payload, hex
  * @param issued epoch seconds; equal to the preceding record's unless this one completes its
  *     changes
@@ -17,7 +17,7 @@ import java.util.List;
  * @param offset where this record's part begins in that text; 0 abandons unfinished changes
  * @param changes this record's part of that text
  */
-@ReadsUpTo(RingRecordV2.VERSION)
+@ReadsUpTo(Versions.RECORDS)
 record RingRecordV2(
     int v,
     String ring,
@@ -33,7 +33,7 @@ record RingRecordV2(
   static final int MAX_LENGTH = Jws.MAX_CHARS;
 
   RingRecordV2 {
-    require(v == VERSION, Versions.unreadable(v, VERSION));
+    require(v >= VERSION && v <= Versions.RECORDS, Versions.unreadable(v, Versions.RECORDS));
     require(length <= MAX_LENGTH, "its changes have " + length + " bytes, at most " + MAX_LENGTH);
     require(
         offset >= 0 && !changes.isEmpty() && (long) offset + changes.length() <= length,

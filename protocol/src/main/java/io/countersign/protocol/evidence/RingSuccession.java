@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -42,6 +43,48 @@ final class RingSuccession {
             && next.keys().equals(last.keys())
             && next.guards().equals(last.guards())),
         "it changes nothing");
+  }
+
+  /** Returns the earliest version whose rules could allow a change. */
+  static int versionFor(RingView before, Configuration content) {
+    RingRecord last = before.record;
+    RingRecord next = content.record();
+    boolean sameMembers =
+        content.policy().equals(before.policy)
+            && members(before, next, hasSameSwa(before, next.keys()))
+                .equals(members(before, last, hasSameSwa(before, next.keys())));
+    return sameMembers ? before.formatVersion : AccessPolicy.RECORD_VERSION;
+  }
+
+  /** Returns all that records before version 3 cannot change about parties and agents. */
+  private static List<Object> members(RingView before, RingRecord record, boolean sameSwa) {
+    List<Object> fixed = new ArrayList<>();
+    record
+        .parties()
+        .forEach(p -> fixed.add(List.of(p.name(), p.address(), p.identity(), p.agreement())));
+    for (RingRecord.AgentEntry agent : record.agents()) {
+      fixed.add(List.of(agent.name(), agent.device(), agent.node(), agent.userKey()));
+      fixed.add(
+          agent.keys().stream()
+              .filter(
+                  key -> before.keys.containsKey(key) && (sameSwa || !key.equals(RingRecord.SWA)))
+              .sorted()
+              .toList());
+    }
+    return fixed;
+  }
+
+  /** Like {@link #check}, for a record of version 3, which may also change members and policy. */
+  static void checkWithMembership(RingView before, Configuration content) {
+    RingRecord last = before.record;
+    RingRecord next = content.record();
+    checkFollows(before, next);
+    require(next.issued() >= last.issued(), "it is dated before the current record");
+    checkKeys(before, next.keys());
+    require(
+        next.parties().size() >= last.parties().size()
+            && next.agents().size() >= last.agents().size(),
+        "it removes parties or agents; revoke them instead");
   }
 
   private static void checkKeys(RingView before, List<RingRecord.KeyEntry> next) {
@@ -175,7 +218,7 @@ final class RingSuccession {
             .filter(a -> a.keys().contains(key.name()))
             .filter(a -> !ring.revokes(a) && a.notAfter() > ring.record.issued())
             .count();
-    int quorum = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
+    int quorum = ring.quorum(key, device.name());
     return party != null
         && !party.revoked()
         && left >= quorum

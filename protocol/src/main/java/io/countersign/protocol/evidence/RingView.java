@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.security.interfaces.RSAPublicKey;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 /** An immutable, validated and indexed {@link RingRecord}: the state behind a {@link Ring}. */
 final class RingView {
   final RingRecord record;
+  final AccessPolicy policy;
 
   /** SHA-256 of the record's payload. */
   final Octets hash;
@@ -25,7 +27,13 @@ final class RingView {
 
   final Map<String, Ring.Party> parties = new LinkedHashMap<>();
   final Map<Octets, Ring.Party> byTls = new LinkedHashMap<>();
+
+  /** Each agent's first registration, by name. */
   final Map<String, Ring.Agent> agents = new LinkedHashMap<>();
+
+  /** One entry for each agent and device, in record order. */
+  final List<Ring.Agent> registrations = new ArrayList<>();
+
   final Map<String, List<Ring.Agent>> agentsByDevice;
 
   /** The keys by name, in record order. */
@@ -48,12 +56,13 @@ final class RingView {
   private final Memo<Octets, RingView> successors = new Memo<>(2, this::resolve);
 
   private RingView(
-      RingRecord record,
+      Configuration content,
       Octets hash,
       Optional<RingView> before,
       int version,
       PendingChanges pending) {
-    this.record = record;
+    this.record = content.record();
+    this.policy = content.policy();
     this.hash = hash;
     this.pending = pending;
     this.hashes =
@@ -66,12 +75,12 @@ final class RingView {
         .forEach(this::checkMessageServer);
     record.agents().forEach(entry -> addAgent(entry, before.flatMap(last -> last.same(entry))));
     this.agentsByDevice =
-        Map.copyOf(agents.values().stream().collect(groupingBy(Ring.Agent::device)));
+        Map.copyOf(registrations.stream().collect(groupingBy(Ring.Agent::device)));
     this.guards = GuardRules.read(record.guards(), parties);
     this.keys =
         before
-            .map(last -> KeySets.next(last, record.keys(), parties, agents.values()))
-            .orElseGet(() -> KeySets.first(record.keys(), parties, agents.values()));
+            .map(last -> KeySets.next(last, record.keys(), parties, registrations))
+            .orElseGet(() -> KeySets.first(record.keys(), parties, registrations));
     this.replaced = before.map(last -> replaced(last, swa())).orElse(List.of());
     this.formatVersion =
         Math.max(
@@ -107,13 +116,20 @@ final class RingView {
           "ring-record:pin",
           "the record has hash " + jws.payloadSha256().hex() + ", node.conf pins " + pin.hex());
     }
-    check(version(jws.payload()) == RingRecord.VERSION, "record number 0 is written in version 1");
-    RingRecord record = read(jws.payload());
+    int version = version(jws.payload());
+    check(version != RingRecordV2.VERSION, "record number 0 is written in version 1 or 3");
+    Configuration content =
+        version == RingRecord.VERSION
+            ? new Configuration(read(jws.payload()), AccessPolicy.NONE)
+            : Json.read("ring-record", jws.payload().toByteArray(), FirstRecordV3.class)
+                .configuration();
+    RingRecord record = content.record();
     check(record.sequence() == 0, "a pinned record has number 0, got " + record.sequence());
     check(
         record.previous().equals(RingRecord.NO_PREVIOUS),
         "record number 0 names a record before it");
-    RingView first = first(record, jws.payloadSha256());
+    RingView first =
+        new RingView(content, jws.payloadSha256(), Optional.empty(), version, PendingChanges.NONE);
     first.requireSigned(jws);
     return first;
   }
@@ -125,7 +141,12 @@ final class RingView {
    * @throws io.countersign.protocol.thresholdrsa.CheckFailed if a public record is invalid
    */
   static RingView first(RingRecord record, Octets hash) {
-    return new RingView(record, hash, Optional.empty(), RingRecord.VERSION, PendingChanges.NONE);
+    return new RingView(
+        new Configuration(record, AccessPolicy.NONE),
+        hash,
+        Optional.empty(),
+        RingRecord.VERSION,
+        PendingChanges.NONE);
   }
 
   /**
@@ -155,13 +176,23 @@ final class RingView {
     PendingChanges changes = pending.plus(part);
     if (part.completesChanges()) {
       byte[] json = changes.text().getBytes(StandardCharsets.US_ASCII);
-      RecordDelta delta = Json.read("ring-record", json, RecordDelta.class);
-      return next(delta.applyTo(record, part), payload.sha256(), part.v());
+      Configuration content =
+          part.v() == RingRecordV2.VERSION
+              ? new Configuration(
+                  Json.read("ring-record", json, RecordDelta.class).applyTo(record, part), policy)
+              : Json.read("ring-record", json, ConfigurationDelta.class)
+                  .applyTo(configuration(), part);
+      return next(content, payload.sha256(), part.v());
     }
     check(
         part.issued() == record.issued(),
         "a record that does not complete its changes keeps the time of the one before it");
-    return new RingView(unchanged, payload.sha256(), Optional.of(this), part.v(), changes);
+    return new RingView(
+        new Configuration(unchanged, policy),
+        payload.sha256(),
+        Optional.of(this),
+        part.v(),
+        changes);
   }
 
   /**
@@ -171,13 +202,25 @@ final class RingView {
    *     ring-record:change}
    */
   RingView next(RingRecord record, Octets hash) {
-    return next(record, hash, RingRecord.VERSION);
+    return next(new Configuration(record, policy), hash, RingRecord.VERSION);
   }
 
-  private RingView next(RingRecord record, Octets hash, int version) {
-    RingSuccession.check(this, record);
-    RingView next = new RingView(record, hash, Optional.of(this), version, PendingChanges.NONE);
-    RingSuccession.checkRights(this, next);
+  Configuration configuration() {
+    return new Configuration(record, policy);
+  }
+
+  /** Like {@link #next(RingRecord, Octets)}, by the rules of a version. */
+  RingView next(Configuration content, Octets hash, int version) {
+    boolean fixedMembers = version < AccessPolicy.RECORD_VERSION;
+    if (fixedMembers) {
+      RingSuccession.check(this, content.record());
+    } else {
+      RingSuccession.checkWithMembership(this, content);
+    }
+    RingView next = new RingView(content, hash, Optional.of(this), version, PendingChanges.NONE);
+    if (fixedMembers) {
+      RingSuccession.checkRights(this, next);
+    }
     RingSuccession.checkUsable(next);
     return next;
   }
@@ -196,7 +239,7 @@ final class RingView {
   }
 
   private static int version(Octets payload) {
-    return Json.version("ring-record", payload.toByteArray(), RingRecordV2.VERSION);
+    return Json.version("ring-record", payload.toByteArray(), Versions.RECORDS);
   }
 
   private static RingRecord read(Octets payload) {
@@ -260,7 +303,7 @@ final class RingView {
 
   private Optional<Ring.Agent> same(RingRecord.AgentEntry entry) {
     return record.agents().contains(entry)
-        ? Optional.ofNullable(agents.get(entry.name()))
+        ? Optional.of(registrations.get(record.agents().indexOf(entry)))
         : Optional.empty();
   }
 
@@ -326,6 +369,7 @@ final class RingView {
 
   private void addAgent(RingRecord.AgentEntry entry, Optional<Ring.Agent> known) {
     Ring.Agent agent = known.orElseGet(() -> read(entry));
+    boolean isPerson = policy.kind(entry.name()) == AgentKind.PERSON;
     check(
         hasRole(entry.device(), Role.DEVICE),
         "agent "
@@ -334,23 +378,45 @@ final class RingView {
             + Name.printable(entry.device())
             + "', which is not a device");
     check(
-        hasRole(entry.node(), Role.AGENTS),
+        isPerson ? entry.node().isEmpty() : hasRole(entry.node(), Role.AGENTS),
         "agent "
             + entry.name()
             + " has their card at '"
             + Name.printable(entry.node())
             + "', which is not an agents' node");
-    for (Ring.Agent other : agents.values()) {
-      check(
-          !other.serial().equals(agent.serial()),
-          other.name() + " and " + entry.name() + " have the same card");
+    for (Ring.Agent other : registrations) {
+      if (isPerson && other.name().equals(agent.name())) {
+        check(
+            !other.device().equals(agent.device())
+                && other.serial().equals(agent.serial())
+                && other.notAfter() == agent.notAfter()
+                && other.revoked() == agent.revoked(),
+            agent.name() + " must have one entry for each device, with one card, expiry and state");
+      } else {
+        check(
+            !other.serial().equals(agent.serial()),
+            other.name() + " and " + entry.name() + " have the same card");
+        check(!other.name().equals(agent.name()), "agent " + agent.name() + " is listed twice");
+      }
     }
-    check(agents.put(agent.name(), agent) == null, "agent " + agent.name() + " is listed twice");
+    registrations.add(agent);
+    agents.putIfAbsent(agent.name(), agent);
   }
 
   private static void check(boolean holds, String detail) {
     if (!holds) {
       throw new EvidenceException("ring-record", detail);
     }
+  }
+
+  AccessPolicy.Key settings(String key) {
+    return policy
+        .key(key)
+        .orElseGet(() -> new AccessPolicy.Key(key, Map.of(), false, false, false, false));
+  }
+
+  int quorum(Ring.KeySet key, String device) {
+    int dealt = key.record().quorums().getOrDefault(device, Integer.MAX_VALUE);
+    return policy.key(key.name()).map(k -> k.quorums().getOrDefault(device, dealt)).orElse(dealt);
   }
 }

@@ -1,7 +1,10 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.ApprovalV2;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * An approval with its JWS. An instance from {@link #verified} was signed for exactly that request
@@ -45,8 +48,38 @@ public record SignedApproval(Jws jws, Approval approval) {
 
   private static SignedApproval read(String text) {
     Jws jws = Jws.parse(text, Approval.TYPE, MAX_CHARS);
+    byte[] payload = jws.payload().toByteArray();
     return new SignedApproval(
-        jws, Json.read("approval", jws.payload().toByteArray(), Approval.class));
+        jws,
+        ApprovalV2.of(payload)
+            .map(ApprovalV2::approval)
+            .orElseGet(() -> Json.read("approval", payload, Approval.class)));
+  }
+
+  /**
+   * Signs an approval of version 2, for a ring whose records are of version 3.
+   *
+   * @param after the {@link #link} of the previous approval in the device's chain, or empty
+   */
+  public static SignedApproval sign(
+      Approval approval, AgentKind kind, String after, String agentSerial, Jws.Signer card) {
+    byte[] payload = Json.write(ApprovalV2.of(approval, kind, after));
+    return new SignedApproval(
+        Jws.sign("RS256", Approval.TYPE, agentSerial, payload, card), approval);
+  }
+
+  /** Returns the value by which the next approval of a chain covers this one and its signature. */
+  public String link() {
+    return jws.textSha256().hex();
+  }
+
+  /** Returns the {@link #link} of the approval that this one follows, or empty. */
+  public String after() {
+    return extension().map(ApprovalV2::after).orElse("");
+  }
+
+  private Optional<ApprovalV2> extension() {
+    return ApprovalV2.of(jws.payload().toByteArray());
   }
 
   /**
@@ -84,8 +117,7 @@ public record SignedApproval(Jws jws, Approval approval) {
               + request.id().hex());
     }
     Ring.Agent agent =
-        ring.agent(approval.agent())
-            .filter(a -> a.device().equals(device.name()))
+        ring.agent(approval.agent(), device.name())
             .orElseThrow(
                 () ->
                     new EvidenceException(
@@ -96,9 +128,11 @@ public record SignedApproval(Jws jws, Approval approval) {
                             + device.name()));
     // Verify before the remaining checks: until here, anyone could have written it.
     jws.verify("RS256", agent.serial(), agent::verify, "approval:signature");
-    if (!agent.keys().contains(approval.key())) {
+    Quorum.of(ring, asked, device.name()).requireEntitled(agent);
+    String kind = ring.policy().kind(agent.name()).label();
+    if (read.extension().filter(stated -> !stated.kind().equals(kind)).isPresent()) {
       throw new EvidenceException(
-          "approval:key", agent.name() + " may not approve for key " + approval.key());
+          "approval:kind", agent.name() + " is a " + kind + ", and the approval says otherwise");
     }
     long seconds = now.getEpochSecond();
     if (ring.revokes(agent)) {

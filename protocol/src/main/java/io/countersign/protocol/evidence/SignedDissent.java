@@ -35,8 +35,7 @@ public record SignedDissent(Jws jws, Dissent dissent) {
         "dissent:request",
         "is for request " + dissent.request() + ", not for " + request.id().hex());
     Ring.Agent agent =
-        ring.agent(dissent.agent())
-            .filter(a -> a.device().equals(dissent.device()))
+        ring.agent(dissent.agent(), dissent.device())
             .orElseThrow(
                 () ->
                     new EvidenceException(

@@ -5,6 +5,7 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a
@@ -62,12 +63,20 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
   }
 
   /**
-   * @throws EvidenceException {@code request:revoked} if the requester was revoked since
+   * @throws EvidenceException {@code request:revoked} if the requester was revoked since; {@code
+   *     request:rights} if it may not use the key
    */
   public void requireRequesterIn(Ring ring) {
     if (ring.revokes(request.requester())) {
       throw new EvidenceException(
           "request:revoked", "the requester " + request.requester() + " is revoked");
+    }
+    Optional<AccessPolicy.Requester> rights = ring.policy().requester(request.requester());
+    if (rights.isPresent() && !rights.get().keys().contains(request.key())) {
+      throw new EvidenceException(
+          "request:rights",
+          "the requester %s may not use key %s: ask for the right with 'countersign admin rights'"
+              .formatted(request.requester(), request.key()));
     }
   }
 

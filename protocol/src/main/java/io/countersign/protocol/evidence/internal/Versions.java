@@ -19,7 +19,7 @@ public final class Versions {
    * The latest version of ring records and key records that this build reads. A node announces it,
    * and a ring writes no record that one of its nodes cannot read.
    */
-  public static final int RECORDS = 2;
+  public static final int RECORDS = 3;
 
   private static final ClassValue<OptionalInt> LATEST =
       new ClassValue<>() {

@@ -1,0 +1,204 @@
+package io.countersign.protocol.evidence;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The part of a ring's configuration that says who may do what: which approvers are people, the
+ * rules of machines, the rights of requesters, and each key's approval settings. Records of version
+ * 3 carry it. Anyone and anything without an entry keeps the rights of earlier versions.
+ *
+ * @param manufacturers if any lists card models, every new card must be of an approved model
+ * @param classes the classes of approvers that a device's own quorum may manage
+ */
+public record AccessPolicy(
+    List<Person> people,
+    List<Machine> machines,
+    List<Requester> requesters,
+    List<Key> keys,
+    List<Manufacturer> manufacturers,
+    List<LocalClass> classes) {
+
+  /** The first version of configuration records that carries a policy and changes membership. */
+  public static final int RECORD_VERSION = 3;
+
+  /** The policy of a ring whose records have none. */
+  public static final AccessPolicy NONE =
+      new AccessPolicy(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+
+  public AccessPolicy {
+    people = List.copyOf(people);
+    machines = List.copyOf(machines);
+    requesters = List.copyOf(requesters);
+    keys = List.copyOf(keys);
+    manufacturers = List.copyOf(manufacturers);
+    classes = List.copyOf(classes);
+  }
+
+  /**
+   * An approver who holds their own card. They have one {@link RingRecord.AgentEntry}, with an
+   * empty node, for each device that they serve.
+   *
+   * @param title free text for other approvers to read; may be empty
+   * @param agentClass name of the {@link LocalClass} that manages them, or empty
+   * @param enrolment compact JWS of the {@link Enrolment} of their current card
+   */
+  public record Person(String name, String title, String agentClass, String enrolment) {}
+
+  /**
+   * An approver whose card is on an agents' node, and who approves only what one of its rules
+   * allows.
+   *
+   * @param enrolment compact JWS of its {@link Enrolment}; empty if a ceremony created the card
+   */
+  public record Machine(String name, List<MachineRule> rules, String enrolment) {
+    public Machine {
+      rules = List.copyOf(rules);
+    }
+
+    /** Returns the first rule that allows a request, ignoring its hourly limit. */
+    public Optional<MachineRule> ruleFor(SigningRequest request) {
+      return rules.stream().filter(rule -> rule.allows(request)).findFirst();
+    }
+  }
+
+  /**
+   * The rights of a requester.
+   *
+   * @param person the approver who controls this requester, or empty
+   * @param keys the only keys for which it may submit requests
+   */
+  public record Requester(String name, String person, List<String> keys) {
+    public Requester {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  /**
+   * The approval settings of a key.
+   *
+   * @param quorums approvals needed, by device; it overrides {@link KeyRecord#quorums}
+   * @param selfApproval true if a person counts for the requests of their own requester
+   * @param veto true if one person's refusal ends a request
+   * @param chained true if each approval at a device must also sign the one before it
+   * @param ownerConsent true if the key itself must consent to any change that widens access to it
+   */
+  public record Key(
+      String name,
+      Map<String, Integer> quorums,
+      boolean selfApproval,
+      boolean veto,
+      boolean chained,
+      boolean ownerConsent) {
+    public Key {
+      quorums = Map.copyOf(quorums);
+    }
+  }
+
+  /**
+   * An approved manufacturer.
+   *
+   * @param certificate its certificate, DER in hex
+   */
+  public record Manufacturer(
+      String name, String certificate, List<Model> cards, List<Model> devices) {
+    public Manufacturer {
+      cards = List.copyOf(cards);
+      devices = List.copyOf(devices);
+    }
+  }
+
+  /**
+   * An approved model of card or device.
+   *
+   * @param standard the security standard that it is certified to, or empty
+   */
+  public record Model(String name, String standard) {}
+
+  /**
+   * A class of people at one device, whom that device's people add, replace and revoke without the
+   * quorums of other devices.
+   *
+   * @param quorum how many of the device's people must approve such a change
+   * @param keys the only keys for which members may approve; never the admin key
+   */
+  public record LocalClass(String name, String device, int quorum, List<String> keys) {
+    public LocalClass {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  public Optional<Person> person(String name) {
+    return people.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  public Optional<Machine> machine(String name) {
+    return machines.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  public Optional<Requester> requester(String name) {
+    return requesters.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  /** Returns a key's own entry. {@link Ring#settings} supplies the defaults. */
+  public Optional<Key> key(String name) {
+    return keys.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  public Optional<LocalClass> localClass(String name) {
+    return classes.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  /** Returns an approver's kind. Only a card that the record enrols for a person is a person's. */
+  public AgentKind kind(String agent) {
+    return person(agent).isPresent() ? AgentKind.PERSON : AgentKind.MACHINE;
+  }
+
+  /** Returns a copy in which the entry replaces the one of the same name, or is appended. */
+  public AccessPolicy with(Person entry) {
+    return new AccessPolicy(
+        put(people, entry, Person::name), machines, requesters, keys, manufacturers, classes);
+  }
+
+  /** See {@link #with(Person)}. */
+  public AccessPolicy with(Machine entry) {
+    return new AccessPolicy(
+        people, put(machines, entry, Machine::name), requesters, keys, manufacturers, classes);
+  }
+
+  /** See {@link #with(Person)}. */
+  public AccessPolicy with(Requester entry) {
+    return new AccessPolicy(
+        people, machines, put(requesters, entry, Requester::name), keys, manufacturers, classes);
+  }
+
+  /** See {@link #with(Person)}. */
+  public AccessPolicy with(Key entry) {
+    return new AccessPolicy(
+        people, machines, requesters, put(keys, entry, Key::name), manufacturers, classes);
+  }
+
+  /** Returns a copy with other manufacturers. */
+  public AccessPolicy withManufacturers(List<Manufacturer> entries) {
+    return new AccessPolicy(people, machines, requesters, keys, entries, classes);
+  }
+
+  /** Returns a copy with other classes. */
+  public AccessPolicy withClasses(List<LocalClass> entries) {
+    return new AccessPolicy(people, machines, requesters, keys, manufacturers, entries);
+  }
+
+  private static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {
+    List<T> result = new ArrayList<>(list);
+    int at = list.stream().map(name).toList().indexOf(name.apply(entry));
+    if (at < 0) {
+      result.add(entry);
+    } else {
+      result.set(at, entry);
+    }
+    return result;
+  }
+}

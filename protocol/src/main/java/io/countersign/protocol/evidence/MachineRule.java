@@ -1,0 +1,66 @@
+package io.countersign.protocol.evidence;
+
+import java.util.List;
+
+/**
+ * One rule by which a machine approves. A request must match every list. An empty list matches
+ * everything, except that the admin key and the purpose {@code admin} match only if named.
+ *
+ * @param names patterns for the document's name, in which {@code *} stands for any text
+ * @param perHour the most requests that the machine approves under this rule in any hour; 0 for no
+ *     limit
+ */
+public record MachineRule(
+    List<String> requesters,
+    List<String> keys,
+    List<String> purposes,
+    List<String> names,
+    int perHour) {
+
+  public MachineRule {
+    requesters = List.copyOf(requesters);
+    keys = List.copyOf(keys);
+    purposes = List.copyOf(purposes);
+    names = List.copyOf(names);
+  }
+
+  /** Returns true if the request matches. The hourly limit is for the machine to count. */
+  public boolean allows(SigningRequest request) {
+    return (requesters.isEmpty() || requesters.contains(request.requester()))
+        && allowsKey(request.key())
+        && allowsPurpose(request)
+        && (names.isEmpty() || names.stream().anyMatch(name -> matches(name, request.name())));
+  }
+
+  /** Returns true if the rule covers a key. */
+  public boolean allowsKey(String key) {
+    return keys.contains(key) || (keys.isEmpty() && !key.equals(RingRecord.SWA));
+  }
+
+  private boolean allowsPurpose(SigningRequest request) {
+    boolean revision =
+        request.purpose().equals(Purposes.ADMIN) && !request.key().equals(RingRecord.SWA);
+    return purposes.contains(request.purpose()) || (purposes.isEmpty() && !revision);
+  }
+
+  /** Matches the literal parts from left to right, so no pattern causes backtracking. */
+  private static boolean matches(String pattern, String name) {
+    String[] parts = pattern.split("\\*", -1);
+    if (parts.length == 1) {
+      return name.equals(pattern);
+    }
+    if (!name.startsWith(parts[0])) {
+      return false;
+    }
+    int from = parts[0].length();
+    for (int i = 1; i < parts.length - 1; i++) {
+      int at = name.indexOf(parts[i], from);
+      if (at < 0) {
+        return false;
+      }
+      from = at + parts[i].length();
+    }
+    String last = parts[parts.length - 1];
+    return name.length() - from >= last.length() && name.endsWith(last);
+  }
+}

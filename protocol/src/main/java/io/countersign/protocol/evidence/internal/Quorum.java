@@ -1,0 +1,146 @@
+package io.countersign.protocol.evidence.internal;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SigningRequest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The approvals that one device needs for one request (I2): whose count, how many, and in which
+ * order. Devices, coordinator, approvers and the offline verifier all ask this class.
+ *
+ * @param approvingDevice the device whose agents approve and which their approvals name: the
+ *     signing device itself, except for a {@link LocalChange}
+ * @param need the number of approvals
+ * @param chained true if each approval must cover the one before it
+ * @param local true for a {@link LocalChange}
+ */
+public record Quorum(
+    Ring ring,
+    SigningRequest request,
+    String approvingDevice,
+    int need,
+    boolean chained,
+    boolean local) {
+
+  /** Returns the quorum of a signing device. Pass a {@link Ring#snapshot}. */
+  public static Quorum of(Ring ring, SigningRequest request, String device) {
+    boolean chained = ring.settings(request.key()).chained();
+    Optional<AccessPolicy.LocalClass> managed = LocalChange.declared(ring, request);
+    if (managed.isPresent()) {
+      return new Quorum(
+          ring, request, managed.get().device(), managed.get().quorum(), chained, true);
+    }
+    int need =
+        ring.key(request.key()).map(key -> ring.quorum(key, device)).orElse(Integer.MAX_VALUE);
+    return new Quorum(ring, request, device, need, chained, false);
+  }
+
+  /** Returns the agents who may approve, including those whose card is revoked or expired. */
+  public List<Ring.Agent> entitled() {
+    return ring.agentsOf(approvingDevice).stream().filter(this::isEntitled).toList();
+  }
+
+  /** Returns true if {@link #requireEntitled} passes. */
+  public boolean isEntitled(Ring.Agent agent) {
+    return objection(agent).isEmpty();
+  }
+
+  /**
+   * Requires that the ring's rules let an agent approve this request. It does not check revocation
+   * or expiry.
+   *
+   * @throws EvidenceException {@code approval:device}; {@code approval:key} if they may not approve
+   *     for the key; {@code approval:own} for their own request; {@code approval:rule} for a
+   *     machine without a matching rule
+   */
+  public void requireEntitled(Ring.Agent agent) {
+    Optional<Objection> objection = objection(agent);
+    if (objection.isPresent()) {
+      throw new EvidenceException(objection.get().check(), agent.name() + objection.get().detail());
+    }
+  }
+
+  private record Objection(String check, String detail) {}
+
+  private Optional<Objection> objection(Ring.Agent agent) {
+    AccessPolicy policy = ring.policy();
+    if (!agent.device().equals(approvingDevice)) {
+      return objection(
+          "approval:device", " does not serve " + approvingDevice + ", whose people decide this");
+    }
+    if (!agent.keys().contains(request.key())) {
+      return objection("approval:key", " may not approve for key " + request.key());
+    }
+    if (local && policy.kind(agent.name()) != AgentKind.PERSON) {
+      return objection("approval:rule", " is a machine, and only people decide a local change");
+    }
+    boolean own =
+        policy
+            .requester(request.requester())
+            .filter(r -> r.person().equals(agent.name()))
+            .isPresent();
+    if (own && !ring.settings(request.key()).selfApproval()) {
+      return objection(
+          "approval:own",
+          " controls the requester "
+              + request.requester()
+              + " and does not count for their own request");
+    }
+    if (policy.machine(agent.name()).filter(m -> m.ruleFor(request).isEmpty()).isPresent()) {
+      return objection("approval:rule", " is a machine, and none of its rules allows this request");
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Objection> objection(String check, String detail) {
+    return Optional.of(new Objection(check, detail));
+  }
+
+  /**
+   * Returns the approvals that count, one per agent. For a chained key, that is the longest
+   * unbroken chain, in order; the next approval must follow its last. The quorum is met if there
+   * are {@link #need} or more.
+   *
+   * @param verified approvals that {@link SignedApproval#verified} accepted for {@link
+   *     #approvingDevice}
+   */
+  public List<SignedApproval> counting(Collection<SignedApproval> verified) {
+    Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
+    verified.forEach(approval -> byAgent.putIfAbsent(approval.approval().agent(), approval));
+    if (!chained) {
+      return List.copyOf(byAgent.values());
+    }
+    Map<String, SignedApproval> byLink = new LinkedHashMap<>();
+    byAgent.values().forEach(approval -> byLink.put(approval.link(), approval));
+    return byAgent.values().stream()
+        .map(last -> chainEndingWith(last, byLink))
+        .max(Comparator.comparingInt(List::size))
+        .orElse(List.of());
+  }
+
+  /**
+   * Returns the chain, or nothing if a link is missing. Links are hashes, so they form no cycle.
+   */
+  private static List<SignedApproval> chainEndingWith(
+      SignedApproval last, Map<String, SignedApproval> byLink) {
+    List<SignedApproval> chain = new ArrayList<>(List.of(last));
+    for (String after = last.after(); !after.isEmpty(); after = chain.get(0).after()) {
+      SignedApproval previous = byLink.get(after);
+      if (previous == null) {
+        return List.of();
+      }
+      chain.add(0, previous);
+    }
+    return chain;
+  }
+}
