@@ -1,0 +1,138 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.Configuration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The difference between two configurations as plain changes, followed by their consequences. It
+ * covers everything but a record's number, time and predecessor. It does not check that the change
+ * is allowed.
+ */
+public record ConfigurationDiff(List<Change> changes) {
+  /** The line for a difference that no field shows. */
+  static final String REWRITTEN = "reorder or re-encode entries, without changing what they say";
+
+  private static final int MOST_FORMER_VALUES = 3;
+
+  private record Edit(String name, String from, String to) {}
+
+  public ConfigurationDiff {
+    changes = List.copyOf(changes);
+  }
+
+  public static ConfigurationDiff between(Configuration before, Configuration after) {
+    List<Change> changes = new ArrayList<>();
+    Map<String, Map<String, Map<String, String>>> old = Entries.of(before);
+    Entries.of(after)
+        .forEach(
+            (kind, entries) -> compare(kind, old.getOrDefault(kind, Map.of()), entries, changes));
+    if (changes.isEmpty() && !content(before).equals(content(after))) {
+      changes.add(new Change("change", "ring", List.of(), REWRITTEN, List.of()));
+    }
+    changes.addAll(Consequences.between(before, after));
+    return new ConfigurationDiff(changes);
+  }
+
+  /** Returns the changes as lines of text; none if the configurations say the same. */
+  public List<String> lines() {
+    return changes.stream().flatMap(change -> change.lines().stream()).toList();
+  }
+
+  private static List<Object> content(Configuration of) {
+    return List.of(
+        of.record().parties(),
+        of.record().agents(),
+        of.record().keys(),
+        of.record().guards(),
+        of.policy());
+  }
+
+  private static void compare(
+      String kind,
+      Map<String, Map<String, String>> before,
+      Map<String, Map<String, String>> after,
+      List<Change> changes) {
+    Map<String, List<Edit>> byField = new LinkedHashMap<>();
+    after.forEach(
+        (name, fields) -> {
+          Map<String, String> old = before.get(name);
+          if (old == null) {
+            changes.add(whole("add", kind, name, fields));
+            return;
+          }
+          Set<String> labels = new LinkedHashSet<>(fields.keySet());
+          labels.addAll(old.keySet());
+          for (String label : labels) {
+            Edit edit =
+                new Edit(
+                    name,
+                    old.getOrDefault(label, Entries.NONE),
+                    fields.getOrDefault(label, Entries.NONE));
+            if (!edit.from().equals(edit.to())) {
+              byField.computeIfAbsent(label, unused -> new ArrayList<>()).add(edit);
+            }
+          }
+        });
+    byField.forEach((label, edits) -> changes.add(grouped(kind, label, edits)));
+    before.forEach(
+        (name, fields) -> {
+          if (!after.containsKey(name)) {
+            changes.add(whole("remove", kind, name, fields));
+          }
+        });
+  }
+
+  private static Change whole(String action, String kind, String name, Map<String, String> fields) {
+    return new Change(
+        action,
+        kind,
+        List.of(name),
+        action + " " + kind + " " + name,
+        fields.entrySet().stream().map(field -> field.getKey() + ": " + field.getValue()).toList());
+  }
+
+  /** Describes the edits of one field in one line, or in one line for each new value. */
+  private static Change grouped(String kind, String label, List<Edit> edits) {
+    List<String> names = edits.stream().map(Edit::name).toList();
+    String who = kind + " " + String.join(", ", names);
+    Map<String, List<Edit>> byValue =
+        edits.stream()
+            .collect(Collectors.groupingBy(Edit::to, LinkedHashMap::new, Collectors.toList()));
+    if (byValue.keySet().equals(Set.of(Entries.YES))
+        && (label.equals(Entries.REVOKED) || label.equals(Entries.DELETED))) {
+      return label.equals(Entries.REVOKED)
+          ? new Change("revoke", kind, names, "revoke " + who, List.of())
+          : new Change("delete", kind, names, "delete " + who + " for good", List.of());
+    }
+    String head = "change " + label + " of " + who;
+    if (byValue.size() == 1) {
+      return new Change("change", kind, names, head + ": " + transition(edits), List.of());
+    }
+    List<String> details =
+        byValue.values().stream()
+            .map(same -> String.join(", ", distinct(same, Edit::name)) + ": " + transition(same))
+            .toList();
+    return new Change("change", kind, names, head, details);
+  }
+
+  private static String transition(List<Edit> sameValue) {
+    List<String> former = distinct(sameValue, Edit::from).stream().sorted().toList();
+    String from =
+        former.size() <= MOST_FORMER_VALUES
+            ? String.join(" or ", former)
+            : "%d values, from %s to %s"
+                .formatted(former.size(), former.get(0), former.get(former.size() - 1));
+    return sameValue.get(0).to() + " (was " + from + ")";
+  }
+
+  private static List<String> distinct(List<Edit> edits, Function<Edit, String> part) {
+    return edits.stream().map(part).distinct().toList();
+  }
+}

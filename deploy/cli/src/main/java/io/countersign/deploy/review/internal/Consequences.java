@@ -1,0 +1,122 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.RingRecord;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Works out which devices need other approvals after a change, and from whom. */
+final class Consequences {
+  private record Seat(String device, String key) {}
+
+  /** The approvals that a device needs for a key, and those who can give them. */
+  private record Need(int approvals, List<String> approvers) {}
+
+  private record Outcome(Need need, List<String> keys) {}
+
+  private Consequences() {}
+
+  static List<Change> between(Configuration before, Configuration after) {
+    Map<Seat, Need> old = needs(before);
+    Map<String, Map<Need, List<String>>> keysByDevice = new LinkedHashMap<>();
+    Map<Seat, Need> next = needs(after);
+    next.forEach(
+        (seat, need) -> {
+          if (!need.equals(old.get(seat))) {
+            keysByDevice
+                .computeIfAbsent(seat.device(), unused -> new LinkedHashMap<>())
+                .computeIfAbsent(need, unused -> new ArrayList<>())
+                .add(seat.key());
+          }
+        });
+    Map<Outcome, List<String>> devices = new LinkedHashMap<>();
+    keysByDevice.forEach(
+        (device, needs) ->
+            needs.forEach(
+                (need, keys) ->
+                    devices
+                        .computeIfAbsent(new Outcome(need, keys), unused -> new ArrayList<>())
+                        .add(device)));
+    List<Change> changes = new ArrayList<>();
+    devices.forEach((outcome, names) -> changes.add(describe(outcome, names)));
+    for (KeyRecord key : liveKeys(after)) {
+      long had = devicesOf(key, old);
+      long has = devicesOf(key, next);
+      if (has < had) {
+        String text =
+            "key %s then has %d devices and needs %d".formatted(key.name(), has, key.threshold());
+        changes.add(new Change("consequence", "key", List.of(key.name()), text, List.of()));
+      }
+    }
+    return changes;
+  }
+
+  private static long devicesOf(KeyRecord key, Map<Seat, Need> needs) {
+    return needs.keySet().stream().filter(seat -> seat.key().equals(key.name())).count();
+  }
+
+  private static Change describe(Outcome outcome, List<String> devices) {
+    Need need = outcome.need();
+    String text =
+        "%s then %s %d of %d for %s: %s%s"
+            .formatted(
+                String.join(", ", devices),
+                devices.size() == 1 ? "needs" : "each need",
+                need.approvals(),
+                need.approvers().size(),
+                String.join(", ", outcome.keys()),
+                need.approvers().isEmpty() ? "nobody" : String.join(", ", need.approvers()),
+                need.approvers().size() < need.approvals() ? "; that is too few to sign" : "");
+    return new Change("consequence", "device", devices, text, List.of());
+  }
+
+  private static List<KeyRecord> liveKeys(Configuration of) {
+    return of.record().keys().stream()
+        .filter(key -> !key.deleted())
+        .map(Fingerprints::metadata)
+        .toList();
+  }
+
+  private static Map<Seat, Need> needs(Configuration of) {
+    AccessPolicy policy = of.policy();
+    Set<String> revoked =
+        of.record().parties().stream()
+            .filter(RingRecord.PartyEntry::revoked)
+            .map(RingRecord.PartyEntry::name)
+            .collect(Collectors.toSet());
+    Map<Seat, Need> needs = new LinkedHashMap<>();
+    for (KeyRecord key : liveKeys(of)) {
+      Map<String, Integer> quorums = new LinkedHashMap<>(key.quorums());
+      policy.key(key.name()).ifPresent(settings -> quorums.putAll(settings.quorums()));
+      for (KeyRecord.Device device : key.devices()) {
+        List<String> approvers =
+            of.record().agents().stream()
+                .filter(agent -> agent.device().equals(device.name()))
+                .filter(agent -> !agent.revoked() && !revoked.contains(agent.node()))
+                .filter(agent -> mayApprove(agent, key.name(), policy))
+                .map(agent -> Members.label(policy, agent.name()))
+                .toList();
+        if (!revoked.contains(device.name())) {
+          needs.put(
+              new Seat(device.name(), key.name()),
+              new Need(quorums.getOrDefault(device.name(), 0), approvers));
+        }
+      }
+    }
+    return needs;
+  }
+
+  private static boolean mayApprove(RingRecord.AgentEntry agent, String key, AccessPolicy policy) {
+    return agent.keys().contains(key)
+        && policy
+            .machine(agent.name())
+            .map(machine -> machine.rules().stream().anyMatch(rule -> rule.allowsKey(key)))
+            .orElse(true);
+  }
+}

@@ -1,0 +1,264 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.time.internal.Durations;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Writes out a configuration as labelled fields, by kind and name of entry. A field that is empty
+ * or switched off is left out.
+ */
+final class Entries {
+  static final String NONE = "none";
+  static final String YES = "yes";
+  static final String REVOKED = "revoked";
+  static final String DELETED = "deleted";
+
+  private static final List<String> KINDS =
+      List.of("ring", "party", "approver", "key", "guard", "manufacturer", "class");
+
+  private final Map<String, Map<String, Map<String, String>>> kinds = new LinkedHashMap<>();
+
+  /** The fields of one entry. */
+  private record Fields(Map<String, String> values) {
+    Fields put(String label, String value) {
+      if (!value.isEmpty()) {
+        values.merge(label, value, (first, second) -> first + "; " + second);
+      }
+      return this;
+    }
+
+    Fields flag(String label, boolean set) {
+      return put(label, set ? YES : "");
+    }
+  }
+
+  private Entries() {
+    KINDS.forEach(kind -> kinds.put(kind, new LinkedHashMap<>()));
+  }
+
+  static Map<String, Map<String, Map<String, String>>> of(Configuration configuration) {
+    RingRecord record = configuration.record();
+    AccessPolicy policy = configuration.policy();
+    Entries entries = new Entries();
+    entries.entry("ring", record.ring());
+    record.parties().forEach(party -> entries.party(party, policy));
+    policy.requesters().forEach(entries::requester);
+    policy.people().forEach(entries::person);
+    policy.machines().forEach(entries::machine);
+    grouped(record.agents(), RingRecord.AgentEntry::name, agent -> agent)
+        .forEach((name, registrations) -> entries.approver(name, registrations, policy));
+    record.keys().forEach(key -> entries.key(key, policy));
+    policy.keys().forEach(entries::settings);
+    record.guards().forEach(entries::guard);
+    policy.manufacturers().forEach(entries::manufacturer);
+    policy.classes().forEach(entries::localClass);
+    return entries.kinds;
+  }
+
+  private Fields entry(String kind, String name) {
+    return new Fields(
+        kinds
+            .computeIfAbsent(kind, unused -> new LinkedHashMap<>())
+            .computeIfAbsent(name, unused -> new LinkedHashMap<>()));
+  }
+
+  private void party(RingRecord.PartyEntry party, AccessPolicy policy) {
+    boolean unlimited =
+        party.role().equals("requester") && policy.requester(party.name()).isEmpty();
+    entry("party", party.name())
+        .put("role", party.role())
+        .put("address", party.address())
+        .put("identity key", Fingerprints.serial(party.identity()))
+        .put("agreement key", Fingerprints.serial(party.agreement()))
+        .put("TLS certificate", Fingerprints.certificate(party.tls()))
+        .put("former TLS certificate still trusted", Fingerprints.certificate(party.formerTls()))
+        .put("right to request", unlimited ? "every key" : "")
+        .flag(REVOKED, party.revoked());
+  }
+
+  private void requester(AccessPolicy.Requester requester) {
+    entry("party", requester.name())
+        .put("right to request", keys(requester.keys()))
+        .put("linked person", requester.person());
+  }
+
+  private void person(AccessPolicy.Person person) {
+    entry("approver", person.name())
+        .put("kind", "person")
+        .put("title", person.title().isEmpty() ? "" : quoted(person.title()))
+        .put("class", person.agentClass())
+        .put("enrolment", Fingerprints.enrolment(person.enrolment()));
+  }
+
+  private void machine(AccessPolicy.Machine machine) {
+    Fields fields =
+        entry("approver", machine.name())
+            .put("kind", "machine")
+            .put("approval", machine.rules().isEmpty() ? "of nothing" : "by its rules")
+            .put("enrolment", Fingerprints.enrolment(machine.enrolment()));
+    for (int i = 0; i < machine.rules().size(); i++) {
+      fields.put("rule " + (i + 1), rule(machine.rules().get(i)));
+    }
+  }
+
+  private static String rule(MachineRule rule) {
+    return "requesters %s; keys %s; purposes %s; names %s; %s"
+        .formatted(
+            or(rule.requesters(), "(any)"),
+            or(rule.keys(), "(any but the admin key)"),
+            or(rule.purposes(), "(any but a change of the key)"),
+            or(rule.names().stream().map(Entries::quoted).toList(), "(any)"),
+            rule.perHour() == 0 ? "no hourly limit" : "at most " + rule.perHour() + " per hour");
+  }
+
+  private void approver(String name, List<RingRecord.AgentEntry> at, AccessPolicy policy) {
+    Fields fields = entry("approver", name);
+    if (policy.person(name).isEmpty() && policy.machine(name).isEmpty()) {
+      fields.put("kind", "machine").put("approval", "without rules");
+    }
+    fields
+        .put("card", common(at, agent -> Fingerprints.serial(agent.userKey())))
+        .put("card expiry", common(at, agent -> Fingerprints.time(agent.notAfter())))
+        .put("node", common(at, RingRecord.AgentEntry::node))
+        .put("devices", String.join(", ", at.stream().map(RingRecord.AgentEntry::device).toList()));
+    Map<String, String> rights = new TreeMap<>();
+    for (RingRecord.AgentEntry agent : at) {
+      agent.keys().forEach(key -> rights.merge(key, agent.device(), (a, b) -> a + ", " + b));
+    }
+    rights.forEach((key, devices) -> fields.put("right to approve for " + key, "at " + devices));
+    fields.put(REVOKED, common(at, agent -> agent.revoked() ? YES : ""));
+  }
+
+  /** Returns the value that all registrations share, or else each value with its devices. */
+  private static String common(
+      List<RingRecord.AgentEntry> registrations, Function<RingRecord.AgentEntry, String> field) {
+    Map<String, List<String>> devices =
+        grouped(registrations, field, RingRecord.AgentEntry::device);
+    return devices.size() == 1
+        ? field.apply(registrations.get(0))
+        : devices.entrySet().stream()
+            .map(e -> (e.getKey().isEmpty() ? NONE : e.getKey()) + " at " + or(e.getValue(), ""))
+            .collect(Collectors.joining("; "));
+  }
+
+  private void key(RingRecord.KeyEntry entry, AccessPolicy policy) {
+    KeyRecord key = Fingerprints.metadata(entry);
+    Fields fields =
+        entry("key", key.name())
+            .put("fingerprint", Fingerprints.publicKey(entry))
+            .put("purposes", key.purpose())
+            .flag("signing of any bytes, unseen", key.signsAnything())
+            .flag("imported, so a whole copy may exist", key.imported())
+            .put("threshold", key.threshold() + " of " + key.devices().size() + " devices")
+            .put("devices", or(key.devices().stream().map(KeyRecord.Device::name).toList(), ""))
+            .put("algorithms", new TreeMap<>(key.algorithms()).toString().replaceAll("[{}]", ""))
+            .put(
+                "signed metadata",
+                "version " + key.version() + ", " + Fingerprints.of(entry.record()))
+            .put("sharings", Fingerprints.sharings(entry))
+            .flag(DELETED, entry.deleted());
+    if (!entry.holders().isEmpty()) {
+      fields.put(
+          "share receipts",
+          entry.holders().size() + ", " + Fingerprints.of(String.join(",", entry.holders())));
+    }
+    if (policy.key(key.name()).isEmpty()) {
+      fields.put("owner consent", "the default");
+    }
+    Map<String, Integer> quorums = new TreeMap<>(key.quorums());
+    policy.key(key.name()).ifPresent(settings -> quorums.putAll(settings.quorums()));
+    fields.put(
+        "quorum",
+        grouped(List.copyOf(quorums.entrySet()), e -> e.getValue().toString(), Map.Entry::getKey)
+            .entrySet()
+            .stream()
+            .map(e -> e.getKey() + " at " + String.join(", ", e.getValue()))
+            .collect(Collectors.joining("; ")));
+  }
+
+  private void settings(AccessPolicy.Key key) {
+    entry("key", key.name())
+        .flag("self-approval", key.selfApproval())
+        .flag("veto", key.veto())
+        .flag("chained approvals", key.chained())
+        .put("owner consent", key.ownerConsent() ? "required" : "not required");
+  }
+
+  private void guard(GuardPolicy guard) {
+    Fields fields =
+        entry("guard", guard.device())
+            .put("sources", String.join(", ", guard.sources()))
+            .put("need", String.valueOf(guard.need()))
+            .put("disarm-after", millis(guard.disarmAfterMillis()))
+            .put(
+                "erase-after",
+                guard.heartbeat().erases()
+                    ? millis(guard.eraseAfterMillis()) + " of silence, which destroys its shares"
+                    : "never");
+    if (!guard.satellites().isEmpty()) {
+      fields
+          .put("satellites", String.join(", ", guard.satellites()))
+          .put("need-satellites", String.valueOf(guard.needSatellites()))
+          .put("validity of a satellite's answer", millis(guard.wordMillis()))
+          .put("satellite polling interval", millis(guard.askMillis()))
+          .put("erase-when-off", guard.eraseWhenOff() ? "yes, which destroys its shares" : "");
+    }
+  }
+
+  private void manufacturer(AccessPolicy.Manufacturer maker) {
+    entry("manufacturer", maker.name())
+        .put("certificate", Fingerprints.certificate(maker.certificate()))
+        .put("card models", models(maker.cards()))
+        .put("device models", models(maker.devices()));
+  }
+
+  private static String models(List<AccessPolicy.Model> models) {
+    return models.stream()
+        .map(m -> quoted(m.name()) + (m.standard().isEmpty() ? "" : " to " + quoted(m.standard())))
+        .collect(Collectors.joining(", "));
+  }
+
+  private void localClass(AccessPolicy.LocalClass managed) {
+    entry("class", managed.name())
+        .put("device whose people manage it alone", managed.device())
+        .put("quorum", String.valueOf(managed.quorum()))
+        .put("members' rights", keys(managed.keys()));
+  }
+
+  private static String keys(List<String> keys) {
+    return keys.isEmpty() ? "no key" : "only " + String.join(", ", keys);
+  }
+
+  private static String millis(long millis) {
+    return Durations.text(Duration.ofMillis(millis));
+  }
+
+  private static String or(List<String> values, String ifEmpty) {
+    return values.isEmpty() ? ifEmpty : String.join(", ", values);
+  }
+
+  /** Quotes free text, so that it cannot pass for the words around it. */
+  private static String quoted(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+
+  private static <T, V> Map<String, List<V>> grouped(
+      List<T> items, Function<T, String> key, Function<T, V> value) {
+    return items.stream()
+        .collect(
+            Collectors.groupingBy(
+                key, LinkedHashMap::new, Collectors.mapping(value, Collectors.toList())));
+  }
+}

@@ -1,0 +1,112 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.ceremony.HashWords;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.RecordKeys;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
+import java.util.stream.Collectors;
+
+/** Short forms of the long values in a configuration. Different values have different forms. */
+final class Fingerprints {
+  private static final int SERIAL_DIGITS = 32;
+
+  private Fingerprints() {}
+
+  /** Returns the first 16 bytes of the SHA-256 of a text. */
+  static String of(String text) {
+    return shortHash(Octets.of(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Returns the serial of a SubjectPublicKeyInfo in hex. */
+  static String serial(String hex) {
+    try {
+      return hex.isEmpty() ? "" : shortHash(Octets.ofHex(hex));
+    } catch (IllegalArgumentException e) {
+      return malformed(hex);
+    }
+  }
+
+  static String certificate(String hex) {
+    if (hex.isEmpty()) {
+      return "";
+    }
+    try {
+      X509Certificate certificate = RecordKeys.certificate("certificate", hex);
+      return "%s, valid until %s, SHA-256 %s"
+          .formatted(
+              certificate.getSubjectX500Principal().getName(),
+              certificate.getNotAfter().toInstant(),
+              Octets.ofHex(hex).sha256().hex());
+    } catch (EvidenceException e) {
+      return malformed(hex);
+    }
+  }
+
+  /** Returns the words that the card's holder reads aloud, and what else the enrolment says. */
+  static String enrolment(String text) {
+    if (text.isEmpty()) {
+      return "";
+    }
+    try {
+      Enrolment enrolment = Enrolment.verified(text);
+      return "words %s, made %s%s"
+          .formatted(
+              String.join("-", HashWords.of(enrolment.fingerprint())),
+              time(enrolment.created()),
+              enrolment.chain().isEmpty()
+                  ? ""
+                  : ", with certificates " + of(String.join(",", enrolment.chain())));
+    } catch (EvidenceException e) {
+      return malformed(text);
+    }
+  }
+
+  static KeyRecord metadata(RingRecord.KeyEntry entry) {
+    Jws jws = Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
+    return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
+  }
+
+  static String publicKey(RingRecord.KeyEntry entry) {
+    if (entry.families().isEmpty()) {
+      return "";
+    }
+    PublicRecordEntry family = entry.families().get(0);
+    RSAPublicKey key =
+        RecordKeys.rsa(
+            new BigInteger(family.modulus(), 16), BigInteger.valueOf(family.publicExponent()));
+    return "RSA %d, SHA-256 %s"
+        .formatted(key.getModulus().bitLength(), Octets.of(key.getEncoded()).sha256().hex());
+  }
+
+  static String sharings(RingRecord.KeyEntry entry) {
+    return entry.families().stream()
+        .map(family -> family.family() + " " + shortHash(Octets.of(Json.write(family))))
+        .collect(Collectors.joining(", "));
+  }
+
+  static String time(long epochSeconds) {
+    return epochSeconds < 0 || epochSeconds > SigningRequest.LAST_SECOND
+        ? "epoch second " + epochSeconds
+        : Instant.ofEpochSecond(epochSeconds).toString();
+  }
+
+  private static String shortHash(Octets octets) {
+    return octets.sha256().hex().substring(0, SERIAL_DIGITS);
+  }
+
+  private static String malformed(String text) {
+    return "malformed (" + of(text) + ")";
+  }
+}
