@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.agent.internal.CardFile;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.charset.StandardCharsets;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 public final class CardException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  CardException(String message, @Nullable Throwable cause) {
+  public CardException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 
-  CardException(String message) {
+  public CardException(String message) {
     this(message, null);
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.agent.internal.OwnerOnly;
 import io.countersign.protocol.engine.SecretFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,23 +1,32 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies an approval request independently of the coordinator that sent it (I2). Immutable. */
 final class RequestCheck {
+  private static final String CHAIN = "approval:chain";
+
   private final Ring ring;
   private final Ring.Agent agent;
   private final Ring.Party device;
@@ -28,9 +37,18 @@ final class RequestCheck {
    * @throws IllegalArgumentException if the ring does not list the agent
    */
   RequestCheck(Ring current, String agent) {
+    this(current, agent, current.agent(agent).map(Ring.Agent::device).orElse(""));
+  }
+
+  /**
+   * Creates the checks for an agent's registration at one device. A person may have several.
+   *
+   * @throws IllegalArgumentException if the ring does not list the agent at that device
+   */
+  RequestCheck(Ring current, String agent, String device) {
     this.ring = current.snapshot();
     this.agent =
-        ring.agent(agent)
+        ring.agent(agent, device)
             .orElseThrow(
                 () -> new IllegalArgumentException(agent + " is no agent of ring " + ring.name()));
     this.device =
@@ -77,7 +95,8 @@ final class RequestCheck {
    *     {@code request:expired}, {@code request:key}, {@code request:purpose}, {@code
    *     request:device}, {@code agent:key}, {@code header:alg}, {@code request:content}, {@code
    *     request:digest-only}, {@code request:digest}, {@code content:kind}, {@code content:admin},
-   *     {@code ring-record:sequence}, {@code ring-record:change}
+   *     {@code ring-record:sequence}, {@code ring-record:change}, or as {@link
+   *     Quorum#requireEntitled}
    */
   ApprovalPolicy.VerifiedRequest verify(AskApproval ask, Instant now) {
     SignedRequest signed = SignedRequest.verified(ask.signedRequest(), ring);
@@ -91,6 +110,7 @@ final class RequestCheck {
     SigningRequest request = signed.request();
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
+    quorum(request).requireEntitled(agent);
     requireDocument(signed, key, ask.content());
     ProposedRecord.check(request, ask.content(), ring, now, /* asIssued= */ true);
     return new ApprovalPolicy.VerifiedRequest(
@@ -103,10 +123,16 @@ final class RequestCheck {
    * @throws EvidenceException {@code request:expired} if it would be valid for under a second
    */
   Approval approvalOf(ApprovalPolicy.VerifiedRequest verified) {
+    return approvalOf(verified, Duration.ofSeconds(SigningRequest.LAST_SECOND));
+  }
+
+  /** Returns an approval that expires after {@code validFor} at the latest. */
+  Approval approvalOf(ApprovalPolicy.VerifiedRequest verified, Duration validFor) {
     SignedRequest signed = verified.signed();
     SigningRequest request = signed.request();
     long issued = verified.now().getEpochSecond();
     long expires = Math.min(request.notAfter(), Renewal.cardEnd(agent, request));
+    expires = issued + Math.min(expires - issued, validFor.toSeconds());
     check(expires > issued, "request:expired", "valid for less than a second more");
     return new Approval(
         Approval.VERSION,
@@ -119,6 +145,52 @@ final class RequestCheck {
         agent.name(),
         issued,
         expires);
+  }
+
+  /**
+   * Verifies the device's chain of approvals and returns the link that the next one must name. It
+   * is empty for the first approval, and for a key whose approvals are not chained.
+   *
+   * @param chain the approvals so far, first to last, from an untrusted source
+   * @throws EvidenceException {@code approval:chain}
+   */
+  String after(ApprovalPolicy.VerifiedRequest verified, List<String> chain) {
+    if (!quorum(verified.signed().request()).chained()) {
+      return "";
+    }
+    Set<String> agents = new HashSet<>(Set.of(agent.name()));
+    String link = "";
+    for (String text : chain) {
+      SignedApproval previous = previous(verified, text);
+      String by = previous.approval().agent();
+      check(agents.add(by), CHAIN, by + " would be in the chain twice");
+      check(
+          previous.after().equals(link),
+          CHAIN,
+          "the approval of " + by + " does not follow the one before it");
+      link = previous.link();
+    }
+    return link;
+  }
+
+  private SignedApproval previous(ApprovalPolicy.VerifiedRequest verified, String text) {
+    try {
+      return SignedApproval.verified(text, verified.signed(), ring, device, verified.now());
+    } catch (EvidenceException e) {
+      throw new EvidenceException(CHAIN, "an earlier approval is not valid: " + e.getMessage());
+    }
+  }
+
+  /** Signs an approval in the version that the ring's records call for. */
+  SignedApproval sign(Approval approval, String after, ApproverCard card) {
+    return ring.formatVersion() < AccessPolicy.RECORD_VERSION
+        ? SignedApproval.sign(approval, card.serial(), card::sign)
+        : SignedApproval.sign(
+            approval, ring.policy().kind(agent.name()), after, card.serial(), card::sign);
+  }
+
+  private Quorum quorum(SigningRequest request) {
+    return Quorum.of(ring, request, device.name());
   }
 
   private Ring.KeySet key(SigningRequest request) {

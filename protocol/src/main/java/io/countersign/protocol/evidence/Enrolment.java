@@ -25,6 +25,9 @@ public record Enrolment(
   public static final String TYPE = "countersign-enrolment+jws";
   public static final int VERSION = 1;
 
+  /** The label of the BEGIN and END lines around an enrolment in a text file. */
+  public static final String LABEL = "COUNTERSIGN ENROLMENT";
+
   /** Maximum length of a signed enrolment, in characters. */
   public static final int MAX_CHARS = 32 * 1024;
 

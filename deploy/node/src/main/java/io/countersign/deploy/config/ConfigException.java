@@ -35,6 +35,15 @@ public final class ConfigException extends RuntimeException {
     this.timeOnly = timeOnly;
   }
 
+  /** Creates the exception for a single problem, which is also its whole message. */
+  public ConfigException(String problem) {
+    super(problem);
+    this.erased = null;
+    this.problems = List.of(problem);
+    this.permissionsOnly = false;
+    this.timeOnly = false;
+  }
+
   /** Returns one sentence for each problem. */
   public List<String> problems() {
     return problems;

@@ -1,29 +1,32 @@
 package io.countersign.deploy.cli.internal.options;
 
+import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.PublicCard;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.Ring;
-import java.io.Console;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /**
- * Options that locate an approver's software card. The PIN comes from a file or a prompt and is
- * wiped after use.
+ * Options that locate an approver's card. The PIN comes from a file or a prompt and is wiped after
+ * use.
  */
 public final class CardOptions {
-  private static final String SUFFIX = ".p12";
-
   @Option(
       names = "--card",
-      paramLabel = "FILE",
+      paramLabel = "FILE|pkcs11:URI",
       defaultValue = "${env:COUNTERSIGN_CARD}",
-      description = "Your card, a PKCS#12 file (default: $COUNTERSIGN_CARD).")
-  private Path card = Path.of("");
+      description = "Your card: a file, or a smart card or HSM (default: $COUNTERSIGN_CARD).")
+  private String card = "";
 
   @Option(
       names = "--pin-file",
@@ -35,8 +38,20 @@ public final class CardOptions {
   @Option(
       names = "--agent",
       paramLabel = "NAME",
-      description = "Your approver name (default: the card's file name without .p12).")
+      description = "Your approver name (default: the name on the card).")
   private String agent = "";
+
+  /**
+   * Returns the options for a card that is named elsewhere than on the command line.
+   *
+   * @param pinFile the empty path for a prompt
+   */
+  public static CardOptions of(String card, Path pinFile) {
+    CardOptions options = new CardOptions();
+    options.card = card;
+    options.pinFile = pinFile;
+    return options;
+  }
 
   public boolean isGiven() {
     return !isNone(card);
@@ -46,72 +61,119 @@ public final class CardOptions {
    * Returns true for an unset option. Picocli injects null if the environment variable is unset
    * too.
    */
-  private static boolean isNone(Path path) {
-    return path == null || path.toString().isEmpty();
+  private static boolean isNone(Object value) {
+    return value == null || value.toString().isEmpty();
+  }
+
+  /** Returns the name given with {@code --agent}, or the empty string. */
+  public String agent() {
+    return agent;
+  }
+
+  /** Returns the place of the card, and fails the command if none was named. */
+  public CardLocation location() {
+    if (!isGiven()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "this needs your card: name it with --card FILE or $COUNTERSIGN_CARD");
+    }
+    return CardLocation.parse(card);
+  }
+
+  /** Returns the card's file and the PIN file, which no output may replace. */
+  public List<Path> files() {
+    List<Path> files = new ArrayList<>();
+    if (isGiven()) {
+      location().file().ifPresent(files::add);
+    }
+    if (!isNone(pinFile)) {
+      files.add(pinFile);
+    }
+    return files;
+  }
+
+  /** Opens a PKCS#12 card of the ring. */
+  public Card open(Ring ring, RingOptions options) {
+    return (Card) unlock(ring, options);
   }
 
   /**
-   * Opens the card. The caller closes it.
+   * Unlocks a card of the ring. The caller closes it.
    *
    * @param options decides whether the user may be prompted for the PIN
    * @throws CommandFailure if it cannot be opened, or the configuration record lists a different
    *     card
    */
-  public Card open(Ring ring, RingOptions options) {
-    if (!isGiven()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "this needs your card: name it with --card FILE or $COUNTERSIGN_CARD");
+  public ApproverCard unlock(Ring ring, RingOptions options) {
+    if (isGiven() && !agent.isEmpty() && ring.agent(agent).isEmpty()) {
+      throw notEnrolled(ring, agent);
     }
-    String file = card.getFileName().toString();
-    String name =
-        !agent.isEmpty() || !file.endsWith(SUFFIX)
-            ? agent
-            : file.substring(0, file.length() - SUFFIX.length());
-    Ring.Agent known =
-        ring.agent(name)
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.REFUSED,
-                        "ring "
-                            + ring.name()
-                            + " has no agent '"
-                            + name
-                            + "': give your approver name with --agent"));
+    ApproverCard opened = unlock(options);
+    String name = opened.name();
+    if (ring.agent(name).filter(known -> known.serial().equals(opened.serial())).isPresent()) {
+      return opened;
+    }
+    opened.close();
+    throw ring.agent(name).isEmpty()
+        ? notEnrolled(ring, name)
+        : new CommandFailure(
+            ExitCode.REFUSED,
+            "this is not the card of "
+                + name
+                + " in the ring's record: use that card, or have this one enrolled with"
+                + " 'countersign admin replace-card'");
+  }
+
+  /** Unlocks the card, whether or not a ring lists it. The caller closes it. */
+  public ApproverCard unlock(RingOptions options) {
+    return unlock(options.isNonInteractive());
+  }
+
+  /** See {@link #unlock(RingOptions)}. */
+  public ApproverCard unlock(boolean nonInteractive) {
     try {
-      char[] pin = isNone(pinFile) ? typed(name, options) : PinFile.read(pinFile);
-      try {
-        Card opened = Card.open(card, name, pin);
-        if (!opened.serial().equals(known.serial())) {
-          opened.close();
-          throw new CommandFailure(
-              ExitCode.REFUSED, "this is not the card of " + name + " in the ring's record");
-        }
-        return opened;
-      } finally {
-        Arrays.fill(pin, '\0');
-      }
+      CardLocation location = location();
+      return withPin(nonInteractive, pin -> location.open(agent, pin));
     } catch (CardException e) {
       throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
     }
   }
 
-  /**
-   * Prompts for the PIN. Java 22 and later may have a console without a terminal; reading then
-   * returns null.
-   */
-  @SuppressWarnings("SystemConsoleNull")
-  private static char[] typed(String name, RingOptions options) {
-    Console terminal = System.console();
-    char[] pin =
-        options.isNonInteractive() || terminal == null
-            ? null
-            : terminal.readPassword("PIN of the card of %s: ", name);
-    if (pin == null) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "the PIN is missing: name its file with --pin-file FILE or $COUNTERSIGN_PIN_FILE");
+  /** Runs an action with the PIN of the existing card. A missing card is reported first. */
+  public <T> T withPin(boolean nonInteractive, Function<char[], T> action) {
+    CardLocation location = location();
+    String holder =
+        location.publicData().map(PublicCard::name).map("the card of "::concat).orElse(card);
+    return erasing(
+        isNone(pinFile) ? prompt(nonInteractive).ask("PIN of " + holder) : PinFile.read(pinFile),
+        action);
+  }
+
+  /** Runs an action with the PIN for a new card: a new one for a file, or the token's own. */
+  public <T> T withPinOfNewCard(boolean nonInteractive, Function<char[], T> action) {
+    if (!isNone(pinFile)) {
+      return erasing(PinFile.read(pinFile), action);
     }
-    return pin;
+    PinPrompt prompt = prompt(nonInteractive);
+    return erasing(
+        location().file().isPresent() ? prompt.askNew() : prompt.ask("PIN of the token"), action);
+  }
+
+  private static <T> T erasing(char[] pin, Function<char[], T> action) {
+    try {
+      return action.apply(pin);
+    } finally {
+      Arrays.fill(pin, '\0');
+    }
+  }
+
+  private static PinPrompt prompt(boolean nonInteractive) {
+    return new PinPrompt(nonInteractive, "--pin-file FILE or $COUNTERSIGN_PIN_FILE");
+  }
+
+  private static CommandFailure notEnrolled(Ring ring, String name) {
+    return new CommandFailure(
+        ExitCode.REFUSED,
+        "ring %s has no agent '%s': have the card enrolled with 'countersign admin add-agent'"
+            .formatted(ring.name(), name));
   }
 }

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.satellite;
 
-import io.countersign.agent.Card;
+import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -137,7 +137,7 @@ public final class SatelliteCommands {
     Ring ring = options.record.ring(options.ring);
     List<Ring.Party> satellites = options.satellite.of(ring);
     List<Ring.Party> devices = SatelliteTargets.of(ring, Role.DEVICE, options.device);
-    try (Card card = options.card.open(ring, options.ring)) {
+    try (ApproverCard card = options.card.unlock(ring, options.ring)) {
       List<Result> results =
           each(satellites, devices, (sat, dev) -> sendOrder(ring, sat, dev, wish, card));
       return SatelliteResults.report(results, options.ring.json());
@@ -149,7 +149,7 @@ public final class SatelliteCommands {
    * old.
    */
   private Optional<SatelliteReceipt> sendOrder(
-      Ring ring, Ring.Party satellite, Ring.Party device, String wish, Card card)
+      Ring ring, Ring.Party satellite, Ring.Party device, String wish, ApproverCard card)
       throws IOException {
     Function<Long, SignedSatelliteOrder> signed =
         number ->

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.terminal;
 
+import io.countersign.agent.CardException;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.ApiException;
@@ -113,6 +114,7 @@ public final class FailureHandler
     boolean ours =
         failure instanceof CommandFailure
             || failure instanceof ApiException
+            || failure instanceof CardException
             || failure instanceof ConfigException
             || failure instanceof TlsException
             || failure instanceof EvidenceException

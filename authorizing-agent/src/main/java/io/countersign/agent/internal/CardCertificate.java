@@ -1,4 +1,4 @@
-package io.countersign.agent;
+package io.countersign.agent.internal;
 
 import io.countersign.protocol.engine.FastProvider;
 import java.io.ByteArrayInputStream;
@@ -7,11 +7,15 @@ import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.Provider;
+import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
+import java.util.Optional;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
@@ -19,7 +23,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * Creates the self-signed certificate that PKCS#12 requires beside a private key. Nothing trusts
+ * Creates the certificate that PKCS#12 and SunPKCS11 require beside a private key. Nothing trusts
  * it: the ring's configuration record says whose card it is and when it expires.
  */
 final class CardCertificate {
@@ -33,21 +37,34 @@ final class CardCertificate {
   private CardCertificate() {}
 
   static X509Certificate selfSigned(String name, KeyPair pair) {
-    X500Name subject = new X500Name("CN=" + name);
+    return issue(name, pair.getPublic(), name, pair.getPrivate(), FastProvider.forVerification());
+  }
+
+  /**
+   * Certifies a key with the card's own signature key.
+   *
+   * @param provider the provider that signs with {@code issuerKey}; empty for the default
+   */
+  static X509Certificate issue(
+      String name,
+      PublicKey key,
+      String issuer,
+      PrivateKey issuerKey,
+      Optional<Provider> provider) {
     JcaContentSignerBuilder signer = new JcaContentSignerBuilder("SHA256withRSA");
-    FastProvider.forVerification().ifPresent(signer::setProvider);
-    byte[] spki = pair.getPublic().getEncoded();
+    provider.ifPresent(signer::setProvider);
+    byte[] spki = key.getEncoded();
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(spki);
       byte[] certificate =
           new X509v3CertificateBuilder(
-                  subject,
+                  new X500Name("CN=" + issuer),
                   new BigInteger(1, Arrays.copyOf(hash, SERIAL_BYTES)),
                   Date.from(BEGIN),
                   Date.from(NO_EXPIRY),
-                  subject,
+                  new X500Name("CN=" + name),
                   SubjectPublicKeyInfo.getInstance(spki))
-              .build(signer.build(pair.getPrivate()))
+              .build(signer.build(issuerKey))
               .getEncoded();
       return (X509Certificate)
           CertificateFactory.getInstance("X.509")

@@ -1,5 +1,6 @@
-package io.countersign.agent;
+package io.countersign.agent.internal;
 
+import io.countersign.agent.CardException;
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +21,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -28,13 +30,13 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
  * Reads and writes a card's PKCS#12 file (RFC 7292; AES-256 and HMAC-SHA-256 under the PIN), which
  * holds one key under the agent's name. Handles the private key and the PIN but retains neither.
  */
-final class CardFile {
+public final class CardFile {
   /** A card with a 4096-bit key has about 5 KiB. */
   private static final int MAX_BYTES = 64 * 1024;
 
   private CardFile() {}
 
-  static void write(Path file, String name, char[] pin, KeyPair pair) {
+  public static void write(Path file, String name, char[] pin, KeyPair pair) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
       KeyStore store = emptyStore(pin);
@@ -48,7 +50,7 @@ final class CardFile {
     writeOnce(file, bytes.toByteArray());
   }
 
-  static KeyPair read(Path file, String name, char[] pin) {
+  public static KeyPair read(Path file, String name, char[] pin) {
     OwnerOnly.require("card", file);
     try {
       KeyStore store = load(file, pin);
@@ -61,11 +63,11 @@ final class CardFile {
     } catch (UnrecoverableKeyException e) {
       throw wrongPin(file, e);
     } catch (GeneralSecurityException | IOException e) {
-      throw new CardException("card " + file + " is damaged: restore it from a backup", e);
+      throw damaged(file, e);
     }
   }
 
-  static List<byte[]> issuedCertificates(Path file, String name, char[] pin) {
+  public static List<byte[]> issuedCertificates(Path file, String name, char[] pin) {
     OwnerOnly.require("card", file);
     try {
       Certificate[] chain = load(file, pin).getCertificateChain(name);
@@ -82,14 +84,62 @@ final class CardFile {
     }
   }
 
-  private static KeyStore load(Path file, char[] pin) throws GeneralSecurityException, IOException {
+  /** Returns the names under which the file holds keys. */
+  static List<String> names(Path file, char[] pin) {
+    try {
+      KeyStore store = load(file, pin);
+      List<String> names = new ArrayList<>();
+      for (String alias : Collections.list(store.aliases())) {
+        if (store.isKeyEntry(alias)) {
+          names.add(alias);
+        }
+      }
+      return names;
+    } catch (GeneralSecurityException | IOException e) {
+      throw damaged(file, e);
+    }
+  }
+
+  /** Returns the file's content under another PIN, with all its keys and certificates. */
+  static byte[] withPin(Path file, char[] pin, char[] newPin) {
+    try {
+      KeyStore old = load(file, pin);
+      KeyStore store = emptyStore(newPin);
+      store.load(null, null);
+      for (String alias : Collections.list(old.aliases())) {
+        if (old.isKeyEntry(alias)) {
+          store.setKeyEntry(alias, old.getKey(alias, pin), newPin, old.getCertificateChain(alias));
+        } else {
+          store.setCertificateEntry(alias, old.getCertificate(alias));
+        }
+      }
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      store.store(bytes, newPin);
+      return bytes.toByteArray();
+    } catch (UnrecoverableKeyException e) {
+      throw wrongPin(file, e);
+    } catch (GeneralSecurityException | IOException e) {
+      throw damaged(file, e);
+    }
+  }
+
+  /** Reads a card file of any format. */
+  static byte[] content(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new CardException("card " + file + " is a pipe or a device: name the card's file");
     }
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException(Files.size(file) + " bytes, at most " + MAX_BYTES);
     }
-    byte[] bytes = Files.readAllBytes(file);
+    return Files.readAllBytes(file);
+  }
+
+  static CardException damaged(Path file, Exception e) {
+    return new CardException("card " + file + " is damaged: restore it from a backup", e);
+  }
+
+  private static KeyStore load(Path file, char[] pin) throws GeneralSecurityException, IOException {
+    byte[] bytes = content(file);
     KeyStore store = emptyStore(pin);
     try {
       store.load(new ByteArrayInputStream(bytes), pin);
@@ -109,7 +159,7 @@ final class CardFile {
         : KeyStore.getInstance("PKCS12-AES256-AES128", new BouncyCastleProvider());
   }
 
-  private static CardException wrongPin(Path file, Exception e) {
+  static CardException wrongPin(Path file, Exception e) {
     return new CardException(
         "the PIN is not that of card "
             + file
@@ -118,7 +168,7 @@ final class CardFile {
   }
 
   /** Creates the file, never replacing one, and deletes it again if the write fails. */
-  private static void writeOnce(Path file, byte[] bytes) {
+  static void writeOnce(Path file, byte[] bytes) {
     boolean created = false;
     boolean done = false;
     try {
@@ -133,7 +183,7 @@ final class CardFile {
       DurableFiles.syncParent(file);
       done = true;
     } catch (FileAlreadyExistsException e) {
-      throw new CardException("card " + file + " exists already: choose another file name", e);
+      throw exists(file);
     } catch (IOException e) {
       throw new CardException("card " + file + " cannot be written: " + e, e);
     } finally {
@@ -141,6 +191,10 @@ final class CardFile {
         remove(file);
       }
     }
+  }
+
+  static CardException exists(Path file) {
+    return new CardException("card " + file + " exists already: choose another file name");
   }
 
   private static void remove(Path file) {

@@ -1,5 +1,6 @@
-package io.countersign.agent;
+package io.countersign.agent.internal;
 
+import io.countersign.agent.CardException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** Checks that only its owner can access a secret file. */
-final class OwnerOnly {
+public final class OwnerOnly {
   private static final Set<PosixFilePermission> OWNERS =
       EnumSet.of(
           PosixFilePermission.OWNER_READ,
@@ -24,7 +25,7 @@ final class OwnerOnly {
    *
    * @throws CardException if it is missing or a directory, or others have any access to it
    */
-  static void require(String what, Path file) {
+  public static void require(String what, Path file) {
     if (!Files.exists(file) || Files.isDirectory(file)) {
       throw new CardException(what + " " + file + " is missing: check the path");
     }

@@ -1,0 +1,16 @@
+/**
+ * Where cards are kept, and how they are created and unlocked.
+ *
+ * <ul>
+ *   <li>{@link io.countersign.agent.internal.CardLocation} is the entry point.
+ *   <li>Files: {@code FileLocation} chooses between {@code SealedCard}, the format of new cards,
+ *       and {@code CardFile}, which is PKCS#12.
+ *   <li>Smart cards and HSMs: {@code TokenUri} selects a token, {@code TokenLocation} manages the
+ *       keys on it, and {@code TokenSession} is a login through SunPKCS11.
+ *   <li>{@code UnlockedCard} signs and agrees on keys for both.
+ * </ul>
+ */
+@NullMarked
+package io.countersign.agent.internal;
+
+import org.jspecify.annotations.NullMarked;
