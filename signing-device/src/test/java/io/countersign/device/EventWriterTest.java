@@ -56,6 +56,7 @@ class EventWriterTest {
         new HopStarted(
             ID, 7, ATTEMPT.header().hash(), 3, HopCheck.digest(List.of()), ATTEMPT.votes()),
         new HopAnswered(ID, 7, new Hop(4, octets(256), octets(336), octets(64))),
+        new DeviceEvent.Vetoed(ATTEMPT.request(), "ada", "a.b.c"),
         new Proved(ID, 7, octets(336)));
   }
 

@@ -35,6 +35,7 @@ class HandlersTest {
             DeviceProtocol.PartiallySigned.class,
             DeviceProtocol.HopSigned.class,
             DeviceProtocol.Proved.class,
+            DeviceProtocol.Vetoed.class,
             DeviceProtocol.Refused.class,
             DeviceProtocol.HeadTold.class,
             DeviceProtocol.Halted.class,

@@ -87,9 +87,9 @@ public record SignedApproval(Jws jws, Approval approval) {
    *
    * @throws EvidenceException {@code jws} or {@code approval} if it is malformed; {@code
    *     approval:device} or {@code approval:request} if it is for another; {@code approval:agent}
-   *     if the signer is not registered at the device; {@code approval:signature}; {@code
-   *     approval:key} if they may not approve for that key; {@code approval:revoked}, {@code
-   *     approval:expired}
+   *     if the signer is not registered at the device; {@code approval:signature}; those of {@link
+   *     Quorum#requireEntitled}; {@code approval:version}, {@code approval:kind}, {@code
+   *     approval:revoked}, {@code approval:expired}
    */
   public static SignedApproval verified(
       String text, SignedRequest request, Ring ring, Ring.Party device, Instant now) {
@@ -129,6 +129,11 @@ public record SignedApproval(Jws jws, Approval approval) {
     // Verify before the remaining checks: until here, anyone could have written it.
     jws.verify("RS256", agent.serial(), agent::verify, "approval:signature");
     Quorum.of(ring, asked, device.name()).requireEntitled(agent);
+    if (read.extension().isPresent() && ring.formatVersion() < AccessPolicy.RECORD_VERSION) {
+      throw new EvidenceException(
+          "approval:version",
+          "of " + agent.name() + " is of version 2, which needs a ring record of version 3");
+    }
     String kind = ring.policy().kind(agent.name()).label();
     if (read.extension().filter(stated -> !stated.kind().equals(kind)).isPresent()) {
       throw new EvidenceException(

@@ -1,7 +1,9 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A refusal or withdrawal with its JWS. An instance from {@link #verified} was signed for exactly
@@ -58,6 +60,45 @@ public record SignedDissent(Jws jws, Dissent dissent) {
             + Instant.ofEpochSecond(dissent.issued())
             + ": set the clock");
     return new SignedDissent(jws, dissent);
+  }
+
+  /**
+   * Returns true if this verified dissent ends the request: it is a refusal, the key allows a veto,
+   * and its signer is a person who could approve the request.
+   */
+  public boolean vetoes(SigningRequest request, Ring ring) {
+    return whyNoVeto(request, ring).isEmpty();
+  }
+
+  /**
+   * Requires that {@link #vetoes} is true.
+   *
+   * @throws EvidenceException {@code dissent:veto}
+   */
+  public void requireVeto(SigningRequest request, Ring ring) {
+    Optional<String> reason = whyNoVeto(request, ring);
+    if (reason.isPresent()) {
+      throw new EvidenceException("dissent:veto", reason.get());
+    }
+  }
+
+  private Optional<String> whyNoVeto(SigningRequest request, Ring ring) {
+    if (!dissent.act().equals(Dissent.REFUSE)) {
+      return Optional.of("a withdrawal is not a veto");
+    }
+    if (!ring.settings(request.key()).veto()) {
+      return Optional.of("key " + request.key() + " allows no veto");
+    }
+    if (ring.policy().kind(dissent.agent()) != AgentKind.PERSON) {
+      return Optional.of(dissent.agent() + " is a machine, and only people have a veto");
+    }
+    // A refusal applies to all of a person's devices, whichever one it names.
+    boolean entitled =
+        ring.registrations(dissent.agent()).stream()
+            .anyMatch(agent -> Quorum.of(ring, request, agent.device()).isEntitled(agent));
+    return entitled
+        ? Optional.empty()
+        : Optional.of(dissent.agent() + " may not approve this request, and so has no veto");
   }
 
   private static void check(boolean holds, String check, String detail) {

@@ -145,6 +145,23 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
+   * Forwards a person's refusal of a request whose key allows a veto. The device answers with
+   * {@link Vetoed}, or with {@link Refused} for attempt 0. Sent only in rings of format version 3.
+   *
+   * @param signedRequest the requester's JWS
+   * @param dissent the person's JWS, for any one of the devices that they serve
+   */
+  record Veto(Octets request, String signedRequest, String dissent) implements DeviceProtocol {}
+
+  /**
+   * Confirms that a veto is in the device's log, and that the device refuses the request from now
+   * on.
+   *
+   * @param device name of the device
+   */
+  record Vetoed(Octets request, String device) implements DeviceProtocol {}
+
+  /**
    * A device's refusal of a message about this request and attempt.
    *
    * @param device name of the refusing device

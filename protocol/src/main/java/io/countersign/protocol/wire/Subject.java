@@ -36,6 +36,12 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.Refused m) {
       return new Subject(orEmpty(m.request()), m.attempt());
     }
+    if (message instanceof DeviceProtocol.Veto m) {
+      return new Subject(orEmpty(m.request()), 0);
+    }
+    if (message instanceof DeviceProtocol.Vetoed m) {
+      return new Subject(orEmpty(m.request()), 0);
+    }
     return NONE;
   }
 

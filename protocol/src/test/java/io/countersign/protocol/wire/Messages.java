@@ -56,6 +56,8 @@ final class Messages {
             new DeviceProtocol.ProveHop(
                 REQUEST, 2, HEADER, List.of(new Hop(3, Y, filled(96, 8), SIGNATURE))),
             new Proved(REQUEST, 1, HEADER, 3, filled(96, 8)),
+            new DeviceProtocol.Veto(REQUEST, "header.payload.signature", "a.b.c"),
+            new DeviceProtocol.Vetoed(REQUEST, "amber"),
             new Refused(REQUEST, 1, "amber", Refusal.notAuthorized("quorum", "1 of 2", 1, 2)),
             new DeviceProtocol.Heads(List.of(new HeadStatement("cobalt", 9, HEADER, SIGNATURE))),
             new ServerProtocol.Pass(REQUEST, 1, ServerProtocol.Urgency.ATTEMPT, filled(80, 9)),

@@ -5,14 +5,19 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The approvals that one device needs for one request (I2): whose count, how many, and in which
@@ -78,6 +83,9 @@ public record Quorum(
       return objection(
           "approval:device", " does not serve " + approvingDevice + ", whose people decide this");
     }
+    if (local && ring.revokes(approvingDevice)) {
+      return objection("approval:device", " serves " + approvingDevice + ", which is revoked");
+    }
     if (!agent.keys().contains(request.key())) {
       return objection("approval:key", " may not approve for key " + request.key());
     }
@@ -115,28 +123,59 @@ public record Quorum(
    *     #approvingDevice}
    */
   public List<SignedApproval> counting(Collection<SignedApproval> verified) {
-    Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
-    verified.forEach(approval -> byAgent.putIfAbsent(approval.approval().agent(), approval));
     if (!chained) {
+      Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
+      verified.forEach(approval -> byAgent.putIfAbsent(approval.approval().agent(), approval));
       return List.copyOf(byAgent.values());
     }
     Map<String, SignedApproval> byLink = new LinkedHashMap<>();
-    byAgent.values().forEach(approval -> byLink.put(approval.link(), approval));
-    return byAgent.values().stream()
+    verified.forEach(approval -> byLink.put(approval.link(), approval));
+    return byLink.values().stream()
         .map(last -> chainEndingWith(last, byLink))
         .max(Comparator.comparingInt(List::size))
         .orElse(List.of());
   }
 
   /**
-   * Returns the chain, or nothing if a link is missing. Links are hashes, so they form no cycle.
+   * Verifies approvals, and returns those that are {@link #counting}.
+   *
+   * @param signed the request of this quorum
+   * @param notCounted receives the reason for each approval that does not count
+   */
+  public List<SignedApproval> counting(
+      List<String> approvals, SignedRequest signed, Instant now, Consumer<String> notCounted) {
+    Ring.Party device = ring.party(approvingDevice).orElseThrow();
+    List<SignedApproval> verified = new ArrayList<>();
+    for (String text : approvals) {
+      try {
+        verified.add(SignedApproval.verified(text, signed, ring, device, now));
+      } catch (EvidenceException e) {
+        notCounted.accept(String.valueOf(e.getMessage()));
+      }
+    }
+    List<SignedApproval> counting = counting(verified);
+    counting.forEach(verified::remove);
+    for (SignedApproval left : verified) {
+      String agent = left.approval().agent();
+      notCounted.accept(
+          counting.stream().anyMatch(one -> one.approval().agent().equals(agent))
+              ? "approval:twice: " + agent + " counts once"
+              : "approval:chain: the approval of " + agent + " does not continue the chain");
+    }
+    return counting;
+  }
+
+  /**
+   * Returns the chain, or nothing if a link is missing or an agent occurs twice. Links are hashes,
+   * so they form no cycle.
    */
   private static List<SignedApproval> chainEndingWith(
       SignedApproval last, Map<String, SignedApproval> byLink) {
     List<SignedApproval> chain = new ArrayList<>(List.of(last));
+    Set<String> agents = new HashSet<>(Set.of(last.approval().agent()));
     for (String after = last.after(); !after.isEmpty(); after = chain.get(0).after()) {
       SignedApproval previous = byLink.get(after);
-      if (previous == null) {
+      if (previous == null || !agents.add(previous.approval().agent())) {
         return List.of();
       }
       chain.add(0, previous);

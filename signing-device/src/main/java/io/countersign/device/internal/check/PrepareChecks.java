@@ -101,7 +101,7 @@ public final class PrepareChecks {
   }
 
   /** Checks that the id by which the coordinator routes is the hash of this request (I6). */
-  private static void checkId(Octets claimed, SignedRequest request) {
+  static void checkId(Octets claimed, SignedRequest request) {
     if (!claimed.equals(request.id())) {
       throw new RefusalException(
           Code.BAD_REQUEST,

@@ -7,7 +7,6 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
@@ -25,8 +24,10 @@ final class AttemptCheck {
   private final Ring ring;
   private final SessionHeaders sessions;
   private final ShareInventory holdings;
+  private final GroundsCheck grounds;
 
-  AttemptCheck(Ring ring, ShareInventory holdings) {
+  AttemptCheck(Ring ring, String self, ShareInventory holdings) {
+    this.grounds = new GroundsCheck(ring, self);
     this.ring = ring;
     this.sessions = new SessionHeaders(ring);
     this.holdings = holdings;
@@ -45,8 +46,8 @@ final class AttemptCheck {
    *
    * @param header H, as given in the message
    * @throws RefusalException {@code attempt:unknown}, {@code header:hash}, {@code header:mode},
-   *     {@code request:expired}, {@code request:revoked}, {@code approval:revoked}, {@code
-   *     approval:expired}, {@code record:other}, {@code share}, {@code header:revoked}
+   *     {@code request:expired}, {@code request:vetoed}, those of {@link GroundsCheck}, {@code
+   *     record:other}, {@code share}, {@code header:revoked}
    */
   Known require(
       AttemptLedger ledger,
@@ -55,6 +56,7 @@ final class AttemptCheck {
       Octets header,
       SigningMode mode,
       Instant now) {
+    ledger.vetoes().requireNone(request);
     Attempt attempt =
         ledger
             .attempt(request, number)
@@ -80,7 +82,7 @@ final class AttemptCheck {
     SigningRequest asked = ledger.request(request).orElseThrow().request();
     requireValid(asked, now);
     requireActive(attempt, asked);
-    requireApproved(attempt, asked, now);
+    grounds.requireUnexpired(attempt.basis().grounds(), asked, now);
     ledger.requireCommitment(attempt.ringRecord(), asked, now);
     return known(request, attempt, asked, mode);
   }
@@ -95,11 +97,12 @@ final class AttemptCheck {
   }
 
   /**
-   * Returns a refusal if a finished result must be withheld because the configuration changed
-   * during the computation, for example by a revocation (I3).
+   * Returns a refusal if a finished result must be withheld because of a veto, or because the
+   * configuration changed during the computation, for example by a revocation (I3).
    */
   Optional<Refusal> over(AttemptLedger ledger, Octets request, Attempt attempt) {
     try {
+      ledger.vetoes().requireNone(request);
       SigningRequest asked = ledger.request(request).orElseThrow().request();
       requireActive(attempt, asked);
       ring.key(asked.key()).ifPresent(key -> sessions.requireActive(key, attempt.plan().signers()));
@@ -110,8 +113,8 @@ final class AttemptCheck {
   }
 
   /**
-   * Rejects the attempt if its requester or an approver was revoked after the vote, or if the
-   * configuration record being signed is no longer the next one.
+   * Rejects the attempt if its request or approvals no longer count, or if the configuration record
+   * being signed is no longer the next one.
    */
   private void requireActive(Attempt attempt, SigningRequest asked) {
     long record = attempt.ringRecord();
@@ -124,33 +127,7 @@ final class AttemptCheck {
               + " of the ring is no longer the next one; the current record is "
               + ring.sequence());
     }
-    if (ring.revokes(asked.requester())) {
-      throw new RefusalException(
-          Code.EXPIRED, "request:revoked", "the requester " + asked.requester() + " is revoked");
-    }
-    for (String name : attempt.basis().approvers()) {
-      if (ring.agent(name).filter(ring::revokes).isPresent()) {
-        throw new RefusalException(
-            Code.ATTEMPT_USED,
-            "approval:revoked",
-            name + " or the node that hosts their card is revoked");
-      }
-    }
-  }
-
-  /** Rejects the attempt once an approval or card has expired. A vote does not extend them (I2). */
-  private void requireApproved(Attempt attempt, SigningRequest asked, Instant now) {
-    long until = attempt.basis().approvedUntil();
-    for (String name : attempt.basis().approvers()) {
-      until =
-          Math.min(until, ring.agent(name).map(agent -> Renewal.cardEnd(agent, asked)).orElse(0L));
-    }
-    if (now.getEpochSecond() > until) {
-      throw new RefusalException(
-          Code.ATTEMPT_USED,
-          "approval:expired",
-          "the approvals of this vote expired at " + Instant.ofEpochSecond(until));
-    }
+    grounds.requireAllowed(attempt.basis().grounds(), asked);
   }
 
   private Known known(Octets request, Attempt attempt, SigningRequest asked, SigningMode mode) {

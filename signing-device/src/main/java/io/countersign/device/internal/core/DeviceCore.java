@@ -6,6 +6,7 @@ import io.countersign.device.internal.check.PrepareChecks;
 import io.countersign.device.internal.check.QuorumCheck;
 import io.countersign.device.internal.check.SessionHeaders;
 import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.check.VetoCheck;
 import io.countersign.device.internal.ledger.Attempt;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.DeviceEvent;
@@ -13,6 +14,7 @@ import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.Proved;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.ledger.LedgerCapacity;
+import io.countersign.device.internal.ledger.Vetoes;
 import io.countersign.device.internal.log.NoticeLimiter;
 import io.countersign.device.internal.refusal.Printable;
 import io.countersign.device.internal.refusal.RefusalException;
@@ -58,6 +60,8 @@ import java.util.function.UnaryOperator;
  *   any of these   a check fails              log a notice, send Refused; no other change
  *   any of these   a check throws             the same, with message:unexpected
  *   any of these   the device is disarmed     send Refused, guard:disarmed
+ *   Veto           a person's valid veto      log it, send Vetoed; also while disarmed. From then
+ *                                             on, all of the above is refused for that request
  *   Probe                                     send a status report
  *   Heads                                     send HeadTold, log other nodes' checkpoints if due;
  *                                             an invalid one counts against the sender
@@ -99,7 +103,7 @@ public final class DeviceCore {
     this.room = new LedgerCapacity(limits);
     this.prepareChecks = new PrepareChecks(ring, self, holdings, limits);
     this.quorum = new QuorumCheck(ring, self, limits.approvals());
-    this.attempts = new AttemptCheck(ring, holdings);
+    this.attempts = new AttemptCheck(ring, self.name(), holdings);
     VoteCheck votes = new VoteCheck(sessions);
     ComputationLimiter computations = new ComputationLimiter(self.name(), limits);
     this.partials = new ParallelSigning(attempts, votes, computations);
@@ -169,6 +173,9 @@ public final class DeviceCore {
   private Step answer(Step step, Input.Received received) {
     String from = received.from();
     DeviceProtocol message = received.message();
+    if (message instanceof DeviceProtocol.Veto veto) {
+      return veto(step, from, veto, received.now());
+    }
     if (received.shut().isPresent() && !(message instanceof Probe || message instanceof Heads)) {
       Refusal shut = received.shut().get();
       throw new RefusalException(shut.code(), shut.check(), shut.detail());
@@ -214,17 +221,31 @@ public final class DeviceCore {
     return notice(seen, bad, "heads:statement", now).effect(new Effect.Fault(from));
   }
 
+  /** Logs the first valid veto of a request. The reply waits for the entry (I7). */
+  private Step veto(Step step, String from, DeviceProtocol.Veto veto, Instant now) {
+    DeviceProtocol reply = new DeviceProtocol.Vetoed(veto.request(), self.name());
+    Vetoes vetoes = step.state().ledger().vetoes();
+    if (vetoes.has(veto.request())) {
+      return step.send(from, reply);
+    }
+    VetoCheck.Checked checked = VetoCheck.check(veto, ring, now);
+    String person = checked.refusal().dissent().agent();
+    vetoes.requireRoom(person);
+    return step.act(new DeviceEvent.Vetoed(checked.request(), person, veto.dissent()))
+        .send(from, reply);
+  }
+
   /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
   private Step vote(Step step, String from, Prepare prepare, Instant now) {
     PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
+    step.state().ledger().vetoes().requireNone(prepare.request());
     Optional<Attempt> known = step.state().ledger().known(checked);
     if (known.isPresent()) {
       return step.send(from, Replies.voted(prepare.request(), known.get()));
     }
     // Check the quorum first: parsing a configuration record is expensive, and this one may be
     // forged.
-    List<String> approvals =
-        quorum.require(checked.key(), checked.request(), prepare.approvals(), now);
+    List<String> approvals = quorum.require(checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
     SigningRequest request = checked.request().request();
     boolean repeated = step.state().ledger().promise().isFor(ringRecord, request.dochash());

@@ -18,6 +18,10 @@ public final class OperatorMessages {
   private OperatorMessages() {}
 
   public static Effect.Note of(DeviceEvent record) {
+    if (record instanceof DeviceEvent.Vetoed vetoed) {
+      return new Effect.Note(
+          true, "request " + vetoed.request() + ": vetoed by " + vetoed.person());
+    }
     if (record instanceof Act act) {
       return new Effect.Note(
           false, "request " + act.request() + " attempt " + act.attempt() + ": " + what(act));

@@ -1,15 +1,11 @@
 package io.countersign.device.internal.ledger;
 
-import static java.util.stream.Collectors.toUnmodifiableSet;
-
-import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol.Hop;
 import io.countersign.protocol.wire.DeviceProtocol.Plan;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The ledger's state of one attempt that this device voted for. The state only moves forward:
@@ -39,8 +35,7 @@ public record Attempt(
    * @param header H, the hash of the session header
    * @param index this device's index in the key
    * @param vote the vote's signature
-   * @param approvers names of the approvers who formed the quorum
-   * @param approvedUntil earliest expiry of their approvals, in epoch seconds
+   * @param grounds who signed the request and its approvals
    * @param ringRecord number of the configuration record being signed; 0 for any other document
    * @param votedAt time of the vote
    */
@@ -49,8 +44,7 @@ public record Attempt(
       HeaderHash header,
       int index,
       Octets vote,
-      Set<String> approvers,
-      long approvedUntil,
+      Grounds grounds,
       long ringRecord,
       Instant votedAt) {}
 
@@ -69,8 +63,7 @@ public record Attempt(
             voted.header(),
             voted.index(),
             voted.signature(),
-            voted.approvals().stream().map(SignedApproval::agentOf).collect(toUnmodifiableSet()),
-            voted.approvals().stream().mapToLong(SignedApproval::expiryOf).min().orElse(0),
+            Grounds.of(voted.signed(), voted.approvals()),
             voted.ringRecord(),
             voted.at());
     return new Attempt(basis, false, Optional.empty(), Optional.empty(), Optional.empty());
@@ -90,7 +83,7 @@ public record Attempt(
     if (act instanceof DeviceEvent.Proved proved) {
       return new Attempt(basis, released, place, hop, Optional.of(proved.proof()));
     }
-    if (act instanceof DeviceEvent.Voted) {
+    if (act instanceof DeviceEvent.Voted || act instanceof DeviceEvent.Vetoed) {
       return this;
     }
     throw new IllegalStateException("no handler for " + act.getClass().getName());

@@ -29,7 +29,8 @@ import java.util.Optional;
  */
 public final class AttemptLedger {
   public static final AttemptLedger EMPTY =
-      new AttemptLedger(IdMap.empty(), 0, FinishedRequests.NONE, 0, ConfigCommitment.NONE);
+      new AttemptLedger(
+          IdMap.empty(), 0, FinishedRequests.NONE, 0, ConfigCommitment.NONE, Vetoes.NONE);
 
   /** Attempt numbers of an honest coordinator rarely exceed this. */
   private static final int FEW_ATTEMPTS = 256;
@@ -44,13 +45,16 @@ public final class AttemptLedger {
   private final FinishedRequests finished;
   private final long forgottenUntil;
   private final ConfigCommitment promise;
+  private final Vetoes vetoes;
 
   private AttemptLedger(
       IdMap<OpenRequest> requests,
       int attempts,
       FinishedRequests finished,
       long forgottenUntil,
-      ConfigCommitment promise) {
+      ConfigCommitment promise,
+      Vetoes vetoes) {
+    this.vetoes = vetoes;
     this.promise = promise;
     this.requests = requests;
     this.attempts = attempts;
@@ -94,7 +98,7 @@ public final class AttemptLedger {
         all = all.with(open.id(), open.request().notAfter(), retired.highestRetired());
       }
     }
-    return new AttemptLedger(apart, 0, all, forgottenUntil, promise);
+    return new AttemptLedger(apart, 0, all, forgottenUntil, promise, vetoes);
   }
 
   /** Returns the requests that are kept in full. */
@@ -115,21 +119,34 @@ public final class AttemptLedger {
     return promise;
   }
 
+  public Vetoes vetoes() {
+    return vetoes;
+  }
+
+  public AttemptLedger with(Vetoes.Veto veto) {
+    return new AttemptLedger(
+        requests, attempts, finished, forgottenUntil, promise, vetoes.with(veto));
+  }
+
   /** Adds a request whose attempts are all retired. */
   public AttemptLedger with(OpenRequest retired) {
     return put(retired, 0);
   }
 
   public AttemptLedger with(FinishedRequests more) {
-    return new AttemptLedger(requests, attempts, more, forgottenUntil, promise);
+    return new AttemptLedger(requests, attempts, more, forgottenUntil, promise, vetoes);
   }
 
   public AttemptLedger withForgotten(long until) {
-    return new AttemptLedger(requests, attempts, finished, until, promise);
+    return new AttemptLedger(requests, attempts, finished, until, promise, vetoes);
   }
 
   /** Applies a signing action. An action on a forgotten request adds no attempt. */
   public AttemptLedger with(Act act) {
+    if (act instanceof DeviceEvent.Vetoed vetoed) {
+      return with(
+          new Vetoes.Veto(vetoed.request(), vetoed.person(), vetoed.signed().request().notAfter()));
+    }
     if (act instanceof Voted voted) {
       OpenRequest open =
           request(voted.request())
@@ -172,7 +189,7 @@ public final class AttemptLedger {
   public AttemptLedger with(ConfigCommitment bound) {
     return bound.equals(promise)
         ? this
-        : new AttemptLedger(requests, attempts, finished, forgottenUntil, bound);
+        : new AttemptLedger(requests, attempts, finished, forgottenUntil, bound, vetoes);
   }
 
   /** Replaces a request after some of its attempts were retired. */
@@ -186,7 +203,8 @@ public final class AttemptLedger {
         attempts + attemptsAdded,
         finished,
         forgottenUntil,
-        promise);
+        promise,
+        vetoes);
   }
 
   /**
@@ -200,7 +218,8 @@ public final class AttemptLedger {
         attempts - open.attempts().size(),
         finished.with(open.id(), open.request().notAfter(), highest),
         forgottenUntil,
-        promise);
+        promise,
+        vetoes);
   }
 
   /**
@@ -218,7 +237,10 @@ public final class AttemptLedger {
     long over = now.getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
     IdMap<OpenRequest> kept = requests.keep(open -> open.request().notAfter() >= over);
     FinishedRequests keptFinished = finished.keep(over);
-    if (kept == requests && keptFinished == finished) {
+    // A veto outlasts the request's other traces, or a clock that goes back could revive it.
+    Vetoes keptVetoes =
+        vetoes.keep(veto -> veto.notAfter() >= over || keptFinished.highest(veto.request()) > 0);
+    if (kept == requests && keptFinished == finished && keptVetoes == vetoes) {
       return this;
     }
     int left = 0;
@@ -228,7 +250,10 @@ public final class AttemptLedger {
       left += stays ? open.attempts().size() : 0;
       until = stays ? until : Math.max(until, open.request().notAfter());
     }
-    return new AttemptLedger(kept, left, keptFinished, until, promise);
+    for (Vetoes.Veto veto : vetoes.all()) {
+      until = keptVetoes.has(veto.request()) ? until : Math.max(until, veto.notAfter());
+    }
+    return new AttemptLedger(kept, left, keptFinished, until, promise, keptVetoes);
   }
 
   /**

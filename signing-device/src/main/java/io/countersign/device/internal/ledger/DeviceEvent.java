@@ -99,6 +99,23 @@ public sealed interface DeviceEvent {
   /** The proof of a released partial signature, stored verbatim. */
   record Proved(Octets request, int attempt, Octets proof) implements Act {}
 
+  /**
+   * The acceptance of a person's veto. It concerns all attempts, so its attempt number is 0.
+   *
+   * @param dissent the person's signed refusal, kept as evidence
+   */
+  record Vetoed(SignedRequest signed, String person, String dissent) implements Act {
+    @Override
+    public Octets request() {
+      return signed.id();
+    }
+
+    @Override
+    public int attempt() {
+      return 0;
+    }
+  }
+
   /** Notice that the device started. */
   record Started(
       String engine, boolean eraseGuarantee, List<String> keys, List<String> problems, Octets ring)

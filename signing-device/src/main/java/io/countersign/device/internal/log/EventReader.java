@@ -5,6 +5,7 @@ import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
 import io.countersign.device.internal.ledger.DeviceEvent.Proved;
 import io.countersign.device.internal.ledger.DeviceEvent.Released;
+import io.countersign.device.internal.ledger.DeviceEvent.Vetoed;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.refusal.Printable;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -75,6 +76,9 @@ public final class EventReader {
 
   private static Act act(LogRecord record) {
     Octets request = Octets.ofHex(record.request().orElse(""));
+    if (record.kind().equals(EventWriter.VETO)) {
+      return new Vetoed(signed(record, request), record.text("agent"), record.text("dissent"));
+    }
     int attempt = number(record, "attempt");
     return switch (record.kind()) {
       case EventWriter.VOTE -> vote(record, request, attempt);
@@ -102,12 +106,17 @@ public final class EventReader {
     };
   }
 
-  private static Voted vote(LogRecord record, Octets request, int attempt) {
+  private static SignedRequest signed(LogRecord record, Octets request) {
     Jws jws = Jws.parse(record.text("signed"), SigningRequest.TYPE, SignedRequest.MAX_CHARS);
     if (!jws.payloadSha256().equals(request)) {
       throw new IllegalArgumentException("its request has id " + jws.payloadSha256());
     }
     SigningRequest parsed = Json.read("request", jws.payload().toByteArray(), SigningRequest.class);
+    return new SignedRequest(jws, parsed, request);
+  }
+
+  private static Voted vote(LogRecord record, Octets request, int attempt) {
+    SignedRequest signed = signed(record, request);
     Plan plan =
         new Plan(
             attempt,
@@ -117,7 +126,7 @@ public final class EventReader {
             number(record, "row"),
             record.texts("signers").stream().map(Integer::valueOf).toList());
     return new Voted(
-        new SignedRequest(jws, parsed, request),
+        signed,
         record.texts("approvals"),
         plan,
         header(record),

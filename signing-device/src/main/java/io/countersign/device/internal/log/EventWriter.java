@@ -30,6 +30,7 @@ import java.util.Map;
  *   hop-start   attempt header position earlier votes[]
  *   hop-answer  attempt device y proof signature
  *   proof       attempt proof
+ *   veto        agent signed dissent
  * </pre>
  *
  * The notices are {@code device-started}, {@code refused}, {@code bad-message}, {@code
@@ -43,6 +44,7 @@ public final class EventWriter {
   static final String HOP_START = "hop-start";
   static final String HOP_ANSWER = "hop-answer";
   public static final String PROOF = "proof";
+  static final String VETO = "veto";
   static final String STARTED = "device-started";
   public static final String REFUSED = "refused";
   public static final String BAD_MESSAGE = "bad-message";
@@ -56,6 +58,18 @@ public final class EventWriter {
   private EventWriter() {}
 
   public static LogEntry entry(DeviceEvent record) {
+    if (record instanceof DeviceEvent.Vetoed vetoed) {
+      return LogEntry.of(
+          VETO,
+          vetoed.request().hex(),
+          Map.of(
+              "agent",
+              vetoed.person(),
+              "signed",
+              vetoed.signed().jws().text(),
+              "dissent",
+              vetoed.dissent()));
+    }
     if (record instanceof Act act) {
       return actEntry(act);
     }

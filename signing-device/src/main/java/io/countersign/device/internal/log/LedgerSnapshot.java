@@ -4,6 +4,7 @@ import io.countersign.device.LockOutMemory;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.ConfigCommitment;
 import io.countersign.device.internal.ledger.OpenRequest;
+import io.countersign.device.internal.ledger.Vetoes;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.LatestRecords;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  *   device-memory   finished                                a batch of finished requests
  *   device-memory   signed upTo retired                     a request with a high attempt number
  *   device-memory   record digest until given requests[]    the commitment to a configuration record
+ *   device-memory   vetoes[]                                a batch, each REQUEST:NOT_AFTER:PERSON
  * </pre>
  *
  * <p>Threading: the device actor calls {@link #setLedger}; the log's thread calls everything else.
@@ -46,6 +48,7 @@ public final class LedgerSnapshot implements LogMemory {
   private static final String FINISHED = "finished";
   private static final String SIGNED = "signed";
   private static final String RECORD = "record";
+  private static final String VETOES = "vetoes";
 
   /**
    * Requests per entry, chosen so that their base64 fits a text field even when nested in another
@@ -54,6 +57,7 @@ public final class LedgerSnapshot implements LogMemory {
   private static final int REQUESTS = 2_000;
 
   private static final int IDS = 200;
+  private static final int VETOES_PER_ENTRY = 100;
 
   private final LatestRecords notices;
   private volatile AttemptLedger ledger;
@@ -108,7 +112,29 @@ public final class LedgerSnapshot implements LogMemory {
       List<String> some = ids.subList(from, Math.min(ids.size(), from + IDS));
       entries.add(() -> promised(promise, some));
     }
+    List<Vetoes.Veto> vetoes = retired.vetoes().all();
+    for (int from = 0; from < vetoes.size(); from += VETOES_PER_ENTRY) {
+      List<Vetoes.Veto> some =
+          vetoes.subList(from, Math.min(vetoes.size(), from + VETOES_PER_ENTRY));
+      entries.add(() -> vetoes(some));
+    }
     return entries.stream().map(Supplier::get);
+  }
+
+  private static LogEntry vetoes(List<Vetoes.Veto> vetoes) {
+    List<String> texts =
+        vetoes.stream()
+            .map(v -> v.request().hex() + ":" + v.notAfter() + ":" + v.person())
+            .toList();
+    return LogEntry.of(KIND, Map.of(VETOES, texts));
+  }
+
+  private static Vetoes.Veto veto(String text) {
+    String[] parts = text.split(":", 3);
+    if (parts.length != 3) {
+      throw new IllegalArgumentException("a veto lacks its request, expiry or person");
+    }
+    return new Vetoes.Veto(Octets.ofHex(parts[0]), parts[2], Long.parseLong(parts[1]));
   }
 
   private static LogEntry finished(Octets piece) {
@@ -153,6 +179,13 @@ public final class LedgerSnapshot implements LogMemory {
     if (record.has(FINISHED)) {
       Octets piece = Octets.of(Base64.getDecoder().decode(record.text(FINISHED)));
       return before.with(before.done().with(piece));
+    }
+    if (record.has(VETOES)) {
+      AttemptLedger ledger = before;
+      for (String text : record.texts(VETOES)) {
+        ledger = ledger.with(veto(text));
+      }
+      return ledger;
     }
     if (record.has(SIGNED)) {
       return before.with(

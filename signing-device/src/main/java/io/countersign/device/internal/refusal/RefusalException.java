@@ -35,6 +35,11 @@ public final class RefusalException extends RuntimeException {
           "request:expired",
           "request:not-yet",
           "request:revoked",
+          "request:rights",
+          "dissent:revoked",
+          "dissent:expired",
+          "dissent:clock",
+          "dissent:veto",
           "ring-record:sequence",
           ProposedRecord.DATE);
 

@@ -1,0 +1,111 @@
+package io.countersign.device.internal.core;
+
+import io.countersign.device.internal.ledger.Grounds;
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.time.Instant;
+
+/**
+ * Judges the {@link Grounds} of a vote again before a share is used. A vote does not preserve a
+ * right that a later configuration record took away (I3), and does not extend an approval (I2).
+ */
+final class GroundsCheck {
+  private final Ring ring;
+  private final String self;
+
+  GroundsCheck(Ring ring, String self) {
+    this.ring = ring;
+    this.self = self;
+  }
+
+  /**
+   * Requires that the current record would still allow the vote.
+   *
+   * @throws RefusalException {@code request:revoked}, {@code request:rights}, {@code
+   *     approval:revoked}, {@code approval:agent}, {@code approval:card}, those of {@link
+   *     Quorum#requireEntitled}, {@code quorum:changed}
+   */
+  void requireAllowed(Grounds grounds, SigningRequest asked) {
+    requireRequester(grounds, asked);
+    Quorum quorum = Quorum.of(ring, asked, self);
+    grounds.approvers().forEach(approver -> requireApprover(approver, quorum));
+    if (grounds.approvers().size() < quorum.need()) {
+      throw outdated(
+          "quorum:changed",
+          "the vote rests on %d approvals, and %s now needs %d"
+              .formatted(grounds.approvers().size(), self, quorum.need()));
+    }
+    if (quorum.chained() && !grounds.chain()) {
+      throw outdated(
+          "quorum:changed", "key " + asked.key() + " now needs approvals that form a chain");
+    }
+  }
+
+  private void requireRequester(Grounds grounds, SigningRequest asked) {
+    String name = asked.requester();
+    if (ring.revokes(name)) {
+      throw new RefusalException(
+          Code.EXPIRED, "request:revoked", "the requester " + name + " is revoked");
+    }
+    if (ring.party(name).filter(p -> p.serial().equals(grounds.requesterSerial())).isEmpty()) {
+      throw new RefusalException(
+          Code.EXPIRED, "request:revoked", "the key of the requester " + name + " was replaced");
+    }
+    if (ring.policy().requester(name).filter(r -> !r.keys().contains(asked.key())).isPresent()) {
+      throw new RefusalException(
+          Code.EXPIRED,
+          "request:rights",
+          "the requester " + name + " may no longer use key " + asked.key());
+    }
+  }
+
+  private void requireApprover(Grounds.Approver approver, Quorum quorum) {
+    String name = approver.name();
+    Ring.Agent agent =
+        ring.agent(name, approver.device())
+            .orElseThrow(
+                () -> outdated("approval:agent", name + " no longer serves " + approver.device()));
+    if (ring.revokes(agent)) {
+      throw outdated("approval:revoked", name + " or the node that hosts their card is revoked");
+    }
+    if (!agent.serial().equals(approver.serial())) {
+      throw outdated("approval:card", "the card with which " + name + " approved was replaced");
+    }
+    try {
+      quorum.requireEntitled(agent);
+    } catch (EvidenceException e) {
+      throw outdated(e.check(), RefusalException.of(e).detail());
+    }
+  }
+
+  /**
+   * Requires that no approval or card has expired.
+   *
+   * @throws RefusalException {@code approval:expired}
+   */
+  void requireUnexpired(Grounds grounds, SigningRequest asked, Instant now) {
+    long until = grounds.until();
+    for (Grounds.Approver approver : grounds.approvers()) {
+      long cardEnd =
+          ring.agent(approver.name(), approver.device())
+              .map(agent -> Renewal.cardEnd(agent, asked))
+              .orElse(0L);
+      until = Math.min(until, cardEnd);
+    }
+    if (now.getEpochSecond() > until) {
+      throw outdated(
+          "approval:expired",
+          "the approvals of this vote expired at " + Instant.ofEpochSecond(until));
+    }
+  }
+
+  /** Another attempt may succeed with other approvals, and the sender is not at fault. */
+  private static RefusalException outdated(String check, String detail) {
+    return new RefusalException(Code.ATTEMPT_USED, check, detail);
+  }
+}

@@ -1,0 +1,51 @@
+package io.countersign.device.internal.ledger;
+
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
+import java.util.List;
+
+/**
+ * What a device keeps of the signatures behind a vote: enough to judge them again under a later
+ * configuration record, and far smaller than the signatures.
+ *
+ * @param requesterSerial serial of the key that signed the request
+ * @param approvers the approvers who formed the quorum
+ * @param chain true if each approval follows the one before it
+ * @param until earliest expiry of the approvals, in epoch seconds
+ */
+public record Grounds(String requesterSerial, List<Approver> approvers, boolean chain, long until) {
+  public Grounds {
+    approvers = List.copyOf(approvers);
+  }
+
+  /**
+   * The signer of one approval.
+   *
+   * @param device the device that the approval names
+   * @param serial serial of the card that signed it
+   */
+  public record Approver(String name, String device, String serial) {}
+
+  /** Summarizes verified approvals. Names are interned, because thousands of votes repeat them. */
+  static Grounds of(SignedRequest request, List<String> texts) {
+    List<SignedApproval> approvals = texts.stream().map(SignedApproval::again).toList();
+    boolean chain = true;
+    for (int i = 0; chain && i < approvals.size(); i++) {
+      String after = approvals.get(i).after();
+      chain =
+          i == 0 ? after.isEmpty() : !after.isEmpty() && after.equals(approvals.get(i - 1).link());
+    }
+    return new Grounds(
+        request.jws().keyId().intern(),
+        approvals.stream().map(Grounds::approver).toList(),
+        chain,
+        approvals.stream().mapToLong(one -> one.approval().expires()).min().orElse(0));
+  }
+
+  private static Approver approver(SignedApproval signed) {
+    return new Approver(
+        signed.approval().agent().intern(),
+        signed.approval().device().intern(),
+        signed.jws().keyId().intern());
+  }
+}

@@ -1,0 +1,86 @@
+package io.countersign.device.internal.ledger;
+
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Refusal;
+import io.countersign.protocol.wire.Refusal.Code;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The vetoed requests that have not expired. No veto is dropped to make room: at a limit, the
+ * device refuses new ones (I8). Immutable.
+ */
+public final class Vetoes {
+  /** The most vetoes that a device remembers. */
+  public static final int MAX = 10_000;
+
+  /** The most vetoes of one person, so that nobody can use up the room of the others. */
+  public static final int MAX_PER_PERSON = 500;
+
+  static final Vetoes NONE = new Vetoes(IdMap.empty());
+
+  private static final long RETRY_MILLIS = 60_000;
+
+  private final IdMap<Veto> byRequest;
+
+  /**
+   * One person's veto.
+   *
+   * @param notAfter the end of the request's validity, in epoch seconds
+   */
+  public record Veto(Octets request, String person, long notAfter) {}
+
+  private Vetoes(IdMap<Veto> byRequest) {
+    this.byRequest = byRequest;
+  }
+
+  public boolean has(Octets request) {
+    return byRequest.get(request).isPresent();
+  }
+
+  public List<Veto> all() {
+    return byRequest.values();
+  }
+
+  Vetoes with(Veto veto) {
+    return new Vetoes(byRequest.with(veto.request(), veto));
+  }
+
+  /** Returns the vetoes that match, or this object if all do. */
+  Vetoes keep(Predicate<Veto> wanted) {
+    IdMap<Veto> kept = byRequest.keep(wanted);
+    return kept.size() == byRequest.size() ? this : new Vetoes(kept);
+  }
+
+  /**
+   * Requires that nobody has vetoed a request.
+   *
+   * @throws RefusalException {@code request:vetoed}
+   */
+  public void requireNone(Octets request) {
+    Veto veto = byRequest.get(request).orElse(null);
+    if (veto != null) {
+      throw new RefusalException(
+          Code.EXPIRED,
+          "request:vetoed",
+          veto.person() + " vetoed this request: settle their objection and submit a new one");
+    }
+  }
+
+  /**
+   * Requires room for one more veto of a person.
+   *
+   * @throws RefusalException {@code quota:vetoes}
+   */
+  public void requireRoom(String person) {
+    long own = all().stream().filter(veto -> veto.person().equals(person)).count();
+    if (own >= MAX_PER_PERSON || byRequest.size() >= MAX) {
+      String detail =
+          "this device remembers %d vetoes, %d of them by %s; its limits are %d and %d until requests expire"
+              .formatted(byRequest.size(), own, person, MAX, MAX_PER_PERSON);
+      throw new RefusalException(
+          new Refusal(Code.BUSY, "quota:vetoes", detail, 0, 0, RETRY_MILLIS));
+    }
+  }
+}
