@@ -1,5 +1,7 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.deploy.notify.internal.DeliveryQueue;
+import io.countersign.deploy.notify.internal.Webhook;
 import io.countersign.device.Alarm;
 import io.countersign.device.AlarmSink;
 import io.countersign.protocol.evidence.Json;
@@ -41,25 +43,14 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
   static final int QUEUE_CAPACITY = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(AlarmHook.class);
-  private static final String HMAC = "HmacSHA256";
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final URI hook;
-
-  /** The URL for log messages, without path and query, which often hold a token. */
-  private final String origin;
-
   private final byte[] secret;
   private final String ring;
   private final Clock clock;
-  private final List<Duration> pauses;
-  private final ScheduledThreadPoolExecutor sender;
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final Webhook webhook;
+  private final DeliveryQueue queue;
   private final AtomicLong leftOut = new AtomicLong();
-
-  /** Created lazily, as most processes raise no alarm. Used only on the sender thread. */
-  private @Nullable HttpClient client;
 
   /**
    * The JSON body of a post.
@@ -92,33 +83,15 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
    */
   public AlarmHook(URI hook, String ring, Clock clock, List<Duration> pauses, byte[] secret) {
     this.hook = hook;
-    this.origin =
-        hook.getScheme()
-            + "://"
-            + hook.getHost()
-            + (hook.getPort() < 0 ? "" : ":" + hook.getPort());
     this.secret = secret.clone();
     this.ring = ring;
     this.clock = clock;
-    this.pauses = List.copyOf(pauses);
-    this.sender =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, "alarm-hook");
-              thread.setDaemon(true);
-              return thread;
-            });
-    sender.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    this.webhook = new Webhook(clock);
+    this.queue = new DeliveryQueue("alarm-hook", QUEUE_CAPACITY, pauses, LOG);
   }
 
   @Override
   public void raise(Alarm alarm) {
-    if (waiting.incrementAndGet() > QUEUE_CAPACITY) {
-      waiting.decrementAndGet();
-      leftOut.incrementAndGet();
-      return;
-    }
     Body body =
         new Body(
             1,
@@ -131,97 +104,16 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
             alarm.action(),
             clock.instant().toString(),
             leftOut.getAndSet(0));
-    try {
-      sender.execute(() -> post("msg_" + UUID.randomUUID(), Json.write(body), 0));
-    } catch (RejectedExecutionException closed) {
-      waiting.decrementAndGet();
+    String id = "msg_" + UUID.randomUUID();
+    byte[] json = Json.write(body);
+    if (!queue.offer("an alarm", Webhook.origin(hook), () -> webhook.post(hook, secret, id, json))) {
+      leftOut.addAndGet(body.leftOut() + 1);
     }
-  }
-
-  private void post(String id, byte[] body, int pausesTaken) {
-    String problem = tryPost(id, body);
-    if (problem.isEmpty()) {
-      waiting.decrementAndGet();
-      return;
-    }
-    if (pausesTaken == pauses.size() || sender.isShutdown()) {
-      waiting.decrementAndGet();
-      LOG.error("an alarm did not reach {}: {}", origin, problem);
-      return;
-    }
-    LOG.warn("an alarm did not reach {} and will be retried: {}", origin, problem);
-    Future<?> unused =
-        sender.schedule(
-            () -> post(id, body, pausesTaken + 1),
-            pauses.get(pausesTaken).toMillis(),
-            TimeUnit.MILLISECONDS);
-  }
-
-  /** Posts once, and returns the error, or an empty string on success. */
-  private String tryPost(String id, byte[] body) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(hook)
-            .timeout(TIMEOUT)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-    if (secret.length > 0) {
-      String time = Long.toString(clock.instant().getEpochSecond());
-      request
-          .header("webhook-id", id)
-          .header("webhook-timestamp", time)
-          .header("webhook-signature", "v1," + mac(id + "." + time + ".", body));
-    }
-    try {
-      // The timeout covers only the response headers, so never wait for the body.
-      HttpResponse<InputStream> answer =
-          client().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-      answer.body().close();
-      int status = answer.statusCode();
-      return status / 100 == 2 ? "" : "it answered " + status;
-    } catch (IOException e) {
-      return e.toString();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return "this node is stopping";
-    }
-  }
-
-  private String mac(String prefix, byte[] body) {
-    try {
-      Mac mac = Mac.getInstance(HMAC);
-      mac.init(new SecretKeySpec(secret, HMAC));
-      mac.update(prefix.getBytes(StandardCharsets.US_ASCII));
-      return Base64.getEncoder().encodeToString(mac.doFinal(body));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + HMAC, e);
-    }
-  }
-
-  private HttpClient client() {
-    HttpClient made = client;
-    if (made == null) {
-      made =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .followRedirects(HttpClient.Redirect.NEVER)
-              .connectTimeout(TIMEOUT)
-              .build();
-      client = made;
-    }
-    return made;
   }
 
   /** Waits up to two seconds for queued alarms, which may explain why the node is stopping. */
   @Override
   public void close() {
-    sender.shutdown();
-    try {
-      if (!sender.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        sender.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      sender.shutdownNow();
-      Thread.currentThread().interrupt();
-    }
+    queue.close();
   }
 }

@@ -4,7 +4,7 @@ import akka.actor.typed.Behavior;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.AlarmHook;
-import io.countersign.deploy.guard.internal.WebhookSecret;
+import io.countersign.deploy.notify.internal.WebhookSecret;
 import io.countersign.device.AlarmSink;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.DeviceLog;

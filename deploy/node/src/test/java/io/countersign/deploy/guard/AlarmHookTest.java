@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.countersign.deploy.guard.internal.WebhookSecret;
+import io.countersign.deploy.notify.internal.WebhookSecret;
 import io.countersign.device.Alarm;
 import io.countersign.device.Severity;
 import io.countersign.device.ThreatEvent;

@@ -1,4 +1,4 @@
-package io.countersign.deploy.guard.internal;
+package io.countersign.deploy.notify.internal;
 
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.internal.io.DurableFiles;
@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** The HMAC key of a device's webhook posts, in the form of Standard Webhooks. */
+/** The HMAC key of a node's webhook posts, in the form of Standard Webhooks. */
 public final class WebhookSecret {
   private static final String FILE = "webhook.secret";
   private static final String PREFIX = "whsec_";
@@ -19,7 +19,7 @@ public final class WebhookSecret {
   private WebhookSecret() {}
 
   /**
-   * Reads the key from a guard's directory, generating it first if there is none.
+   * Reads the key from a directory, generating it first if there is none.
    *
    * @throws IOException if the file holds no valid key
    */
