@@ -57,6 +57,10 @@ final class GuardReader {
   private static Optional<URI> webhook(Fields fields, Problems problems) {
     String text = fields.text("webhook");
     fields.close();
+    return webhookUrl("device.guard.alarms.webhook", text, problems);
+  }
+
+  static Optional<URI> webhookUrl(String setting, String text, Problems problems) {
     try {
       URI hook = new URI(text);
       boolean http = "http".equals(hook.getScheme()) || "https".equals(hook.getScheme());
@@ -66,9 +70,7 @@ final class GuardReader {
     } catch (URISyntaxException e) {
       // Reported below, like any other invalid URL.
     }
-    problems.add(
-        "device.guard.alarms.webhook must be http://HOST... or https://HOST... without a user"
-            + " name");
+    problems.add(setting + " must be http://HOST... or https://HOST... without a user name");
     return Optional.empty();
   }
 

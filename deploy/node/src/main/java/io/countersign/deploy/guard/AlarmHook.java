@@ -5,28 +5,12 @@ import io.countersign.deploy.notify.internal.Webhook;
 import io.countersign.device.Alarm;
 import io.countersign.device.AlarmSink;
 import io.countersign.protocol.evidence.Json;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,7 +90,8 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
             leftOut.getAndSet(0));
     String id = "msg_" + UUID.randomUUID();
     byte[] json = Json.write(body);
-    if (!queue.offer("an alarm", Webhook.origin(hook), () -> webhook.post(hook, secret, id, json))) {
+    if (!queue.offer(
+        "an alarm", Webhook.origin(hook), () -> webhook.post(hook, secret, id, json))) {
       leftOut.addAndGet(body.leftOut() + 1);
     }
   }

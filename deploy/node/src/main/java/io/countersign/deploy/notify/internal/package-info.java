@@ -1,6 +1,8 @@
-/** Messages to systems outside the ring: signed webhooks ({@code Webhook}) and mail ({@code Mailer}),
- * sent in the background by a {@code DeliveryQueue}. {@code ApproverNotifier} uses them to tell people
- * that a request waits. Nothing here carries authority. */
+/**
+ * Messages to systems outside the ring: signed webhooks ({@code Webhook}) and mail ({@code
+ * Mailer}), sent in the background by a {@code DeliveryQueue}. {@code ApproverNotifier} uses them
+ * to tell people that a request waits. Nothing here carries authority.
+ */
 @NullMarked
 package io.countersign.deploy.notify.internal;
 
