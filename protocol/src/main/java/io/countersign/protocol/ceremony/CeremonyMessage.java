@@ -35,8 +35,8 @@ public sealed interface CeremonyMessage {
   /**
    * The table opens the ceremony.
    *
-   * @param administrator the self-signed certificate of the temporary administrator, DER in hex.
-   *     The table signs with its key. The copy in the roster is authoritative, because people
+   * @param administrator the certificate of the key with which the table signs, DER in hex: issued by the
+   *     temporary administrator's card if the plan names one, and otherwise self-signed. The copy in the roster is authoritative, because people
    *     compare the roster
    */
   record Opened(int v, String ceremony, String from, String administrator)
@@ -106,7 +106,7 @@ public sealed interface CeremonyMessage {
    * @param administrator as in {@link Opened}
    * @param hellos each party's {@link Hello} unchanged, in the plan's order
    * @param certificates temporary X.509 certificates of the devices, then of the approvers, in the
-   *     plan's order, DER in hex
+   *     plan's order, and last that of the administrator's card if there is one; DER in hex
    */
   record Roster(
       int v,

@@ -220,9 +220,7 @@ public final class Deal {
                         keyRecord(key),
                         entries(key.name()),
                         receipts.map(all -> holders(key, all)).orElse(List.of()),
-                        plan.agents().stream()
-                            .filter(agent -> agent.keys().contains(key.name()))
-                            .map(Plan.Agent::name)
+                        plan.agents().stream().filter(agent -> agent.keys().contains(key.name())).map(Plan.Agent::name).distinct()
                             .toList()))
             .toList());
   }

@@ -1,6 +1,8 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentityPublicKey;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RecordKeys;
@@ -24,6 +26,9 @@ public final class Members {
   private final Plan plan;
   private final Map<String, Member> members = new LinkedHashMap<>();
 
+  /** The enrolments of the plan's people, by name. */
+  private final Map<String, Enrolment> people = new HashMap<>();
+
   /** Attestations by device and approver name; empty if the plan requires none. */
   private final Map<String, Attestation> made = new LinkedHashMap<>();
 
@@ -36,7 +41,22 @@ public final class Members {
   }
 
   private Members(Plan plan) {
-    this.plan = plan;
+ this.plan = plan;
+ for (Enrolment card : PlanAccess.of(plan).people()) {
+   people.put(card.name(), card);
+   attest(plan, card, made); } }
+
+  /**
+   * Verifies the manufacturer's chain in a person's enrolment, and records the result. An enrolment
+   * is older than the plan, so a chain that the plan does not ask for is ignored.
+   *
+   * @throws EvidenceException {@code ceremony:manufacturer}
+   */
+  static void attest(Plan plan, Enrolment card, Map<String, Attestation> made) {
+    if (Attestation.isWanted(plan, Attestation.Kind.CARD)) {
+      Attestation.check(plan, Attestation.Kind.CARD, card.name(), Octets.ofHex(card.userKey()), card.chain())
+          .ifPresent(one -> one.addTo(made, card.name()));
+    }
   }
 
   /**
@@ -173,6 +193,10 @@ public final class Members {
   /** Requires all announced keys to be distinct, so that no party or card counts twice. */
   private void checkKeys() {
     Map<String, String> owners = new HashMap<>();
+ for (Enrolment card : people.values()) {
+   owners.put(card.userKey(), card.name());
+   owners.put(card.agreementKey(), card.name());
+ }
     for (Member member : members.values()) {
       List<String> keys = new ArrayList<>();
       keys.add(member.hello().identity());
@@ -255,8 +279,12 @@ public final class Members {
   /** The user key of an agent's card as SubjectPublicKeyInfo. */
   Octets card(Plan.Agent agent) {
     if (plan.addsKeys()) {
-      return Octets.ofHex(plan.before().agent(agent.name()).orElseThrow().userKey());
-    }
+      return Octets.ofHex(plan.before().agent(agent.name(), agent.device()).orElseThrow().userKey());
+ }
+ Enrolment enrolled = people.get(agent.name());
+ if (enrolled != null) {
+   return Octets.ofHex(enrolled.userKey());
+ }
     return of(agent.node()).hello().cards().stream()
         .filter(card -> card.agent().equals(agent.name()))
         .map(card -> Octets.ofHex(card.userKey()))

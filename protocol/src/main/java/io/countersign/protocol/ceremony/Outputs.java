@@ -1,5 +1,7 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -151,7 +153,7 @@ public final class Outputs {
             members.agents(),
             keys,
             plan.guards());
-    return Jws.unsigned("RS256", RingRecord.TYPE, authority.serial().hex(), Json.write(record));
+    return Jws.unsigned("RS256", RingRecord.TYPE, authority.serial().hex(), new Configuration(record, PlanAccess.of(plan).policy()).firstPayload());
   }
 
   /**

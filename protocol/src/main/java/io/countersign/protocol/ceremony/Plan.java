@@ -1,5 +1,8 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.internal.PlanV2;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Json;
@@ -10,16 +13,21 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The plan of a ceremony: a new ring, or keys to add to an existing one. People review it before
  * any key is generated. An instance has passed {@link PlanCheck} and holds no secrets.
  *
- * @param v version, 1
+ * @param v version: 1, or 2 if the new ring has an access policy
  * @param ring the ring's name
- * @param nonce 32 random hexadecimal digits, so that two runs of one file are different ceremonies
+ * @param nonce 32 random hexadecimal digits, so that two runs of one file are different ceremonies.
+ *     In version 2, the access terms follow them; treat the value as opaque
  * @param issued the configuration record's issue time and the start of its certificates' validity,
  *     in seconds since 1970
  * @param notAfter the expiry of certificates and cards, in seconds since 1970
@@ -72,10 +80,10 @@ public record Plan(
   }
 
   /**
-   * An approver (authorizing agent).
+   * An approver (authorizing agent) at one device. A person has one entry for each of their devices.
    *
    * @param device the device at which they are registered
-   * @param node the agents' node that hosts their card
+   * @param node the agents' node that hosts their card; empty for a person
    * @param keys the names of the only keys that they may approve for
    */
   public record Agent(String name, String device, String node, List<String> keys) {
@@ -215,10 +223,21 @@ public record Plan(
    * @throws EvidenceException {@code ceremony:plan}
    */
   public void requireRunnable() {
-    List<String> wrong = AddressCheck.problems(ring, seats, before);
-    if (!wrong.isEmpty()) {
-      throw new EvidenceException("ceremony:plan", String.join("; ", wrong));
+    List<String> wrong = obstacles();
+ if (!wrong.isEmpty()) { throw new EvidenceException("ceremony:plan", String.join("; ", wrong)); } }
+
+  /** Returns one sentence for each reason why {@link #requireRunnable} rejects this plan. */
+  public List<String> obstacles() {
+    List<String> wrong = new ArrayList<>(AddressCheck.problems(ring, seats, before));
+    Map<String, Attestation> made = new HashMap<>();
+    for (Enrolment card : PlanAccess.of(this).people()) {
+      try {
+        Members.attest(this, card, made);
+      } catch (EvidenceException e) {
+        wrong.add(String.valueOf(e.getMessage()));
+      }
     }
+    return wrong;
   }
 
   private static List<String> formProblems(
@@ -234,13 +253,14 @@ public record Plan(
       PlanGuard guard,
       List<Manufacturer> manufacturers,
       RingBefore before) {
-    PlanCheck check = new PlanCheck(seats, agents, before);
+    PlanCheck check = new PlanCheck(seats, agents, before, PlanAccess.in(nonce));
     check.frame(v, ring, nonce, issued, notAfter, lead);
     check.seats();
     check.agents();
     check.keys(keys);
     check.guard(guard);
     check.manufacturers(manufacturers, issued);
+    check.access(keys);
     return check.problems();
   }
 
@@ -252,7 +272,8 @@ public record Plan(
    * @throws EvidenceException {@code ceremony:plan}
    */
   public static Plan read(byte[] octets) {
-    Plan plan = Json.read("ceremony:plan", octets, Plan.class);
+    Plan plan = Json.version("ceremony:plan", octets, PlanAccess.PLAN_VERSION) == VERSION
+ ? Json.read("ceremony:plan", octets, Plan.class) : Json.read("ceremony:plan", octets, PlanV2.class).plan();
     if (!Arrays.equals(plan.octets(), octets)) {
       throw new EvidenceException(
           "ceremony:plan", "it was reformatted: use the file as it was written");
@@ -261,7 +282,7 @@ public record Plan(
   }
 
   /**
-   * Returns a copy for a rehearsal with throwaway keys: without imported keys or manufacturers.
+   * Returns a copy for a rehearsal with throwaway keys: without imported keys, manufacturers or the administrator's card.
    *
    * @throws EvidenceException {@code ceremony:plan} if the plan is for an existing ring, whose
    *     parties must use their real keys
@@ -271,10 +292,9 @@ public record Plan(
       throw new EvidenceException(
           "ceremony:plan", "adding keys to an existing ring cannot be rehearsed");
     }
-    return new Plan(
-        v,
-        ring,
-        otherNonce,
+    PlanAccess real = PlanAccess.of(this);
+    PlanAccess access = PlanAccess.of(real.policy().withManufacturers(List.of()));
+    return new Plan(access.version(), ring, access.nonce(otherNonce),
         issued,
         notAfter,
         lead,
@@ -292,7 +312,7 @@ public record Plan(
 
   /** Returns the plan's canonical JSON. */
   public byte[] octets() {
-    return Json.write(this);
+    return Json.write(v == VERSION ? this : PlanV2.of(this));
   }
 
   /** The ceremony's id: SHA-256 of {@link #octets()}, in hex. */
@@ -351,6 +371,12 @@ public record Plan(
 
   private List<String> names(Role role) {
     return seats(role).stream().map(Seat::name).toList();
+  }
+
+  /** Returns the first entry of each approver, in the plan's order. */
+  public List<Agent> distinctAgents() {
+    Set<String> names = new HashSet<>();
+    return agents.stream().filter(agent -> names.add(agent.name())).toList();
   }
 
   /** The agents whose cards one agents' node hosts. */

@@ -1,5 +1,6 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
@@ -36,12 +37,14 @@ final class PlanCheck {
   private final List<Plan.Seat> seats;
   private final List<Plan.Agent> agents;
   private final RingBefore before;
+  private final PlanAccess access;
   private final boolean isNewRing;
   private final Map<String, Role> roles = new HashMap<>();
   private final List<String> problems = new ArrayList<>();
 
-  PlanCheck(List<Plan.Seat> seats, List<Plan.Agent> agents, RingBefore before) {
-    this.seats = seats;
+  PlanCheck(List<Plan.Seat> seats, List<Plan.Agent> agents, RingBefore before, PlanAccess access) {
+ this.access = access;
+ this.seats = seats;
     this.agents = agents;
     this.before = before;
     this.isNewRing = before.equals(RingBefore.NONE);
@@ -61,9 +64,9 @@ final class PlanCheck {
   }
 
   void frame(int v, String ring, String nonce, long issued, long notAfter, String lead) {
-    require(v == Plan.VERSION, "version " + v + ", this program knows " + Plan.VERSION);
+    require(v == access.version(), "version " + v + ", but its content is of version " + access.version());
     name("ring", ring);
-    require(NONCE.matcher(nonce).matches(), "nonce must be 32 hexadecimal digits");
+    require(NONCE.matcher(PlanAccess.digits(nonce)).matches(), "nonce must be 32 hexadecimal digits");
     require(
         issued > 0 && issued < notAfter && notAfter <= TIME_MAX,
         "certificates begin at " + issued + " and end at " + notAfter + ": want a later end");
@@ -125,7 +128,8 @@ final class PlanCheck {
     Set<String> names = new HashSet<>();
     for (Plan.Agent agent : agents) {
       name("agent", agent.name());
-      require(names.add(agent.name()), "agent " + agent.name() + " twice");
+      boolean isPerson = isNewRing ? access.policy().person(agent.name()).isPresent() : agent.node().isEmpty();
+      require(names.add(isPerson ? agent.name() + " " + agent.device() : agent.name()), "agent " + agent.name() + " twice");
       require(!RESERVED.contains(agent.name()), "no agent can have the name " + agent.name());
       require(!roles.containsKey(agent.name()), "party and agent of one name, " + agent.name());
       require(
@@ -135,16 +139,18 @@ final class PlanCheck {
       if (!isNewRing) {
         require(
             before
-                .agent(agent.name())
-                .filter(one -> !one.revoked() && one.device().equals(agent.device()))
-                .filter(one -> one.node().equals(agent.node()))
+                .agent(agent.name(), agent.device())
+ .filter(one -> !one.revoked() && one.node().equals(agent.node()))
                 .isPresent(),
             Name.printable(agent.name())
                 + " is not a current agent of the ring at that device and node");
         continue;
       }
-      require(
-          roles.get(agent.node()) == Role.AGENTS,
+      if (isPerson) {
+ require(agent.node().isEmpty(), agent.name() + " is a person, and also has a card on an agents' node");
+ continue;
+ }
+ require(roles.get(agent.node()) == Role.AGENTS,
           "agent %s has their card at '%s', which is not an agents' node"
               .formatted(agent.name(), Name.printable(agent.node())));
     }
@@ -245,6 +251,13 @@ final class PlanCheck {
       } catch (CertificateException | IllegalArgumentException e) {
         problems.add(named + "its certificate: " + Name.printable(String.valueOf(e.getMessage())));
       }
+    }
+  }
+
+  void access(List<PlanKey> keys) {
+    if (!access.equals(PlanAccess.NONE)) {
+      require(isNewRing, "only the plan of a new ring can have an access policy");
+      new PlanAccessCheck(access, agents, keys, problems::add).check(names(Role.REQUESTER));
     }
   }
 

@@ -44,7 +44,7 @@ public record RingBefore(
     return devices.stream().filter(one -> one.name().equals(name)).findFirst();
   }
 
-  Optional<RingRecord.AgentEntry> agent(String name) {
-    return agents.stream().filter(one -> one.name().equals(name)).findFirst();
+  Optional<RingRecord.AgentEntry> agent(String name, String device) {
+ return agents.stream().filter(one -> one.name().equals(name) && one.device().equals(device)).findFirst();
   }
 }

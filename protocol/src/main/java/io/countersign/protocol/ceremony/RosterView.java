@@ -20,7 +20,7 @@ public record RosterView(String hash, List<String> words, String software, List<
   /**
    * One line of the roster.
    *
-   * @param role as in the plan; {@code agent} for an approver
+   * @param role as in the plan; {@code person} or, for a card on a node, {@code agent} for an approver
    * @param serial the serial of the identity key or card
    */
   public record Party(String name, String role, String serial) {}
@@ -30,8 +30,8 @@ public record RosterView(String hash, List<String> words, String software, List<
     for (Members.Member member : members.all()) {
       parties.add(new Party(member.name(), member.seat().role(), member.identity().serial()));
     }
-    for (Plan.Agent agent : plan.agents()) {
-      parties.add(new Party(agent.name(), "agent", members.agentHolder(agent).serial().hex()));
+    for (Plan.Agent agent : plan.distinctAgents()) {
+      parties.add(new Party(agent.name(), agent.node().isEmpty() ? "person" : "agent", members.agentHolder(agent).serial().hex()));
     }
     return new RosterView(
         roster.hash(),

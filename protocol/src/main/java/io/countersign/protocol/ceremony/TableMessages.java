@@ -1,8 +1,11 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Optional;
 
 /** Computes the messages of the table, the ceremony's relay, from the current {@link Board}. */
 public final class TableMessages {
@@ -16,6 +19,20 @@ public final class TableMessages {
    *     ceremony:key}, {@code ceremony:partial}
    */
   public static CeremonyMessage next(Board board, Stage stage, IdentitySigner administrator) {
+    return next(board, stage, administrator, Optional.empty());
+  }
+
+  /** Returns true if the table's message for a stage needs the administrator's card. */
+  public static boolean needsCard(Plan plan, Stage stage) {
+    return (stage.kind() == Kind.OPENED || stage.kind() == Kind.ROSTER) && !PlanAccess.of(plan).administrator().isEmpty();
+  }
+
+  /**
+   * Like {@link #next(Board, Stage, IdentitySigner)}, for any plan.
+   *
+   * @param card signs with RS256; required if {@link #needsCard}
+   */
+  public static CeremonyMessage next(Board board, Stage stage, IdentitySigner administrator, Optional<Jws.Signer> card) {
     String id = board.plan().id();
     String roster = board.roster().map(Said::hash).orElse("");
     return switch (stage.kind()) {
@@ -24,8 +41,8 @@ public final class TableMessages {
               CeremonyMessage.VERSION,
               id,
               Plan.TABLE,
-              TemporaryCertificates.administrator(board.plan(), administrator).hex());
-      case ROSTER -> roster(board, id, administrator);
+              TemporaryCertificates.administrator(board.plan(), administrator, card).hex());
+      case ROSTER -> roster(board, id, administrator, card);
       case SIGNED ->
           new CeremonyMessage.Signed(
               CeremonyMessage.VERSION,
@@ -45,16 +62,16 @@ public final class TableMessages {
     };
   }
 
-  private static CeremonyMessage roster(Board board, String id, IdentitySigner administrator) {
+  private static CeremonyMessage roster(Board board, String id, IdentitySigner administrator, Optional<Jws.Signer> card) {
     Plan plan = board.plan();
     Members members = members(board);
     return new CeremonyMessage.Roster(
         CeremonyMessage.VERSION,
         id,
         Plan.TABLE,
-        TemporaryCertificates.administrator(plan, administrator).hex(),
+        ((CeremonyMessage.Opened) board.said(Kind.OPENED, 1, Plan.TABLE).orElseThrow().message()).administrator(),
         members.all().stream().map(member -> member.said().text()).toList(),
-        TemporaryCertificates.issue(plan, members, administrator).stream()
+        TemporaryCertificates.issue(plan, members, administrator, card).stream()
             .map(Octets::hex)
             .toList());
   }

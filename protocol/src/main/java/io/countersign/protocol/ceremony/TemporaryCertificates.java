@@ -1,8 +1,11 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.DERSequence;
@@ -26,30 +30,66 @@ import org.bouncycastle.asn1.DERSequence;
  * The certificates that the temporary administrator issues to devices and approvers before the
  * admin key exists. Nothing relies on them after the ceremony, when the administrator's key is
  * destroyed.
+ *
+ * <p>If the plan names an administrator's card, that card signs them all, and also certifies the
+ * key with which the table signs its messages. Otherwise the table's key is the administrator's.
  */
 final class TemporaryCertificates {
-  /** Their validity, counted from the plan's issue time. */
+  /** Their usual validity, counted from the plan's issue time. */
   static final Duration VALIDITY = Duration.ofDays(1);
 
   private static final int COORDINATE_OCTETS = 32;
 
   private TemporaryCertificates() {}
 
-  /** Returns the administrator's self-signed certificate. */
-  static Octets administrator(Plan plan, IdentitySigner key) {
-    Certificates.Holder holder = holder(plan, key.publicKey());
-    return sign(toBeSigned(plan, holder, holder), key);
+  /**
+   * The issuer of the temporary certificates.
+   *
+   * @param isCard true for the plan's card, false for the table's key
+   */
+  private record Issuer(Certificates.Holder holder, boolean isCard) {
+    static Issuer of(Plan plan, IdentityPublicKey table) {
+      Optional<Enrolment> card = PlanAccess.of(plan).administratorCard();
+      Octets key = card.map(one -> Octets.ofHex(one.userKey())).orElseGet(() -> Octets.of(table.spki()));
+      return new Issuer(new Certificates.Holder(plan.ring(), "ceremony", "temporary administrator", key), card.isPresent());
+    }
+
+    Certificates.Holder table(IdentityPublicKey key) {
+      return isCard ? new Certificates.Holder(holder.ring(), "ceremony", Plan.TABLE, Octets.of(key.spki())) : holder;
+    }
+
+    Octets toBeSigned(Plan plan, Certificates.Holder subject) {
+      return Certificates.toBeSigned(holder, subject, isCard ? Certificates.RS256 : Certificates.ES256,
+          plan.issued(), PlanAccess.of(plan).temporaryEnd(plan).getEpochSecond());
+    }
+
+    Octets issue(Plan plan, Certificates.Holder subject, IdentitySigner table, Optional<Jws.Signer> card) {
+      Octets toBeSigned = toBeSigned(plan, subject);
+      if (!isCard) {
+        return sign(toBeSigned, table);
+      }
+      Jws.Signer signer = card.orElseThrow(() -> new IllegalStateException("the administrator's card is not open"));
+      return Certificates.signed(toBeSigned, Certificates.RS256, signer.sign(toBeSigned.toByteArray()));
+    }
   }
 
-  /** Issues certificates to all devices, then to all approvers, in the plan's order. */
-  static List<Octets> issue(Plan plan, Members members, IdentitySigner key) {
-    return subjects(plan, members).stream()
-        .map(subject -> sign(toBeSigned(plan, holder(plan, key.publicKey()), subject), key))
-        .toList();
+  /** Returns the certificate of the table's key. */
+  static Octets administrator(Plan plan, IdentitySigner key, Optional<Jws.Signer> card) {
+    Issuer issuer = Issuer.of(plan, key.publicKey());
+    return issuer.issue(plan, issuer.table(key.publicKey()), key, card);
   }
 
   /**
-   * Verifies the administrator's certificate and returns its key.
+   * Issues certificates to all devices, then to all approvers, in the plan's order. An
+   * administrator's card adds its own.
+   */
+  static List<Octets> issue(Plan plan, Members members, IdentitySigner key, Optional<Jws.Signer> card) {
+    Issuer issuer = Issuer.of(plan, key.publicKey());
+    return subjects(plan, members, issuer).stream().map(subject -> issuer.issue(plan, subject, key, card)).toList();
+  }
+
+  /**
+   * Verifies the certificate of the table's key and returns that key.
    *
    * @throws EvidenceException {@code ceremony:certificate}
    */
@@ -57,8 +97,8 @@ final class TemporaryCertificates {
     try {
       IdentityPublicKey key =
           IdentityPublicKey.fromSpki(Certificates.read(certificate).getPublicKey().getEncoded());
-      Certificates.Holder holder = holder(plan, key);
-      verify(holder.name(), toBeSigned(plan, holder, holder), key, certificate);
+      Issuer issuer = Issuer.of(plan, key);
+      verify(plan, issuer, issuer.table(key), certificate);
       return key;
     } catch (CertificateException | IllegalArgumentException e) {
       throw new EvidenceException(
@@ -74,19 +114,16 @@ final class TemporaryCertificates {
    * @throws EvidenceException {@code ceremony:certificate}
    */
   static void check(
-      Plan plan, Members members, IdentityPublicKey administrator, List<Octets> certificates) {
-    List<Certificates.Holder> subjects = subjects(plan, members);
+      Plan plan, Members members, IdentityPublicKey table, List<Octets> certificates) {
+    Issuer issuer = Issuer.of(plan, table);
+    List<Certificates.Holder> subjects = subjects(plan, members, issuer);
     if (subjects.size() != certificates.size()) {
       throw new EvidenceException(
           "ceremony:certificate",
           "%d temporary certificates, want %d".formatted(certificates.size(), subjects.size()));
     }
     for (int i = 0; i < subjects.size(); i++) {
-      verify(
-          subjects.get(i).name(),
-          toBeSigned(plan, holder(plan, administrator), subjects.get(i)),
-          administrator,
-          certificates.get(i));
+      verify(plan, issuer, subjects.get(i), certificates.get(i));
     }
   }
 
@@ -94,25 +131,17 @@ final class TemporaryCertificates {
    * Lists the subjects. An existing ring has none, since its configuration record identifies its
    * parties.
    */
-  private static List<Certificates.Holder> subjects(Plan plan, Members members) {
+  private static List<Certificates.Holder> subjects(Plan plan, Members members, Issuer issuer) {
     List<Certificates.Holder> subjects = new ArrayList<>();
     if (plan.addsKeys()) {
       return subjects;
     }
     plan.seats(Role.DEVICE).forEach(seat -> subjects.add(members.deviceHolder(seat.name())));
-    plan.agents().forEach(agent -> subjects.add(members.agentHolder(agent)));
+    plan.distinctAgents().forEach(agent -> subjects.add(members.agentHolder(agent)));
+ if (issuer.isCard()) {
+   subjects.add(issuer.holder());
+ }
     return subjects;
-  }
-
-  private static Certificates.Holder holder(Plan plan, IdentityPublicKey key) {
-    return new Certificates.Holder(
-        plan.ring(), "ceremony", "temporary administrator", Octets.of(key.spki()));
-  }
-
-  private static Octets toBeSigned(
-      Plan plan, Certificates.Holder issuer, Certificates.Holder subject) {
-    return Certificates.toBeSigned(
-        issuer, subject, Certificates.ES256, plan.issued(), plan.issued() + VALIDITY.toSeconds());
   }
 
   private static Octets sign(Octets toBeSigned, IdentitySigner key) {
@@ -132,12 +161,13 @@ final class TemporaryCertificates {
   }
 
   private static void verify(
-      String whose, Octets toBeSigned, IdentityPublicKey key, Octets certificate) {
+      Plan plan, Issuer issuer, Certificates.Holder subject, Octets certificate) {
+ String whose = subject.name();
     try {
       X509Certificate read = Certificates.read(certificate);
-      if (Octets.of(read.getTBSCertificate()).equals(toBeSigned)) {
+      if (Octets.of(read.getTBSCertificate()).equals(issuer.toBeSigned(plan, subject))) {
         read.verify(
-            KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(key.spki())));
+            KeyFactory.getInstance(issuer.isCard() ? "RSA" : "EC").generatePublic(new X509EncodedKeySpec(issuer.holder().spki().toByteArray())));
         return;
       }
     } catch (GeneralSecurityException e) {
@@ -147,6 +177,6 @@ final class TemporaryCertificates {
     }
     throw new EvidenceException(
         "ceremony:certificate",
-        "the temporary certificate of " + whose + " does not match the hello message");
+        "the temporary certificate of " + whose + " does not match the plan and the hello message");
   }
 }

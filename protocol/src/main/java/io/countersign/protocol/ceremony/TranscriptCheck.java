@@ -2,6 +2,8 @@ package io.countersign.protocol.ceremony;
 
 import static java.util.stream.Collectors.joining;
 
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +124,23 @@ public final class TranscriptCheck {
     return sentences;
   }
 
+  /** Reports the cards that people brought, and the one that signed the temporary certificates. */
+  private static List<String> cards(Plan plan) {
+    PlanAccess access = PlanAccess.of(plan);
+    List<String> sentences = new ArrayList<>();
+    for (Enrolment card : access.people()) {
+      sentences.add(card.name() + " brought an enrolment that their own card signed: " + words(card));
+    }
+    access.administratorCard().ifPresent(card -> sentences.add(
+        "the card of the temporary administrator %s signed all temporary certificates, valid until %s: %s"
+            .formatted(card.name(), access.temporaryEnd(plan), words(card))));
+    return sentences;
+  }
+
+  private static String words(Enrolment card) {
+    return String.join(" ", HashWords.of(card.fingerprint()));
+  }
+
   private static List<String> proven(Board board) {
     Plan plan = board.plan();
     List<String> proven = new ArrayList<>();
@@ -135,6 +154,7 @@ public final class TranscriptCheck {
                             members.all().size(), members.of(plan.lead()).hello().software())));
     if (!plan.addsKeys()) {
       board.members().ifPresent(members -> proven.addAll(makes(plan, members)));
+      board.members().ifPresent(members -> proven.addAll(cards(plan)));
     }
     if (board.isOver(Kind.AGREED, 1)) {
       proven.add("all of them agreed to roster " + board.roster().orElseThrow().hash());

@@ -11,6 +11,7 @@ import io.countersign.protocol.ceremony.TableMessages;
 import io.countersign.protocol.ceremony.Transcript;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,7 @@ public final class TableCore {
   private final Plan plan;
   private final Board empty;
   private final IdentitySigner administrator;
+  private final Optional<Jws.Signer> card;
 
   /**
    * @param administrator the temporary administrator's P-256 key, generated for this ceremony and
@@ -39,6 +41,15 @@ public final class TableCore {
    * @param empty an empty board, shared with the participants in this process
    */
   public TableCore(Board empty, IdentitySigner administrator) {
+    this(empty, administrator, Optional.empty());
+  }
+
+  /**
+   * @param card the administrator's card, if the plan names one. Without it the relay waits where
+   *     the card must sign, and can only abort
+   */
+  public TableCore(Board empty, IdentitySigner administrator, Optional<Jws.Signer> card) {
+    this.card = card;
     this.plan = empty.plan();
     this.empty = empty;
     this.administrator = administrator;
@@ -119,11 +130,11 @@ public final class TableCore {
     if (stage.isEmpty()) {
       return step.effect(new TableEffect.Finish());
     }
-    if (!board.missing(stage.get()).contains(Plan.TABLE)) {
+    if (!board.missing(stage.get()).contains(Plan.TABLE) || (card.isEmpty() && TableMessages.needsCard(plan, stage.get()))) {
       return step;
     }
     try {
-      return advance(say(step, TableMessages.next(board, stage.get(), administrator)));
+      return advance(say(step, TableMessages.next(board, stage.get(), administrator, card)));
     } catch (CeremonyException wrong) {
       return object(step, wrong);
     }
