@@ -35,9 +35,9 @@ public sealed interface CeremonyMessage {
   /**
    * The table opens the ceremony.
    *
-   * @param administrator the certificate of the key with which the table signs, DER in hex: issued by the
-   *     temporary administrator's card if the plan names one, and otherwise self-signed. The copy in the roster is authoritative, because people
-   *     compare the roster
+   * @param administrator the certificate of the key with which the table signs, DER in hex: issued
+   *     by the temporary administrator's card if the plan names one, and otherwise self-signed. The
+   *     copy in the roster is authoritative, because people compare the roster
    */
   record Opened(int v, String ceremony, String from, String administrator)
       implements CeremonyMessage {

@@ -220,7 +220,10 @@ public final class Deal {
                         keyRecord(key),
                         entries(key.name()),
                         receipts.map(all -> holders(key, all)).orElse(List.of()),
-                        plan.agents().stream().filter(agent -> agent.keys().contains(key.name())).map(Plan.Agent::name).distinct()
+                        plan.agents().stream()
+                            .filter(agent -> agent.keys().contains(key.name()))
+                            .map(Plan.Agent::name)
+                            .distinct()
                             .toList()))
             .toList());
   }

@@ -41,10 +41,12 @@ public final class Members {
   }
 
   private Members(Plan plan) {
- this.plan = plan;
- for (Enrolment card : PlanAccess.of(plan).people()) {
-   people.put(card.name(), card);
-   attest(plan, card, made); } }
+    this.plan = plan;
+    for (Enrolment card : PlanAccess.of(plan).people()) {
+      people.put(card.name(), card);
+      attest(plan, card, made);
+    }
+  }
 
   /**
    * Verifies the manufacturer's chain in a person's enrolment, and records the result. An enrolment
@@ -54,7 +56,8 @@ public final class Members {
    */
   static void attest(Plan plan, Enrolment card, Map<String, Attestation> made) {
     if (Attestation.isWanted(plan, Attestation.Kind.CARD)) {
-      Attestation.check(plan, Attestation.Kind.CARD, card.name(), Octets.ofHex(card.userKey()), card.chain())
+      Attestation.check(
+              plan, Attestation.Kind.CARD, card.name(), Octets.ofHex(card.userKey()), card.chain())
           .ifPresent(one -> one.addTo(made, card.name()));
     }
   }
@@ -193,10 +196,10 @@ public final class Members {
   /** Requires all announced keys to be distinct, so that no party or card counts twice. */
   private void checkKeys() {
     Map<String, String> owners = new HashMap<>();
- for (Enrolment card : people.values()) {
-   owners.put(card.userKey(), card.name());
-   owners.put(card.agreementKey(), card.name());
- }
+    for (Enrolment card : people.values()) {
+      owners.put(card.userKey(), card.name());
+      owners.put(card.agreementKey(), card.name());
+    }
     for (Member member : members.values()) {
       List<String> keys = new ArrayList<>();
       keys.add(member.hello().identity());
@@ -279,12 +282,13 @@ public final class Members {
   /** The user key of an agent's card as SubjectPublicKeyInfo. */
   Octets card(Plan.Agent agent) {
     if (plan.addsKeys()) {
-      return Octets.ofHex(plan.before().agent(agent.name(), agent.device()).orElseThrow().userKey());
- }
- Enrolment enrolled = people.get(agent.name());
- if (enrolled != null) {
-   return Octets.ofHex(enrolled.userKey());
- }
+      return Octets.ofHex(
+          plan.before().agent(agent.name(), agent.device()).orElseThrow().userKey());
+    }
+    Enrolment enrolled = people.get(agent.name());
+    if (enrolled != null) {
+      return Octets.ofHex(enrolled.userKey());
+    }
     return of(agent.node()).hello().cards().stream()
         .filter(card -> card.agent().equals(agent.name()))
         .map(card -> Octets.ofHex(card.userKey()))

@@ -153,7 +153,11 @@ public final class Outputs {
             members.agents(),
             keys,
             plan.guards());
-    return Jws.unsigned("RS256", RingRecord.TYPE, authority.serial().hex(), new Configuration(record, PlanAccess.of(plan).policy()).firstPayload());
+    return Jws.unsigned(
+        "RS256",
+        RingRecord.TYPE,
+        authority.serial().hex(),
+        new Configuration(record, PlanAccess.of(plan).policy()).firstPayload());
   }
 
   /**

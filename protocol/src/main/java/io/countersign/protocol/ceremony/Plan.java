@@ -80,7 +80,8 @@ public record Plan(
   }
 
   /**
-   * An approver (authorizing agent) at one device. A person has one entry for each of their devices.
+   * An approver (authorizing agent) at one device. A person has one entry for each of their
+   * devices.
    *
    * @param device the device at which they are registered
    * @param node the agents' node that hosts their card; empty for a person
@@ -224,7 +225,10 @@ public record Plan(
    */
   public void requireRunnable() {
     List<String> wrong = obstacles();
- if (!wrong.isEmpty()) { throw new EvidenceException("ceremony:plan", String.join("; ", wrong)); } }
+    if (!wrong.isEmpty()) {
+      throw new EvidenceException("ceremony:plan", String.join("; ", wrong));
+    }
+  }
 
   /** Returns one sentence for each reason why {@link #requireRunnable} rejects this plan. */
   public List<String> obstacles() {
@@ -272,8 +276,10 @@ public record Plan(
    * @throws EvidenceException {@code ceremony:plan}
    */
   public static Plan read(byte[] octets) {
-    Plan plan = Json.version("ceremony:plan", octets, PlanAccess.PLAN_VERSION) == VERSION
- ? Json.read("ceremony:plan", octets, Plan.class) : Json.read("ceremony:plan", octets, PlanV2.class).plan();
+    Plan plan =
+        Json.version("ceremony:plan", octets, PlanAccess.PLAN_VERSION) == VERSION
+            ? Json.read("ceremony:plan", octets, Plan.class)
+            : Json.read("ceremony:plan", octets, PlanV2.class).plan();
     if (!Arrays.equals(plan.octets(), octets)) {
       throw new EvidenceException(
           "ceremony:plan", "it was reformatted: use the file as it was written");
@@ -282,7 +288,8 @@ public record Plan(
   }
 
   /**
-   * Returns a copy for a rehearsal with throwaway keys: without imported keys, manufacturers or the administrator's card.
+   * Returns a copy for a rehearsal with throwaway keys: without imported keys, manufacturers or the
+   * administrator's card.
    *
    * @throws EvidenceException {@code ceremony:plan} if the plan is for an existing ring, whose
    *     parties must use their real keys
@@ -294,7 +301,10 @@ public record Plan(
     }
     PlanAccess real = PlanAccess.of(this);
     PlanAccess access = PlanAccess.of(real.policy().withManufacturers(List.of()));
-    return new Plan(access.version(), ring, access.nonce(otherNonce),
+    return new Plan(
+        access.version(),
+        ring,
+        access.nonce(otherNonce),
         issued,
         notAfter,
         lead,

@@ -43,8 +43,8 @@ final class PlanCheck {
   private final List<String> problems = new ArrayList<>();
 
   PlanCheck(List<Plan.Seat> seats, List<Plan.Agent> agents, RingBefore before, PlanAccess access) {
- this.access = access;
- this.seats = seats;
+    this.access = access;
+    this.seats = seats;
     this.agents = agents;
     this.before = before;
     this.isNewRing = before.equals(RingBefore.NONE);
@@ -64,9 +64,12 @@ final class PlanCheck {
   }
 
   void frame(int v, String ring, String nonce, long issued, long notAfter, String lead) {
-    require(v == access.version(), "version " + v + ", but its content is of version " + access.version());
+    require(
+        v == access.version(),
+        "version " + v + ", but its content is of version " + access.version());
     name("ring", ring);
-    require(NONCE.matcher(PlanAccess.digits(nonce)).matches(), "nonce must be 32 hexadecimal digits");
+    require(
+        NONCE.matcher(PlanAccess.digits(nonce)).matches(), "nonce must be 32 hexadecimal digits");
     require(
         issued > 0 && issued < notAfter && notAfter <= TIME_MAX,
         "certificates begin at " + issued + " and end at " + notAfter + ": want a later end");
@@ -128,8 +131,11 @@ final class PlanCheck {
     Set<String> names = new HashSet<>();
     for (Plan.Agent agent : agents) {
       name("agent", agent.name());
-      boolean isPerson = isNewRing ? access.policy().person(agent.name()).isPresent() : agent.node().isEmpty();
-      require(names.add(isPerson ? agent.name() + " " + agent.device() : agent.name()), "agent " + agent.name() + " twice");
+      boolean isPerson =
+          isNewRing ? access.policy().person(agent.name()).isPresent() : agent.node().isEmpty();
+      require(
+          names.add(isPerson ? agent.name() + " " + agent.device() : agent.name()),
+          "agent " + agent.name() + " twice");
       require(!RESERVED.contains(agent.name()), "no agent can have the name " + agent.name());
       require(!roles.containsKey(agent.name()), "party and agent of one name, " + agent.name());
       require(
@@ -140,17 +146,20 @@ final class PlanCheck {
         require(
             before
                 .agent(agent.name(), agent.device())
- .filter(one -> !one.revoked() && one.node().equals(agent.node()))
+                .filter(one -> !one.revoked() && one.node().equals(agent.node()))
                 .isPresent(),
             Name.printable(agent.name())
                 + " is not a current agent of the ring at that device and node");
         continue;
       }
       if (isPerson) {
- require(agent.node().isEmpty(), agent.name() + " is a person, and also has a card on an agents' node");
- continue;
- }
- require(roles.get(agent.node()) == Role.AGENTS,
+        require(
+            agent.node().isEmpty(),
+            agent.name() + " is a person, and also has a card on an agents' node");
+        continue;
+      }
+      require(
+          roles.get(agent.node()) == Role.AGENTS,
           "agent %s has their card at '%s', which is not an agents' node"
               .formatted(agent.name(), Name.printable(agent.node())));
     }

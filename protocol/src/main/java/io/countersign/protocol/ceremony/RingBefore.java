@@ -45,6 +45,8 @@ public record RingBefore(
   }
 
   Optional<RingRecord.AgentEntry> agent(String name, String device) {
- return agents.stream().filter(one -> one.name().equals(name) && one.device().equals(device)).findFirst();
+    return agents.stream()
+        .filter(one -> one.name().equals(name) && one.device().equals(device))
+        .findFirst();
   }
 }

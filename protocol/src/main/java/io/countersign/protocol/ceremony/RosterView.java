@@ -20,7 +20,8 @@ public record RosterView(String hash, List<String> words, String software, List<
   /**
    * One line of the roster.
    *
-   * @param role as in the plan; {@code person} or, for a card on a node, {@code agent} for an approver
+   * @param role as in the plan; {@code person} or, for a card on a node, {@code agent} for an
+   *     approver
    * @param serial the serial of the identity key or card
    */
   public record Party(String name, String role, String serial) {}
@@ -31,7 +32,11 @@ public record RosterView(String hash, List<String> words, String software, List<
       parties.add(new Party(member.name(), member.seat().role(), member.identity().serial()));
     }
     for (Plan.Agent agent : plan.distinctAgents()) {
-      parties.add(new Party(agent.name(), agent.node().isEmpty() ? "person" : "agent", members.agentHolder(agent).serial().hex()));
+      parties.add(
+          new Party(
+              agent.name(),
+              agent.node().isEmpty() ? "person" : "agent",
+              members.agentHolder(agent).serial().hex()));
     }
     return new RosterView(
         roster.hash(),

@@ -24,7 +24,8 @@ public final class TableMessages {
 
   /** Returns true if the table's message for a stage needs the administrator's card. */
   public static boolean needsCard(Plan plan, Stage stage) {
-    return (stage.kind() == Kind.OPENED || stage.kind() == Kind.ROSTER) && !PlanAccess.of(plan).administrator().isEmpty();
+    return (stage.kind() == Kind.OPENED || stage.kind() == Kind.ROSTER)
+        && !PlanAccess.of(plan).administrator().isEmpty();
   }
 
   /**
@@ -32,7 +33,8 @@ public final class TableMessages {
    *
    * @param card signs with RS256; required if {@link #needsCard}
    */
-  public static CeremonyMessage next(Board board, Stage stage, IdentitySigner administrator, Optional<Jws.Signer> card) {
+  public static CeremonyMessage next(
+      Board board, Stage stage, IdentitySigner administrator, Optional<Jws.Signer> card) {
     String id = board.plan().id();
     String roster = board.roster().map(Said::hash).orElse("");
     return switch (stage.kind()) {
@@ -62,14 +64,16 @@ public final class TableMessages {
     };
   }
 
-  private static CeremonyMessage roster(Board board, String id, IdentitySigner administrator, Optional<Jws.Signer> card) {
+  private static CeremonyMessage roster(
+      Board board, String id, IdentitySigner administrator, Optional<Jws.Signer> card) {
     Plan plan = board.plan();
     Members members = members(board);
     return new CeremonyMessage.Roster(
         CeremonyMessage.VERSION,
         id,
         Plan.TABLE,
-        ((CeremonyMessage.Opened) board.said(Kind.OPENED, 1, Plan.TABLE).orElseThrow().message()).administrator(),
+        ((CeremonyMessage.Opened) board.said(Kind.OPENED, 1, Plan.TABLE).orElseThrow().message())
+            .administrator(),
         members.all().stream().map(member -> member.said().text()).toList(),
         TemporaryCertificates.issue(plan, members, administrator, card).stream()
             .map(Octets::hex)

@@ -50,26 +50,38 @@ final class TemporaryCertificates {
   private record Issuer(Certificates.Holder holder, boolean isCard) {
     static Issuer of(Plan plan, IdentityPublicKey table) {
       Optional<Enrolment> card = PlanAccess.of(plan).administratorCard();
-      Octets key = card.map(one -> Octets.ofHex(one.userKey())).orElseGet(() -> Octets.of(table.spki()));
-      return new Issuer(new Certificates.Holder(plan.ring(), "ceremony", "temporary administrator", key), card.isPresent());
+      Octets key =
+          card.map(one -> Octets.ofHex(one.userKey())).orElseGet(() -> Octets.of(table.spki()));
+      return new Issuer(
+          new Certificates.Holder(plan.ring(), "ceremony", "temporary administrator", key),
+          card.isPresent());
     }
 
     Certificates.Holder table(IdentityPublicKey key) {
-      return isCard ? new Certificates.Holder(holder.ring(), "ceremony", Plan.TABLE, Octets.of(key.spki())) : holder;
+      return isCard
+          ? new Certificates.Holder(holder.ring(), "ceremony", Plan.TABLE, Octets.of(key.spki()))
+          : holder;
     }
 
     Octets toBeSigned(Plan plan, Certificates.Holder subject) {
-      return Certificates.toBeSigned(holder, subject, isCard ? Certificates.RS256 : Certificates.ES256,
-          plan.issued(), PlanAccess.of(plan).temporaryEnd(plan).getEpochSecond());
+      return Certificates.toBeSigned(
+          holder,
+          subject,
+          isCard ? Certificates.RS256 : Certificates.ES256,
+          plan.issued(),
+          PlanAccess.of(plan).temporaryEnd(plan).getEpochSecond());
     }
 
-    Octets issue(Plan plan, Certificates.Holder subject, IdentitySigner table, Optional<Jws.Signer> card) {
+    Octets issue(
+        Plan plan, Certificates.Holder subject, IdentitySigner table, Optional<Jws.Signer> card) {
       Octets toBeSigned = toBeSigned(plan, subject);
       if (!isCard) {
         return sign(toBeSigned, table);
       }
-      Jws.Signer signer = card.orElseThrow(() -> new IllegalStateException("the administrator's card is not open"));
-      return Certificates.signed(toBeSigned, Certificates.RS256, signer.sign(toBeSigned.toByteArray()));
+      Jws.Signer signer =
+          card.orElseThrow(() -> new IllegalStateException("the administrator's card is not open"));
+      return Certificates.signed(
+          toBeSigned, Certificates.RS256, signer.sign(toBeSigned.toByteArray()));
     }
   }
 
@@ -83,9 +95,12 @@ final class TemporaryCertificates {
    * Issues certificates to all devices, then to all approvers, in the plan's order. An
    * administrator's card adds its own.
    */
-  static List<Octets> issue(Plan plan, Members members, IdentitySigner key, Optional<Jws.Signer> card) {
+  static List<Octets> issue(
+      Plan plan, Members members, IdentitySigner key, Optional<Jws.Signer> card) {
     Issuer issuer = Issuer.of(plan, key.publicKey());
-    return subjects(plan, members, issuer).stream().map(subject -> issuer.issue(plan, subject, key, card)).toList();
+    return subjects(plan, members, issuer).stream()
+        .map(subject -> issuer.issue(plan, subject, key, card))
+        .toList();
   }
 
   /**
@@ -138,9 +153,9 @@ final class TemporaryCertificates {
     }
     plan.seats(Role.DEVICE).forEach(seat -> subjects.add(members.deviceHolder(seat.name())));
     plan.distinctAgents().forEach(agent -> subjects.add(members.agentHolder(agent)));
- if (issuer.isCard()) {
-   subjects.add(issuer.holder());
- }
+    if (issuer.isCard()) {
+      subjects.add(issuer.holder());
+    }
     return subjects;
   }
 
@@ -162,12 +177,13 @@ final class TemporaryCertificates {
 
   private static void verify(
       Plan plan, Issuer issuer, Certificates.Holder subject, Octets certificate) {
- String whose = subject.name();
+    String whose = subject.name();
     try {
       X509Certificate read = Certificates.read(certificate);
       if (Octets.of(read.getTBSCertificate()).equals(issuer.toBeSigned(plan, subject))) {
         read.verify(
-            KeyFactory.getInstance(issuer.isCard() ? "RSA" : "EC").generatePublic(new X509EncodedKeySpec(issuer.holder().spki().toByteArray())));
+            KeyFactory.getInstance(issuer.isCard() ? "RSA" : "EC")
+                .generatePublic(new X509EncodedKeySpec(issuer.holder().spki().toByteArray())));
         return;
       }
     } catch (GeneralSecurityException e) {

@@ -129,11 +129,16 @@ public final class TranscriptCheck {
     PlanAccess access = PlanAccess.of(plan);
     List<String> sentences = new ArrayList<>();
     for (Enrolment card : access.people()) {
-      sentences.add(card.name() + " brought an enrolment that their own card signed: " + words(card));
+      sentences.add(
+          card.name() + " brought an enrolment that their own card signed: " + words(card));
     }
-    access.administratorCard().ifPresent(card -> sentences.add(
-        "the card of the temporary administrator %s signed all temporary certificates, valid until %s: %s"
-            .formatted(card.name(), access.temporaryEnd(plan), words(card))));
+    access
+        .administratorCard()
+        .ifPresent(
+            card ->
+                sentences.add(
+                    "the card of the temporary administrator %s signed all temporary certificates, valid until %s: %s"
+                        .formatted(card.name(), access.temporaryEnd(plan), words(card))));
     return sentences;
   }
 

@@ -130,7 +130,8 @@ public final class TableCore {
     if (stage.isEmpty()) {
       return step.effect(new TableEffect.Finish());
     }
-    if (!board.missing(stage.get()).contains(Plan.TABLE) || (card.isEmpty() && TableMessages.needsCard(plan, stage.get()))) {
+    if (!board.missing(stage.get()).contains(Plan.TABLE)
+        || (card.isEmpty() && TableMessages.needsCard(plan, stage.get()))) {
       return step;
     }
     try {

@@ -18,6 +18,7 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.evidence.Jws;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -60,12 +61,14 @@ final class CeremonyRelay implements AutoCloseable {
    * Starts or resumes the relay.
    *
    * @param empty the initial board, shared within this process
+   * @param card the administrator's card, if the plan names one
    * @param folder the directory in which the ceremony was started
    * @param shown receives the roster as soon as it exists
    * @param say receives progress messages
    */
   CeremonyRelay(
       Board empty,
+      Optional<Jws.Signer> card,
       CeremonyFolder folder,
       InetSocketAddress listen,
       Consumer<RosterView> shown,
@@ -83,7 +86,7 @@ final class CeremonyRelay implements AutoCloseable {
     if (lines.isEmpty()) {
       transcript.append(first);
     }
-    this.core = new TableCore(empty, administrator);
+    this.core = new TableCore(empty, administrator, card);
     TableStep begun = core.begin(lines.isEmpty() ? lines : lines.subList(1, lines.size()));
     this.state = begun.state();
     state.texts().forEach(mail::add);

@@ -163,6 +163,11 @@ final class InstalledRing implements AutoCloseable {
     return Optional.ofNullable(shares.get(new Place(record.keyId(), device)));
   }
 
+  /** Adds cards that are on no node, and closes them with this ring. */
+  void add(Map<String, Card> others) {
+    cards.putAll(others);
+  }
+
   /** Returns an agent's card, or empty if it could not be opened. */
   Optional<Card> card(String agent) {
     return Optional.ofNullable(cards.get(agent));

@@ -6,6 +6,7 @@ import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.RosterView;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,7 @@ public final class LocalCeremony implements AutoCloseable {
   private final Clock clock;
   private final List<ParticipantGroup> groups = new ArrayList<>();
   private Optional<String> answer = Optional.empty();
+  private Optional<Jws.Signer> card = Optional.empty();
   private boolean closed;
 
   /** Starts all participants of a ceremony on this machine. */
@@ -62,6 +64,11 @@ public final class LocalCeremony implements AutoCloseable {
     this.clock = clock;
   }
 
+  /** Supplies the card of the temporary administrator, for a plan that names one. */
+  public void administeredBy(Jws.Signer administrator) {
+    card = Optional.of(administrator);
+  }
+
   /**
    * Runs or resumes the ceremony.
    *
@@ -79,8 +86,12 @@ public final class LocalCeremony implements AutoCloseable {
       folder.end(); // An earlier run finished everything but this cleanup.
       return Optional.empty();
     }
+    if (card.isEmpty() && TableRun.needsCard(plan, folder)) {
+      throw new IllegalStateException(
+          "the plan names an administrator's card, and none was supplied");
+    }
     InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (TableRun table = TableRun.begin(empty, folder, listen, this::ask, say, clock)) {
+    try (TableRun table = TableRun.begin(empty, card, folder, listen, this::ask, say, clock)) {
       CompletableFuture<Optional<Fault>> broken = new CompletableFuture<>();
       for (ParticipantGroup seats : hosts.take(empty, table.port())) {
         add(seats, broken);

@@ -57,7 +57,9 @@ public final class Rehearsal {
         (home, same) -> new LocalCeremony(home, same, AGREES, say, clock).run(/* apart= */ false));
   }
 
-  Result run(Plan plan, Maker maker) throws IOException, InterruptedException {
+  Result run(Plan real, Maker maker) throws IOException, InterruptedException {
+    StandIns people = StandIns.of(real);
+    Plan plan = people.plan();
     try (ScratchDirectory place = ScratchDirectory.make("countersign-rehearsal-", say)) {
       Optional<Fault> fault = maker.make(place.path(), plan);
       if (fault.isPresent()) {
@@ -66,6 +68,7 @@ public final class Rehearsal {
       say.accept("the ceremony is over; now every set of devices and every card signs");
       RingFolder ring = RingFolder.of(place.path(), plan.ring());
       try (InstalledRing installed = InstalledRing.open(ring, Engines.best(), clock)) {
+        installed.add(people.cards());
         return new Result(fault, RingTrial.of(installed, clock));
       }
     }

@@ -8,6 +8,7 @@ import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.AccessPolicy;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileLockInterruptionException;
@@ -32,6 +33,7 @@ public final class RingMaking {
   private final Consumer<String> say;
   private final Clock clock;
   private final UnaryOperator<String> hosts;
+  private final List<AccessPolicy.Person> people;
 
   /** Runs one ceremony. */
   @FunctionalInterface
@@ -46,10 +48,16 @@ public final class RingMaking {
    * @param say receives progress messages
    */
   public RingMaking(Path home, Consumer<String> say, Clock clock) {
-    this(home, say, clock, LocalPlan.LOOPBACK);
+    this(home, say, clock, LocalPlan.LOOPBACK, List.of());
   }
 
-  private RingMaking(Path home, Consumer<String> say, Clock clock, UnaryOperator<String> hosts) {
+  private RingMaking(
+      Path home,
+      Consumer<String> say,
+      Clock clock,
+      UnaryOperator<String> hosts,
+      List<AccessPolicy.Person> people) {
+    this.people = List.copyOf(people);
     this.home = home;
     this.say = say;
     this.clock = clock;
@@ -58,7 +66,12 @@ public final class RingMaking {
 
   /** Returns a copy that takes each party's host from a function of its name. */
   public RingMaking at(UnaryOperator<String> addresses) {
-    return new RingMaking(home, say, clock, addresses);
+    return new RingMaking(home, say, clock, addresses, people);
+  }
+
+  /** Returns a copy whose rings have these people at every device, in place of machines. */
+  public RingMaking approvedBy(List<AccessPolicy.Person> approvers) {
+    return new RingMaking(home, say, clock, hosts, approvers);
   }
 
   /**
@@ -77,7 +90,7 @@ public final class RingMaking {
       throws IOException, InterruptedException {
     RingFolder target = RingFolder.of(home, shape.ring());
     try (MakingFolder making = MakingFolder.begin(target, say)) {
-      Plan plan = LocalPlan.fresh(shape, main, clock.instant(), hosts);
+      Plan plan = LocalPlan.fresh(shape, main, people, clock.instant(), hosts);
       Path inside = making.home();
       Optional<Fault> fault =
           run.of(new LocalCeremony(inside, plan, ONE_FOR_ALL, say, clock), inside, plan);

@@ -3,6 +3,7 @@ package io.countersign.deploy.ceremony;
 import io.countersign.agent.Card;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.Requests;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -10,6 +11,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.CombineResult;
 import io.countersign.protocol.thresholdrsa.Combiner;
@@ -63,7 +65,7 @@ public final class RingTrial {
    *
    * @param approved approvals that were accepted
    * @param refused approvals that were correctly rejected, because the agent has no right to the
-   *     key
+   *     key, or the ring's policy excludes them from the trial's request
    * @param problems one sentence for each failure
    */
   public record Report(
@@ -115,11 +117,11 @@ public final class RingTrial {
       int counted = 0;
       for (Ring.Agent agent : ring.agentsOf(device.name())) {
         Optional<Card> card = installed.card(agent.name());
-        if (card.isPresent() && approves(agent, card.get(), request)) {
+        if (card.isPresent() && counts(agent, card.get(), request)) {
           counted++;
         }
       }
-      int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
+      int need = ring.quorum(key, device.name());
       if (counted < need) {
         problems.add(
             "key %s: only %d of the %d required agents approve at %s"
@@ -129,14 +131,15 @@ public final class RingTrial {
   }
 
   /**
-   * Returns true if the agent's approval counts. An agent without the right to the key must be
-   * rejected.
+   * Returns true if the agent's card works and they have the right to the key. Without that right,
+   * or if the policy excludes them from this particular request, they must be rejected.
    */
-  private boolean approves(Ring.Agent agent, Card card, SignedRequest request) {
+  private boolean counts(Ring.Agent agent, Card card, SignedRequest request) {
     String key = request.request().key();
     Approved tried = new Approved(agent.name(), agent.device(), key);
     Optional<EvidenceException> wrong = refusal(agent, card, request);
-    boolean may = agent.keys().contains(key);
+    boolean hasKey = agent.keys().contains(key);
+    boolean may = hasKey && Quorum.of(ring, request.request(), agent.device()).isEntitled(agent);
     if (wrong.isEmpty() == may) {
       (may ? approved : refused).add(tried);
     } else {
@@ -150,7 +153,7 @@ public final class RingTrial {
                       + key
                       + ", which that agent may not use"));
     }
-    return wrong.isEmpty() && may;
+    return hasKey && wrong.isEmpty() == may;
   }
 
   private Optional<EvidenceException> refusal(Ring.Agent agent, Card card, SignedRequest request) {
@@ -168,7 +171,12 @@ public final class RingTrial {
             agent.name(),
             now.getEpochSecond(),
             request.request().notAfter());
-    String text = SignedApproval.sign(approval, card.serial(), card::sign).jws().text();
+    SignedApproval made =
+        ring.formatVersion() < AccessPolicy.RECORD_VERSION
+            ? SignedApproval.sign(approval, card.serial(), card::sign)
+            : SignedApproval.sign(
+                approval, ring.policy().kind(agent.name()), "", card.serial(), card::sign);
+    String text = made.jws().text();
     try {
       SignedApproval.verified(text, request, ring, device, now);
       return Optional.empty();

@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.agent.CardException;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.protocol.ceremony.Board;
@@ -9,6 +10,8 @@ import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.RosterView;
 import io.countersign.protocol.ceremony.TranscriptCheck;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Jws;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,7 +64,25 @@ public final class TableRun implements AutoCloseable {
       Consumer<String> say,
       Clock clock)
       throws IOException {
-    return begin(Board.of(plan), folder, listen, shown, say, clock);
+    return begin(plan, Optional.empty(), folder, listen, shown, say, clock);
+  }
+
+  /**
+   * Starts or resumes the relay of a ceremony whose temporary administrator may sign with a card.
+   *
+   * @param card signs with RS256. If the plan names a card and this is empty, the relay cannot get
+   *     past the roster
+   */
+  public static TableRun begin(
+      Plan plan,
+      Optional<Jws.Signer> card,
+      CeremonyFolder folder,
+      InetSocketAddress listen,
+      Consumer<RosterView> shown,
+      Consumer<String> say,
+      Clock clock)
+      throws IOException {
+    return begin(Board.of(plan), card, folder, listen, shown, say, clock);
   }
 
   /**
@@ -69,6 +90,7 @@ public final class TableRun implements AutoCloseable {
    */
   static TableRun begin(
       Board empty,
+      Optional<Jws.Signer> card,
       CeremonyFolder folder,
       InetSocketAddress listen,
       Consumer<RosterView> shown,
@@ -87,7 +109,7 @@ public final class TableRun implements AutoCloseable {
                             + " ceremony abort"));
     try {
       return new TableRun(
-          folder, lock, new CeremonyRelay(empty, folder, listen, shown, say, clock));
+          folder, lock, new CeremonyRelay(empty, card, folder, listen, shown, say, clock));
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -117,6 +139,13 @@ public final class TableRun implements AutoCloseable {
           table.abort(Files.readString(folder.abort()).strip());
         }
       } catch (ExecutionException e) {
+        if (e.getCause() instanceof CardException failed) {
+          throw new IOException(
+              "the administrator's card failed: "
+                  + failed.getMessage()
+                  + ". Run the same command again to resume",
+              failed);
+        }
         throw new IOException(String.valueOf(e.getCause()), e.getCause());
       }
     }
@@ -155,6 +184,10 @@ public final class TableRun implements AutoCloseable {
       Files.delete(folder.abort());
       return folder.leaveInstalled(plan.get());
     }
+    if (!PlanAccess.of(plan.get()).administrator().isEmpty() && messages(folder).isEmpty()) {
+      folder.end(); // The card never opened the ceremony, so no party has sent anything.
+      return true;
+    }
     // The parties of a new ring are installed only after its first record is signed.
     boolean isThere = !plan.get().addsKeys() && Files.exists(folder.ring().path());
     Optional<Outcome> outcome = isThere ? Optional.empty() : outcome(folder, plan.get());
@@ -185,12 +218,25 @@ public final class TableRun implements AutoCloseable {
   }
 
   private static Optional<Outcome> outcome(CeremonyFolder folder, Plan plan) throws IOException {
+    return TranscriptCheck.check(plan, messages(folder)).outcome();
+  }
+
+  /** Returns the lines of the working transcript that follow the plan. */
+  private static List<String> messages(CeremonyFolder folder) throws IOException {
     try (LinesFile transcript = LinesFile.open(folder.transcript())) {
-      List<String> lines = transcript.before();
-      return lines.size() > 1
-          ? TranscriptCheck.check(plan, lines.subList(1, lines.size())).outcome()
-          : Optional.empty();
+      return transcript.before().stream().skip(1).toList();
     }
+  }
+
+  /** Returns true if the plan names an administrator's card that has yet to sign here. */
+  public static boolean needsCard(Plan plan, CeremonyFolder folder) throws IOException {
+    if (PlanAccess.of(plan).administrator().isEmpty()) {
+      return false;
+    }
+    if (Files.notExists(folder.transcript()) || !folder.known().equals(Optional.of(plan))) {
+      return true;
+    }
+    return TranscriptFile.read(folder.transcript(), /* whole= */ false).temporary().isEmpty();
   }
 
   @Override

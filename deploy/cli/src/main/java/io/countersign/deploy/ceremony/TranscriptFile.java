@@ -100,7 +100,8 @@ public record TranscriptFile(Plan plan, List<String> lines) {
 
   /**
    * Returns the temporary DER certificates of devices and agents by name, and their issuer's as
-   * {@code administrator}. Empty if there is no roster yet.
+   * {@code administrator}. If that is a card, the table's is there too. Empty if there is no roster
+   * yet.
    */
   public Map<String, Octets> temporary() {
     Map<String, Octets> found = new LinkedHashMap<>();
@@ -112,10 +113,14 @@ public record TranscriptFile(Plan plan, List<String> lines) {
         List<String> names =
             Stream.concat(
                     plan.seats(Role.DEVICE).stream().map(Plan.Seat::name),
-                    plan.agents().stream().map(Plan.Agent::name))
+                    plan.distinctAgents().stream().map(Plan.Agent::name))
                 .toList();
         for (int i = 0; i < names.size(); i++) {
           found.put(names.get(i), Octets.ofHex(roster.certificates().get(i)));
+        }
+        if (roster.certificates().size() > names.size()) {
+          found.put(Plan.TABLE, Octets.ofHex(roster.administrator()));
+          found.put("administrator", Octets.ofHex(roster.certificates().get(names.size())));
         }
       }
       read = next.with();

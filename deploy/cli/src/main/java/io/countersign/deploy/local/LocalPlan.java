@@ -3,6 +3,8 @@ package io.countersign.deploy.local;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -22,8 +24,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Builds the ceremony plan of a local ring: one agents' node for each device, the admin key ({@code
- * swa}) and one document key.
+ * Builds the ceremony plan of a local ring: the admin key ({@code swa}), one document key, and
+ * either people who serve every device or one agents' node for each device.
  */
 public final class LocalPlan {
   /** Maps every party's name to the loopback address. */
@@ -39,6 +41,7 @@ public final class LocalPlan {
 
   private final RingPlan shape;
   private final Optional<Main> main;
+  private final List<AccessPolicy.Person> people;
   private final Iterator<Integer> ports;
   private final UnaryOperator<String> hosts;
   private final List<Plan.Seat> seats = new ArrayList<>();
@@ -61,7 +64,12 @@ public final class LocalPlan {
   }
 
   private LocalPlan(
-      RingPlan shape, Optional<Main> main, Iterator<Integer> ports, UnaryOperator<String> hosts) {
+      RingPlan shape,
+      Optional<Main> main,
+      List<AccessPolicy.Person> people,
+      Iterator<Integer> ports,
+      UnaryOperator<String> hosts) {
+    this.people = people;
     this.shape = shape;
     this.main = main;
     this.ports = ports;
@@ -78,10 +86,26 @@ public final class LocalPlan {
   public static Plan fresh(
       RingPlan shape, Optional<Main> main, Instant now, UnaryOperator<String> hosts)
       throws IOException {
+    return fresh(shape, main, List.of(), now, hosts);
+  }
+
+  /**
+   * Like {@link #fresh(RingPlan, Optional, Instant, UnaryOperator)}, with people as approvers.
+   *
+   * @param people if there are none, machines approve everything
+   */
+  public static Plan fresh(
+      RingPlan shape,
+      Optional<Main> main,
+      List<AccessPolicy.Person> people,
+      Instant now,
+      UnaryOperator<String> hosts)
+      throws IOException {
     SecureRandom random = new SecureRandom();
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    return new LocalPlan(shape, main, Ports.free(addresses(shape), random).iterator(), hosts)
+    return new LocalPlan(
+            shape, main, people, Ports.free(addresses(shape), random).iterator(), hosts)
         .plan(HexFormat.of().formatHex(nonce), now.getEpochSecond());
   }
 
@@ -109,7 +133,11 @@ public final class LocalPlan {
     devices.forEach(device -> seat(device, Role.DEVICE, isGuarded(shape)));
     shape.messageServers().forEach(server -> seat(server, Role.MESSAGE_SERVER, false));
     List<Plan.Agent> agents = new ArrayList<>();
-    for (String device : devices) {
+    for (AccessPolicy.Person person : people) {
+      devices.forEach(device -> agents.add(new Plan.Agent(person.name(), device, "", List.of())));
+    }
+    List<String> withMachines = people.isEmpty() ? devices : List.of();
+    for (String device : withMachines) {
       String node = Names.agentsNode(device);
       seat(node, Role.AGENTS, false);
       shape
@@ -121,10 +149,11 @@ public final class LocalPlan {
     shape.guarding().names().forEach(source -> seat(source, Role.HEARTBEAT, false));
     shape.guarding().satelliteNames().forEach(one -> seat(one, Role.SATELLITE, false));
     List<PlanKey> keys = keys();
+    PlanAccess access = access(keys);
     return new Plan(
-        Plan.VERSION,
+        access.version(),
         shape.ring(),
-        nonce,
+        access.nonce(nonce),
         issued,
         issued + VALIDITY.toSeconds(),
         devices.get(0),
@@ -133,6 +162,25 @@ public final class LocalPlan {
         keys,
         guard(),
         List.of());
+  }
+
+  private PlanAccess access(List<PlanKey> keys) {
+    if (people.isEmpty()) {
+      return PlanAccess.NONE;
+    }
+    List<String> names = keys.stream().map(PlanKey::name).toList();
+    AccessPolicy policy =
+        AccessPolicy.NONE.with(new AccessPolicy.Requester(Names.REQUESTER, "", names));
+    for (AccessPolicy.Person person : people) {
+      policy = policy.with(person);
+    }
+    return PlanAccess.of(policy);
+  }
+
+  private List<String> operators() {
+    return people.isEmpty()
+        ? shape.operators()
+        : people.stream().map(AccessPolicy.Person::name).toList();
   }
 
   private void seat(String name, Role role, boolean hasDoor) {
@@ -177,7 +225,7 @@ public final class LocalPlan {
     return new PlanGuard(
         guarding.need(),
         asks ? guarding.needSatellites() : 0,
-        asks ? shape.operators() : List.of(),
+        asks ? operators() : List.of(),
         guarding.period().toMillis(),
         guarding.disarmAfter().toMillis(),
         guarding.eraseAfter().toMillis());

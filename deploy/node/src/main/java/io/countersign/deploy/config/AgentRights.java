@@ -40,7 +40,9 @@ final class AgentRights {
     named.forEach(
         (key, names) ->
             names.stream()
-                .filter(name -> agents.stream().noneMatch(agent -> isMeant(agent, name)))
+                .filter(
+                    name ->
+                        name.isEmpty() || agents.stream().noneMatch(agent -> isMeant(agent, name)))
                 .forEach(
                     name ->
                         problems.add(
@@ -52,12 +54,15 @@ final class AgentRights {
   }
 
   /**
-   * Returns true if the key lists the agent, or lists their node and their device holds a share.
+   * Returns true if the key lists the agent, or their node. A node, and a person, stand only for
+   * their entries at devices that hold a share.
    */
   private boolean isNamed(Plan.Agent agent, PlanKey key) {
     List<String> names = named.getOrDefault(key.name(), List.of());
-    return names.contains(agent.name())
-        || (names.contains(agent.node()) && key.devices().contains(agent.device()));
+    boolean holds = key.devices().contains(agent.device());
+    return agent.node().isEmpty()
+        ? names.contains(agent.name()) && holds
+        : names.contains(agent.name()) || (names.contains(agent.node()) && holds);
   }
 
   private static boolean isMeant(Plan.Agent agent, String name) {

@@ -38,6 +38,13 @@ final class Fields {
     return config.hasPath(key);
   }
 
+  /** Returns true if the key holds a list with an object in it. */
+  boolean hasObjects(String key) {
+    return has(key)
+        && config.getValue(key).valueType() == ConfigValueType.LIST
+        && config.getList(key).stream().anyMatch(one -> one.valueType() == ConfigValueType.OBJECT);
+  }
+
   /** Returns the keys of this object that are valid names. */
   List<String> names() {
     List<String> names = new ArrayList<>();

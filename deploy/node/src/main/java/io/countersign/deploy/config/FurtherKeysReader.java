@@ -7,6 +7,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,7 +78,10 @@ public final class FurtherKeysReader {
               + " who may approve for the new ones");
     }
     List<Plan.Agent> entitled =
-        keyFields.entitled(agents(), keys).stream().filter(a -> !a.keys().isEmpty()).toList();
+        keyFields.entitled(agents(), keys).stream()
+            .map(agent -> byRules(agent, keys))
+            .filter(a -> !a.keys().isEmpty())
+            .toList();
     Set<String> taking =
         keys.stream()
             .flatMap(key -> Stream.concat(key.devices().stream(), Stream.of(lead, key.lead())))
@@ -118,12 +123,40 @@ public final class FurtherKeysReader {
             key ->
                 key.record().devices().stream()
                     .flatMap(device -> ring.agentsOf(device.name()).stream())
+                    .filter(agent -> ring.policy().equals(AccessPolicy.NONE) || couldOwn(agent))
                     .anyMatch(agent -> !agent.keys().contains(key.name())));
+  }
+
+  /** Returns false for those whose keys are limited for another reason than ownership. */
+  private boolean couldOwn(Ring.Agent agent) {
+    return !ring.revokes(agent)
+        && !isInClass(agent.name())
+        && ring.policy().machine(agent.name()).isEmpty();
+  }
+
+  /** Members of a class approve only for the keys of their class, so never for a new one. */
+  private boolean isInClass(String agent) {
+    return ring.policy().person(agent).filter(one -> !one.agentClass().isEmpty()).isPresent();
+  }
+
+  /** Narrows a machine's keys to those that its rules cover. */
+  private Plan.Agent byRules(Plan.Agent agent, List<PlanKey> keys) {
+    Optional<AccessPolicy.Machine> machine = ring.policy().machine(agent.name());
+    return agent.mayUse(
+        keys.stream()
+            .filter(key -> agent.keys().contains(key.name()))
+            .filter(
+                key ->
+                    machine.isEmpty()
+                        || machine.get().rules().stream()
+                            .anyMatch(rule -> rule.allowsKey(key.name())))
+            .toList());
   }
 
   private List<Plan.Agent> agents() {
     return ring.record().agents().stream()
         .filter(agent -> ring.agent(agent.name()).filter(one -> !ring.revokes(one)).isPresent())
+        .filter(agent -> !isInClass(agent.name()))
         .map(agent -> new Plan.Agent(agent.name(), agent.device(), agent.node(), List.of()))
         .toList();
   }

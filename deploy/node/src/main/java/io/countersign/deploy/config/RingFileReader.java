@@ -7,6 +7,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Role;
@@ -22,7 +23,7 @@ import java.util.List;
  * format and its defaults are in {@code docs/ceremony.md}.
  */
 public final class RingFileReader {
-  /** Version 2 of the file allows a list of purposes. The plan made from it is the same. */
+  /** Version 2 of the file has an access policy, and allows a list of purposes. */
   private static final int LATEST_VERSION = 2;
 
   private static final Duration VALIDITY = Duration.ofDays(825);
@@ -32,6 +33,7 @@ public final class RingFileReader {
   private static final String NEVER = "never";
 
   private final Problems problems = new Problems();
+  private final AccessFields policy = new AccessFields(problems);
   private final List<Plan.Seat> seats = new ArrayList<>();
   private final List<Plan.Agent> agents = new ArrayList<>();
   private final List<String> devices = new ArrayList<>();
@@ -65,24 +67,34 @@ public final class RingFileReader {
     String ring = fields.text("ring");
     String lead = fields.text("lead");
     Duration validity = fields.duration("valid-for", VALIDITY, Duration.ofHours(1), LONGEST);
-    parties(fields);
+    boolean hasPolicy = version > 1;
+    parties(fields, hasPolicy);
+    List<Fields> keyList = fields.objects("keys");
+    if (hasPolicy) {
+      agents.addAll(policy.approvers(fields, devices, List.copyOf(agents)));
+      keyList.forEach(policy::key);
+    } else {
+      AccessFields.refuseIn(fields, keyList, problems);
+    }
     PlanGuard guard = guard(fields);
     KeyFields keyFields = new KeyFields(version, devices, problems);
-    List<PlanKey> keys = fields.objects("keys").stream().map(keyFields::read).toList();
+    List<PlanKey> keys = keyList.stream().map(keyFields::read).toList();
     List<Plan.Manufacturer> makers =
         fields.has("manufacturers")
             ? fields.objects("manufacturers").stream().map(this::manufacturer).toList()
             : List.of();
     fields.close();
-    List<Plan.Agent> entitled = keyFields.entitled(agents, keys);
+    List<Plan.Agent> entitled = policy.limited(keyFields.entitled(agents, keys), keys);
+    PlanAccess access = hasPolicy ? policy.access(entitled, keys, makers) : PlanAccess.NONE;
+    String whole = access.nonce(nonce);
     long from = issued.getEpochSecond();
     long to = from + validity.toSeconds();
     if (problems.isEmpty()) {
       // Skipped after parse errors, whose placeholder values would cause spurious problems.
       Plan.problems(
-              Plan.VERSION,
+              access.version(),
               ring,
-              nonce,
+              whole,
               from,
               to,
               lead,
@@ -95,8 +107,12 @@ public final class RingFileReader {
           .forEach(problems::add);
     }
     problems.throwIfAny(heading);
-    return new Plan(
-        Plan.VERSION, ring, nonce, from, to, lead, seats, entitled, keys, guard, makers);
+    Plan plan =
+        new Plan(
+            access.version(), ring, whole, from, to, lead, seats, entitled, keys, guard, makers);
+    plan.obstacles().forEach(problems::add);
+    problems.throwIfAny(heading);
+    return plan;
   }
 
   /** Reads an approved manufacturer of devices or cards, with its certificate. */
@@ -117,7 +133,7 @@ public final class RingFileReader {
     return new Plan.Manufacturer(name, certificate, makesDevices, makesCards);
   }
 
-  private void parties(Fields fields) {
+  private void parties(Fields fields, boolean hasPolicy) {
     boolean guarded = fields.has("heartbeat");
     for (Fields device : fields.objects("devices")) {
       String name = seat(device, Role.DEVICE, guarded ? device.address("beats") : "");
@@ -126,7 +142,8 @@ public final class RingFileReader {
     if (fields.has("message-servers")) {
       fields.objects("message-servers").forEach(one -> seat(one, Role.MESSAGE_SERVER, ""));
     }
-    for (Fields node : fields.objects("agents")) {
+    List<Fields> nodes = hasPolicy && !fields.has("agents") ? List.of() : fields.objects("agents");
+    for (Fields node : nodes) {
       Fields cards = node.object("cards");
       String name = seat(node, Role.AGENTS, "");
       for (String device : cards.names()) {
@@ -139,7 +156,7 @@ public final class RingFileReader {
     for (Fields coordinator : fields.objects("coordinators")) {
       seat(coordinator, Role.COORDINATOR, coordinator.address("api"));
     }
-    for (String requester : fields.texts("requesters")) {
+    for (String requester : hasPolicy ? policy.requesters(fields) : fields.texts("requesters")) {
       seats.add(new Plan.Seat(requester, Role.REQUESTER.label(), "", ""));
     }
   }

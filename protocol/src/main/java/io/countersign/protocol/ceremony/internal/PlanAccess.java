@@ -61,7 +61,8 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
 
   /** Returns the nonce of a plan with these terms and the digits of the given nonce. */
   public String nonce(String nonce) {
-    return digits(nonce) + (equals(NONE) ? "" : new String(Json.write(this), StandardCharsets.UTF_8));
+    return digits(nonce)
+        + (equals(NONE) ? "" : new String(Json.write(this), StandardCharsets.UTF_8));
   }
 
   /**
@@ -70,8 +71,19 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
    * @throws EvidenceException {@code ceremony:plan} if they do not fit it
    */
   public Plan replaceIn(Plan plan) {
-    return new Plan(version(), plan.ring(), nonce(plan.nonce()), plan.issued(), plan.notAfter(), plan.lead(),
-        plan.seats(), plan.agents(), plan.keys(), plan.guard(), plan.manufacturers(), plan.before());
+    return new Plan(
+        version(),
+        plan.ring(),
+        nonce(plan.nonce()),
+        plan.issued(),
+        plan.notAfter(),
+        plan.lead(),
+        plan.seats(),
+        plan.agents(),
+        plan.keys(),
+        plan.guard(),
+        plan.manufacturers(),
+        plan.before());
   }
 
   /** Returns the earliest version of plan that can have these terms. */
@@ -85,7 +97,9 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
    * @throws EvidenceException as {@link Enrolment#verified}
    */
   public Optional<Enrolment> administratorCard() {
-    return administrator.isEmpty() ? Optional.empty() : Optional.of(Enrolment.verified(administrator));
+    return administrator.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Enrolment.verified(administrator));
   }
 
   /**

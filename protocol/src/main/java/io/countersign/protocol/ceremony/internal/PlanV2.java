@@ -10,14 +10,35 @@ import java.util.List;
 /** The JSON form of a version 2 plan: the fields of a {@link Plan}, and its {@link PlanAccess}. */
 @ReadsUpTo(PlanAccess.PLAN_VERSION)
 public record PlanV2(
-    int v, String ring, String nonce, long issued, long notAfter, String lead,
-    List<Plan.Seat> seats, List<Plan.Agent> agents, List<PlanKey> keys, PlanGuard guard,
-    List<Plan.Manufacturer> manufacturers, RingBefore before, PlanAccess access) {
+    int v,
+    String ring,
+    String nonce,
+    long issued,
+    long notAfter,
+    String lead,
+    List<Plan.Seat> seats,
+    List<Plan.Agent> agents,
+    List<PlanKey> keys,
+    PlanGuard guard,
+    List<Plan.Manufacturer> manufacturers,
+    RingBefore before,
+    PlanAccess access) {
 
   public static PlanV2 of(Plan plan) {
-    return new PlanV2(plan.v(), plan.ring(), PlanAccess.digits(plan.nonce()), plan.issued(), plan.notAfter(),
-        plan.lead(), plan.seats(), plan.agents(), plan.keys(), plan.guard(), plan.manufacturers(),
-        plan.before(), PlanAccess.of(plan));
+    return new PlanV2(
+        plan.v(),
+        plan.ring(),
+        PlanAccess.digits(plan.nonce()),
+        plan.issued(),
+        plan.notAfter(),
+        plan.lead(),
+        plan.seats(),
+        plan.agents(),
+        plan.keys(),
+        plan.guard(),
+        plan.manufacturers(),
+        plan.before(),
+        PlanAccess.of(plan));
   }
 
   /**
@@ -26,7 +47,18 @@ public record PlanV2(
    * @throws EvidenceException {@code ceremony:plan}, listing every problem
    */
   public Plan plan() {
-    return new Plan(v, ring, access.nonce(nonce), issued, notAfter, lead, seats, agents, keys, guard,
-        manufacturers, before);
+    return new Plan(
+        v,
+        ring,
+        access.nonce(nonce),
+        issued,
+        notAfter,
+        lead,
+        seats,
+        agents,
+        keys,
+        guard,
+        manufacturers,
+        before);
   }
 }

@@ -9,6 +9,7 @@ import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -75,7 +76,8 @@ public final class CeremonyCommands {
       description = {
         "Run the relay (the table) of a ceremony between machines.",
         "The relay forwards messages and keeps the transcript. It learns no secret and"
-            + " cannot alter a message, but it can abort the ceremony.",
+            + " cannot alter a message, but it can abort the ceremony. If the plan names a"
+            + " temporary administrator, give their --card.",
         "Example: countersign ceremony table ring.plan --listen 0.0.0.0:7400"
       },
       mixinStandardHelpOptions = true)
@@ -87,21 +89,27 @@ public final class CeremonyCommands {
               required = true,
               paramLabel = "HOST:PORT",
               description = "Address on which the relay accepts parties.")
-          String listen)
+          String listen,
+      @Mixin CardOptions card,
+      @Option(names = "--non-interactive", description = "Never prompt for the card's PIN.")
+          boolean nonInteractive)
       throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     Plan plan = PlanFile.readShared(file);
     CeremonyFolder folder = CeremonyFolder.of(place.home(), plan.ring());
     Endpoint at = Endpoint.parse(listen);
     Optional<Fault> fault;
-    try (TableRun run =
-        TableRun.begin(
-            plan,
-            folder,
-            new InetSocketAddress(at.host(), at.port()),
-            roster -> Console.say("the roster is " + String.join(" ", roster.words())),
-            Console::say,
-            clock)) {
+    try (AdministratorCard administrator =
+            AdministratorCard.unlock(plan, folder, card, nonInteractive, clock.instant());
+        TableRun run =
+            TableRun.begin(
+                plan,
+                administrator.signer(),
+                folder,
+                new InetSocketAddress(at.host(), at.port()),
+                roster -> Console.say("the roster is " + String.join(" ", roster.words())),
+                Console::say,
+                clock)) {
       fault = run.await(new CompletableFuture<>());
       run.farewell();
       run.leave(place.home());

@@ -79,7 +79,7 @@ final class CeremonyRehearseCommand implements Callable<Integer> {
     Console.print(
         problems.isEmpty()
             ? "ring %s can be made: %d signatures, one per signer set; %d approvers tested. The rehearsal's keys are deleted"
-                .formatted(plan.ring(), trial.signed().size(), plan.agents().size())
+                .formatted(plan.ring(), trial.signed().size(), plan.distinctAgents().size())
             : "ring %s cannot do what its plan says".formatted(plan.ring()));
   }
 

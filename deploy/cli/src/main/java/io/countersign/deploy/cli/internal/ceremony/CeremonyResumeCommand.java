@@ -4,6 +4,7 @@ import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.LocalCeremony;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -11,6 +12,7 @@ import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Option;
 final class CeremonyResumeCommand implements Callable<Integer> {
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
+  @Mixin private CardOptions card = new CardOptions();
 
   @Option(
       names = "--ring",
@@ -56,8 +59,16 @@ final class CeremonyResumeCommand implements Callable<Integer> {
           "this machine has only that ceremony's relay, or no keys exist yet: repeat the"
               + " command that started the ceremony");
     }
-    try (LocalCeremony ceremony =
-        new LocalCeremony(home, plan, roster.person(), Console::say, Clock.systemUTC())) {
+    try (AdministratorCard administrator =
+            AdministratorCard.unlock(
+                plan,
+                CeremonyFolder.of(home, plan.ring()),
+                card,
+                roster.isNonInteractive(),
+                Instant.now());
+        LocalCeremony ceremony =
+            new LocalCeremony(home, plan, roster.person(), Console::say, Clock.systemUTC())) {
+      administrator.signer().ifPresent(ceremony::administeredBy);
       CeremonyResult.require(ceremony.run(/* apart= */ false));
     }
     CeremonyResult.report(home, plan, place.json());

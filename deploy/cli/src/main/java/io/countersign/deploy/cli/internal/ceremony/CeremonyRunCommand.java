@@ -6,6 +6,7 @@ import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.LocalCeremony;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.RingFolder;
@@ -13,6 +14,7 @@ import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,8 +29,8 @@ import picocli.CommandLine.Parameters;
       "Run a whole ceremony on this machine.",
       "The relay and the parties run in separate processes. After an interruption, run"
           + " the same command to resume. Then start the ring with 'countersign up --home DIR"
-          + " --ring NAME'.",
-      "Example: countersign ceremony run ring.conf --home DIR --accept-roster",
+          + " --ring NAME'. If the file names a temporary administrator, give their --card.",
+      "Example: countersign ceremony run ring.conf --home DIR --card ada.card",
       "Exit codes: 0 the ring was created; 1 usage or local error; 3 a person stopped it;"
           + " 6 a party violated the protocol and is named."
     },
@@ -36,6 +38,7 @@ import picocli.CommandLine.Parameters;
 final class CeremonyRunCommand implements Callable<Integer> {
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
+  @Mixin private CardOptions card = new CardOptions();
 
   @Parameters(paramLabel = "FILE", description = "The ring file; see docs/ceremony.md.")
   private Path file = Path.of("");
@@ -65,8 +68,16 @@ final class CeremonyRunCommand implements Callable<Integer> {
       folder.begin(plan);
       new BroughtKeys(made.get()).give(folder, plan, plan.seats());
     }
-    try (LocalCeremony ceremony =
-        new LocalCeremony(home, plan, roster.person(), Console::say, clock)) {
+    try (AdministratorCard administrator =
+            AdministratorCard.unlock(
+                plan,
+                CeremonyFolder.of(home, plan.ring()),
+                card,
+                roster.isNonInteractive(),
+                Instant.now());
+        LocalCeremony ceremony =
+            new LocalCeremony(home, plan, roster.person(), Console::say, clock)) {
+      administrator.signer().ifPresent(ceremony::administeredBy);
       CeremonyResult.require(ceremony.run(apart));
     }
     CeremonyResult.report(home, plan, place.json());

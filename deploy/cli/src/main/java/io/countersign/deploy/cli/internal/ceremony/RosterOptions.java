@@ -44,6 +44,10 @@ final class RosterOptions {
       description = "Never prompt. Decline the roster unless an option accepts it.")
   private boolean nonInteractive;
 
+  boolean isNonInteractive() {
+    return nonInteractive;
+  }
+
   /** Returns the source of the confirmation: these options, or a prompt. */
   Person person() throws IOException {
     String wanted =

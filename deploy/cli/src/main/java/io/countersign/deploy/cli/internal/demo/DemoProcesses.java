@@ -26,6 +26,7 @@ public final class DemoProcesses {
     add(lines, ring, Role.HEARTBEAT, "heartbeat sources, without which no device signs; UDP");
     add(lines, ring, Role.SATELLITE, "satellites, whose permission each device needs; UDP");
     NewRingOptions.unguarded(ring).ifPresent(lines::add);
+    NewRingOptions.unattended(ring).ifPresent(lines::add);
     return lines;
   }
 

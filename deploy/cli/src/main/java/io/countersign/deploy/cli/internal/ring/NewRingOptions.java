@@ -4,6 +4,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -115,6 +116,17 @@ public final class NewRingOptions {
           throw new CommandFailure(
               ExitCode.LOCAL, "--split must be on or off, got '" + split + "'");
     };
+  }
+
+  /** Returns a warning if the ring has no access policy, so that its machines have no rules. */
+  public static Optional<String> unattended(Ring ring) {
+    return ring.policy().equals(AccessPolicy.NONE)
+        ? Optional.of(
+            "the cards on the agents' nodes of ring "
+                + ring.name()
+                + " are machines that APPROVE EVERYTHING; 'countersign up --people' makes a ring of"
+                + " people")
+        : Optional.empty();
   }
 
   /** Returns a warning if the ring's devices have no guard. */

@@ -29,6 +29,7 @@ final class RingCreateCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private ImportOptions existing = new ImportOptions();
+  @Mixin private PeopleOptions people = new PeopleOptions();
 
   @Option(
       names = "--if-missing",
@@ -39,7 +40,7 @@ final class RingCreateCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.folder();
     RingCreation creation =
-        new RingCreation(options, shape, existing, new Stages(/* verbose= */ true));
+        new RingCreation(options, shape, existing, people, new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {
       return report(ring, "already exists");
     }
@@ -48,7 +49,9 @@ final class RingCreateCommand implements Callable<Integer> {
     }
     try (Session session = Session.open(ring)) {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
+      NewRingOptions.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
+      people.announce(session, options);
     }
     return report(ring, "is created");
   }

@@ -15,9 +15,16 @@ final class RingCreation {
   private final RingOptions options;
   private final NewRingOptions shape;
   private final ImportOptions existing;
+  private final PeopleOptions people;
   private final Stages stages;
 
-  RingCreation(RingOptions options, NewRingOptions shape, ImportOptions existing, Stages stages) {
+  RingCreation(
+      RingOptions options,
+      NewRingOptions shape,
+      ImportOptions existing,
+      PeopleOptions people,
+      Stages stages) {
+    this.people = people;
     this.stages = stages;
     this.options = options;
     this.shape = shape;
@@ -35,7 +42,9 @@ final class RingCreation {
       LocalPlan.Main main = existing.main(plan);
       stages.begin("creating ring " + options.ring() + " and generating its keys");
       RingFolder made =
-          new RingMaking(options.home(), stages::detail, Clock.systemUTC()).make(plan, main);
+          new RingMaking(options.home(), stages::detail, Clock.systemUTC())
+              .approvedBy(people.people(options))
+              .make(plan, main);
       shape.database().giveTo(made);
     } finally {
       existing.forget();
@@ -60,6 +69,7 @@ final class RingCreation {
       }
     }
     existing.refuseFor(options.ring());
+    people.refuseFor(ring);
     shape.database().giveTo(ring);
     return false;
   }

@@ -53,7 +53,8 @@ public final class UpCommand implements Callable<Integer> {
           "--disarm-after",
           "--erase-after",
           "--split",
-          "--coordinators");
+          "--coordinators",
+          "--people");
 
   @SuppressWarnings("NullAway.Init") // Picocli injects it.
   @CommandLine.Spec
@@ -62,6 +63,7 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private ImportOptions existing = new ImportOptions();
+  @Mixin private PeopleOptions people = new PeopleOptions();
 
   @Mixin private CompilerOptions compiling = new CompilerOptions();
 
@@ -86,7 +88,8 @@ public final class UpCommand implements Callable<Integer> {
 
   private void run(Stages stages) throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    if (!new RingCreation(options, shape, existing, stages).runIfMissing()) {
+    boolean created = new RingCreation(options, shape, existing, people, stages).runIfMissing();
+    if (!created) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
     }
     LocalRing local = new LocalRing(ring);
@@ -101,12 +104,16 @@ public final class UpCommand implements Callable<Integer> {
     }
     try (Session session = Session.open(ring)) {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
+      NewRingOptions.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
       Readiness readiness = new Readiness(session.api(), stages::detail);
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
       stages.finish();
       Console.say("ring " + options.ring() + " is up");
+      if (created) {
+        people.announce(session, options);
+      }
       if (options.json()) {
         Console.json(status);
       }

@@ -1,0 +1,109 @@
+package io.countersign.deploy.cli.internal.ring;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.RingPlan;
+import io.countersign.deploy.local.TrialCards;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Enrolment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** The option that gives a new local ring people as approvers, and what the user is told of it. */
+final class PeopleOptions {
+  @Option(
+      names = "--people",
+      arity = "0..1",
+      fallbackValue = "",
+      paramLabel = "A.enrol,B.enrol,...",
+      description =
+          "Let people approve, in place of machines that approve everything. Each serves every"
+              + " device, and two must approve. Without enrolment files, three trial cards are"
+              + " created.")
+  private Optional<String> files = Optional.empty();
+
+  /** Returns the people of a new ring, after creating any trial cards; none without the option. */
+  List<AccessPolicy.Person> people(RingOptions options) throws IOException {
+    if (files.isEmpty()) {
+      return List.of();
+    }
+    List<Path> paths =
+        files.get().isEmpty()
+            ? TrialCards.of(options.home(), options.ring()).create(Instant.now())
+            : Pattern.compile(",")
+                .splitAsStream(files.get())
+                .map(String::strip)
+                .filter(one -> !one.isEmpty())
+                .map(Path::of)
+                .toList();
+    List<EnrolmentFile> enrolments = paths.stream().map(EnrolmentFile::read).toList();
+    long names = enrolments.stream().map(EnrolmentFile::name).distinct().count();
+    if (names < enrolments.size() || names < RingPlan.QUORUM) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--people needs the enrolments of at least two people, each once, separated by commas;"
+              + " got "
+              + enrolments.stream().map(EnrolmentFile::name).toList());
+    }
+    return enrolments.stream()
+        .map(one -> new AccessPolicy.Person(one.name(), "", "", one.jws()))
+        .toList();
+  }
+
+  /** Refuses the option for an existing ring without people, whose machines would still approve. */
+  void refuseFor(RingFolder folder) throws IOException {
+    if (files.isEmpty()) {
+      return;
+    }
+    try (Session session = Session.open(folder)) {
+      if (session.ring().policy().people().isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "ring %s exists, and its approvers are machines: choose another name with --ring, or add people with 'countersign admin add-agent'"
+                .formatted(session.ring().name()));
+      }
+    }
+  }
+
+  /** Tells the creator of a ring of people who they are, and how they approve. */
+  void announce(Session session, RingOptions options) throws IOException {
+    if (files.isEmpty()) {
+      return;
+    }
+    for (AccessPolicy.Person person : session.ring().policy().people()) {
+      Console.say(
+          "%s approves with the card whose words are: %s"
+              .formatted(
+                  person.name(), EnrolmentFile.words(Enrolment.verified(person.enrolment()))));
+    }
+    String card = "--card CARD";
+    if (files.get().isEmpty()) {
+      TrialCards cards = TrialCards.of(options.home(), options.ring());
+      String first = TrialCards.NAMES.get(0);
+      Console.say("their cards are FOR TRIAL ONLY: each lies beside its PIN, in " + cards.folder());
+      card =
+          Shell.line(
+              "--card", cards.card(first).toString(), "--pin-file", cards.pin(first).toString());
+    }
+    Path connection = options.folder().path().resolve(options.ring() + ".connection");
+    // CONNECTION
+    String own = card + " " + Shell.line("--connection", connection.toString());
+    Console.say("Ask for a signature, then approve it as two of the people:");
+    Console.say(
+        "  countersign sign FILE"
+            + (options.ring().equals(RingOptions.DEFAULT_RING) ? "" : " --ring " + options.ring()));
+    Console.say("  countersign inbox " + own);
+    Console.say("  countersign approve ID " + own);
+  }
+}

@@ -1,0 +1,286 @@
+package io.countersign.deploy.config;
+
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.RingRecord;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads the parts of a version 2 ring file that become the ring's access policy: people, the rules
+ * of machines, the rights of requesters, classes, approval settings, and the temporary
+ * administrator.
+ */
+final class AccessFields {
+  private static final Duration TEMPORARY = Duration.ofHours(12);
+  private static final String EVERYTHING = "approve-everything";
+  private static final String CONSENT = "owner-consent";
+
+  /** The settings of the file, and then those of a key, that version 1 lacks. */
+  private static final List<String> OF_FILE =
+      List.of("people", "machines", "classes", "administrator");
+
+  private static final List<String> OF_KEY = List.of("veto", "chained", "self-approval", CONSENT);
+
+  /** A rule without lists covers neither the admin key nor changes of another key. */
+  private static final List<MachineRule> ALL_RULES =
+      List.of(
+          new MachineRule(List.of(), List.of(), List.of(), List.of(), 0),
+          new MachineRule(List.of(), List.of(RingRecord.SWA), List.of(), List.of(), 0),
+          new MachineRule(List.of(), List.of(), List.of(Purposes.ADMIN), List.of(), 0));
+
+  private final Problems problems;
+  private final List<AccessPolicy.Person> people = new ArrayList<>();
+  private final List<AccessPolicy.LocalClass> classes = new ArrayList<>();
+  private final Map<String, AccessPolicy.Machine> machines = new LinkedHashMap<>();
+  private final List<Requester> requesters = new ArrayList<>();
+  private final List<Settings> settings = new ArrayList<>();
+  private String administrator = "";
+  private Duration temporary = Duration.ofSeconds(PlanAccess.NONE.temporarySeconds());
+
+  /** A requester as written; without a list of keys it may use all. */
+  private record Requester(String name, String person, Optional<List<String>> keys) {}
+
+  /** A key's settings as written. */
+  private record Settings(
+      boolean selfApproval, boolean veto, boolean chained, Optional<Boolean> consent) {}
+
+  AccessFields(Problems problems) {
+    this.problems = problems;
+  }
+
+  /** Points a version 1 file that uses later settings to version 2. */
+  static void refuseIn(Fields file, List<Fields> keys, Problems problems) {
+    Stream.concat(
+            OF_FILE.stream().filter(file::has),
+            OF_KEY.stream().filter(name -> keys.stream().anyMatch(key -> key.has(name))))
+        .forEach(name -> problems.add(name + " needs 'version = 2' at the top of the file"));
+  }
+
+  /**
+   * Reads people, machines, classes and the administrator.
+   *
+   * @param hosted the approvers whose cards are on agents' nodes
+   * @return one entry for each person and each device that they serve
+   */
+  List<Plan.Agent> approvers(Fields file, List<String> devices, List<Plan.Agent> hosted) {
+    optional(file, "classes").forEach(this::localClass);
+    optional(file, "machines").forEach(one -> machine(one, hosted));
+    List<Plan.Agent> entries = new ArrayList<>();
+    optional(file, "people").forEach(one -> entries.addAll(person(one, devices)));
+    if (file.has("administrator")) {
+      Fields fields = file.object("administrator");
+      administrator = enrolment("administrator", fields);
+      temporary =
+          fields.duration("valid-for", TEMPORARY, Duration.ofHours(1), Duration.ofHours(72));
+      fields.close();
+    } else if (!people.isEmpty()) {
+      problems.add(
+          "administrator is missing: name the enrolment of the card that signs the temporary"
+              + " certificates, as administrator { enrolment = NAME.enrol }. It may be one of the"
+              + " people's");
+    }
+    return entries;
+  }
+
+  private static List<Fields> optional(Fields file, String key) {
+    return file.has(key) ? file.objects(key) : List.of();
+  }
+
+  private void localClass(Fields fields) {
+    classes.add(
+        new AccessPolicy.LocalClass(
+            fields.text("name"),
+            fields.text("device"),
+            fields.number("quorum"),
+            fields.texts("keys")));
+    fields.close();
+  }
+
+  private List<Plan.Agent> person(Fields fields, List<String> devices) {
+    String name = fields.text("name");
+    String named = "person " + Name.printable(name);
+    String agentClass = fields.text("class", "");
+    String title = fields.text("title", "");
+    List<String> served =
+        fields.has("devices")
+            ? fields.texts("devices")
+            : classOf(agentClass).map(one -> List.of(one.device())).orElse(devices);
+    boolean isNew = people.stream().noneMatch(one -> one.name().equals(name));
+    people.add(new AccessPolicy.Person(name, title, agentClass, enrolment(named, fields)));
+    fields.close();
+    if (!isNew) {
+      problems.add(named + " is listed twice: list all their devices in one entry");
+    }
+    return served.stream().map(device -> new Plan.Agent(name, device, "", List.of())).toList();
+  }
+
+  private Optional<AccessPolicy.LocalClass> classOf(String name) {
+    return classes.stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  private String enrolment(String named, Fields fields) {
+    Path file = fields.path("enrolment");
+    try {
+      return fields.has("enrolment") ? EnrolmentFile.read(file).jws() : "";
+    } catch (ConfigException | EvidenceException e) {
+      problems.add(named + ": " + e.getMessage());
+      return "";
+    }
+  }
+
+  /** Reads the rules of one machine, or of all whose cards one node hosts. */
+  private void machine(Fields fields, List<Plan.Agent> hosted) {
+    String name = fields.text("name");
+    String named = "machine " + Name.printable(name);
+    boolean everything = fields.flag(EVERYTHING, false);
+    if (everything == fields.has("rules")) {
+      problems.add(named + ": give it either rules or " + EVERYTHING + " = true");
+    }
+    List<MachineRule> rules = fields.has("rules") ? List.of() : ALL_RULES;
+    fields.close();
+    List<String> meant =
+        hosted.stream()
+            .filter(one -> one.name().equals(name) || one.node().equals(name))
+            .map(Plan.Agent::name)
+            .distinct()
+            .toList();
+    if (meant.isEmpty()) {
+      problems.add(named + " is neither an agents' node nor a card on one");
+    }
+    for (String machine : meant) {
+      if (machines.put(machine, new AccessPolicy.Machine(machine, rules, "")) != null) {
+        problems.add("machine " + Name.printable(machine) + " is given rules twice");
+      }
+    }
+  }
+
+  /** Reads a list of names, or of objects with rights, and returns the names. */
+  List<String> requesters(Fields file) {
+    if (file.hasObjects("requesters")) {
+      for (Fields one : file.objects("requesters")) {
+        requesters.add(
+            new Requester(
+                one.text("name"),
+                one.text("person", ""),
+                one.has("keys") ? Optional.of(one.texts("keys")) : Optional.empty()));
+        one.close();
+      }
+    } else {
+      file.texts("requesters")
+          .forEach(name -> requesters.add(new Requester(name, "", Optional.empty())));
+    }
+    return requesters.stream().map(Requester::name).toList();
+  }
+
+  /** Reads the approval settings of the next key. */
+  void key(Fields key) {
+    settings.add(
+        new Settings(
+            key.flag("self-approval", false),
+            key.flag("veto", false),
+            key.flag("chained", false),
+            key.has(CONSENT) ? Optional.of(key.flag(CONSENT, false)) : Optional.empty()));
+  }
+
+  /**
+   * Narrows the keys of machines to those that their rules cover, and gives the members of a class
+   * its keys.
+   */
+  List<Plan.Agent> limited(List<Plan.Agent> agents, List<PlanKey> keys) {
+    return agents.stream()
+        .map(agent -> agent.mayUse(keys.stream().filter(key -> mayUse(agent, key)).toList()))
+        .toList();
+  }
+
+  private boolean mayUse(Plan.Agent agent, PlanKey key) {
+    Optional<AccessPolicy.LocalClass> own =
+        people.stream()
+            .filter(one -> one.name().equals(agent.name()))
+            .findFirst()
+            .flatMap(one -> classOf(one.agentClass()));
+    if (own.isPresent()) {
+      return own.get().keys().contains(key.name()) && key.devices().contains(agent.device());
+    }
+    AccessPolicy.Machine machine = machines.get(agent.name());
+    return agent.keys().contains(key.name())
+        && (machine == null
+            || machine.rules().stream().anyMatch(rule -> rule.allowsKey(key.name())));
+  }
+
+  /**
+   * Returns all that was read.
+   *
+   * @param keys in the order in which {@link #key} read their settings
+   */
+  PlanAccess access(List<Plan.Agent> agents, List<PlanKey> keys, List<Plan.Manufacturer> makers) {
+    List<String> names = keys.stream().map(PlanKey::name).toList();
+    List<AccessPolicy.Key> entries = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      PlanKey key = keys.get(i);
+      Settings one = settings.get(i);
+      if (key.name().equals(RingRecord.SWA) && one.consent().isPresent()) {
+        problems.add(
+            "key swa: " + CONSENT + " is for other keys; this one signs every change anyway");
+      }
+      entries.add(
+          new AccessPolicy.Key(
+              key.name(),
+              Map.of(),
+              one.selfApproval(),
+              one.veto(),
+              one.chained(),
+              one.consent().orElseGet(() -> isSetApart(key, agents))));
+    }
+    AccessPolicy policy =
+        new AccessPolicy(
+            people,
+            List.copyOf(machines.values()),
+            requesters.stream()
+                .map(
+                    one ->
+                        new AccessPolicy.Requester(
+                            one.name(), one.person(), one.keys().orElse(names)))
+                .toList(),
+            entries,
+            makers.stream().map(AccessFields::manufacturer).toList(),
+            classes);
+    return new PlanAccess(policy, administrator, temporary.toSeconds());
+  }
+
+  /** Returns true if some approver of the admin key may not approve for this key. */
+  private static boolean isSetApart(PlanKey key, List<Plan.Agent> agents) {
+    return !approversOf(key.name(), agents).containsAll(approversOf(RingRecord.SWA, agents));
+  }
+
+  private static Set<String> approversOf(String key, List<Plan.Agent> agents) {
+    return agents.stream()
+        .filter(agent -> agent.keys().contains(key))
+        .map(Plan.Agent::name)
+        .collect(Collectors.toSet());
+  }
+
+  private static AccessPolicy.Manufacturer manufacturer(Plan.Manufacturer one) {
+    return new AccessPolicy.Manufacturer(
+        one.name(), one.certificate(), models(one.cards()), models(one.devices()));
+  }
+
+  private static List<AccessPolicy.Model> models(List<String> names) {
+    return names.stream().map(name -> new AccessPolicy.Model(name, "")).toList();
+  }
+}
