@@ -1,0 +1,75 @@
+package io.countersign.deploy.cli.internal.change;
+
+import io.countersign.protocol.evidence.Ring;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import java.time.Duration;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.protocol.evidence.AdminDocument;
+/** The options of every command that changes the ring's configuration. */
+public final class ChangeOptions {
+  /** The last line of such a command's help. */
+  public static final String EXITS =
+      "Exit codes: 0 done; 2 coordinator unreachable; 3 refused; 4 waiting for approval;"
+          + " 5 cannot succeed at present; 6 integrity failure.";
+
+  private static final Duration SHORTEST = Duration.ofHours(1);
+  private static final Duration FOR_PEOPLE = Duration.ofDays(4);
+  private static final Duration LONGEST = Duration.ofSeconds(AdminDocument.MAX_VALIDITY_SECONDS);
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "5m",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for the signature (default: 5m; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
+
+  @Option(
+      names = "--valid-for",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Hours.class,
+      description =
+          "How long approvers have, from 1h to 7d (default: 4d if the ring has people, otherwise"
+              + " as long as --wait).")
+  private Optional<Duration> validFor = Optional.empty();
+
+  @Option(
+      names = "--replace-pending",
+      description = "Cancel this requester's other changes that still wait for approval.")
+  private boolean replacePending;
+
+  Duration timeout() {
+    return wait;
+  }
+
+  Confirmation confirmation() {
+    return confirmation;
+  }
+
+  boolean replacesPending() {
+    return replacePending;
+  }
+
+  /**
+   * Returns the validity of the request for a record. It is no longer than approvers need, because
+   * a device that voted for this record votes for no other until it expires (I3).
+   */
+  Duration validity(Ring ring) {
+    if (validFor.isPresent()) {
+      if (validFor.get().compareTo(SHORTEST) < 0 || validFor.get().compareTo(LONGEST) > 0) {
+        throw new CommandFailure(ExitCode.LOCAL, "--valid-for must be from 1h to 7d");
+      }
+      return validFor.get();
+    }
+    Duration least = ring.policy().people().isEmpty() ? SHORTEST : FOR_PEOPLE;
+    Duration wanted = wait.compareTo(least) < 0 ? least : wait;
+    return wanted.compareTo(LONGEST) > 0 ? LONGEST : wanted;
+  }
+}

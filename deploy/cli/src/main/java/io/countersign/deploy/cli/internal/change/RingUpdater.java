@@ -1,0 +1,325 @@
+package io.countersign.deploy.cli.internal.change;
+
+import io.countersign.protocol.wire.Wire;
+import jakarta.mail.Session;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.deploy.client.Requests;
+import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.evidence.RecordDraft;
+import io.countersign.protocol.evidence.Purposes;
+import java.util.Optional;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.io.IOException;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.EvidenceException;
+import java.time.Duration;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.deploy.cli.CommandFailure;
+import java.time.Clock;
+import java.util.ArrayList;
+import io.countersign.protocol.evidence.AccessPolicy;
+/**
+ * Applies a change to a ring: drafts the next configuration record, has the admin key sign it like
+ * any document, submits it to the coordinator, and waits until the nodes apply it (I3). Approval
+ * may take days; the same change, applied again, continues where it stopped.
+ */
+public final class RingUpdater implements AutoCloseable {
+  /** The usual reason for records of version 2. */
+  public static final String TOO_LARGE = "a record of version 1 would be longer than 1 MiB";
+
+  private final Session session;
+  private final RingOptions options;
+  private final ChangeOptions asked;
+  private final Clock clock = Clock.systemUTC();
+  private final RecordDelivery delivery;
+  private final Drafts drafts;
+  private final Signatures signatures;
+  private final Map<String, Object> reported = new LinkedHashMap<>();
+  private Step whenSigned = () -> {};
+  private Step whenActive = () -> {};
+  private List<String> behind = List.of();
+  private int earliestVersion = RingRecord.VERSION;
+  private boolean confirmed;
+
+  /** A change to the current configuration. It must be empty if the ring already has it. */
+  @FunctionalInterface
+  public interface Change {
+    RingChange of(Ring ring);
+  }
+
+  /** Further work of a command. */
+  @FunctionalInterface
+  public interface Step {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private RingUpdater(Session session, RingOptions options, ChangeOptions asked) {
+    this.session = session;
+    this.options = options;
+    this.asked = asked;
+    this.delivery = new RecordDelivery(session, options.existing());
+    this.drafts = new Drafts(session.keys().records().path(), clock);
+    this.signatures = new Signatures(session, asked.timeout(), clock);
+  }
+
+  /** Opens the requester's keys and fetches the records that it lacks. */
+  public static RingUpdater open(RingOptions options, ChangeOptions asked) throws IOException, InterruptedException {
+    RingUpdater updater = new RingUpdater(Session.open(options.existing()), options, asked);
+    boolean fetched = false;
+    try {
+      updater.delivery.fetch();
+      fetched = true;
+      return updater;
+    } finally {
+      if (!fetched) {
+        updater.close();
+      }
+    }
+  }
+
+  public Ring ring() {
+    return session.ring();
+  }
+
+  public Session session() {
+    return session;
+  }
+
+  public RingFolder folder() {
+    return options.existing();
+  }
+
+  public Signatures signatures() {
+    return signatures;
+  }
+
+  /** Returns how long approvers have for a request to the admin key. */
+  public Duration validity() {
+    return asked.validity(ring());
+  }
+
+  /** Sets a step that runs once this requester has the record, before the wait for the nodes. */
+  public void whenSigned(Step step) {
+    whenSigned = step;
+  }
+
+  /** Sets a step that runs once the nodes have the record. It may ask for further signatures. */
+  public void whenActive(Step step) {
+    whenActive = step;
+  }
+
+  /** Adds a field to the JSON result. */
+  public void report(String field, Object value) {
+    reported.put(field, value);
+  }
+
+  /**
+   * Refuses unless every node reads a version of records, and writes at least that version from now
+   * on. A change that earlier builds would not accept calls this before {@link #apply}.
+   *
+   * @param reason why the version is needed, as a clause
+   * @throws CommandFailure naming the nodes that are older or unknown, and the next step
+   */
+  public void requireVersion(int version, String reason) throws IOException, InterruptedException {
+    requireReaders(session.ring().record(), version, reason);
+    earliestVersion = Math.max(earliestVersion, version);
+  }
+
+  /**
+   * Checks that all nodes read a format version. A version that the ring already uses passes, even
+   * if nodes are down.
+   */
+  private void requireReaders(RingRecord record, int version, String reason)
+      throws IOException, InterruptedException {
+    if (version > Math.max(earliestVersion, ring().formatVersion())) {
+      RecordReaders.of(session, folder()).require(record, version, reason);
+      Console.say(
+          "this needs records of version %s, because %s; requesters and approvers have to upgrade too"
+              .formatted(version, reason));
+    }
+  }
+
+
+  /** Shows what is about to happen and, at a terminal, asks. {@link #apply} does not ask again. */
+  public void confirm(List<String> consequences) {
+    asked.confirmation().require(consequences, options.isNonInteractive() || confirmed);
+    confirmed = true;
+  }
+
+  /** Like {@link #apply(Change, List, String)}, without warnings. */
+  public int apply(Change change, String done) throws IOException, InterruptedException {
+    return apply(change, List.of(), done);
+  }
+
+  /**
+   * Has a change signed, waits until the nodes apply it, and prints the result. An empty change, as
+   * when a command is repeated, succeeds.
+   *
+   * @param warnings lines to show and confirm with the difference
+   * @param done the message to print on success
+   * @return the exit code
+   */
+  public int apply(Change change, List<String> warnings, String done) throws IOException, InterruptedException {
+    return run(
+        () -> {
+          Optional<Configuration> wanted = wanted(change);
+          if (wanted.isEmpty() || drafts.isFinished(ring(), wanted.get())) {
+            whenSigned.run();
+            Console.say(
+                "nothing was changed, because record %s of ring %s already has this: %s"
+                    .formatted(ring().sequence(), ring().name(), done));
+          } else {
+            signAndSubmit(wanted.get(), warnings);
+            whenSigned.run();
+            behind = delivery.awaitApplied();
+            Console.say("record %d of ring %s is active: %s".formatted(ring().sequence(), ring().name(), done));
+          }
+          drafts.forgetFinished(ring());
+          signatures.forgetObtained();
+          whenActive.run();
+        });
+  }
+
+  /** Runs a step that asks for {@link #signatures}, prints the result, and returns the exit code. */
+  public int run(Step step) throws IOException, InterruptedException {
+    try {
+      step.run();
+      return result(ExitCode.DONE);
+    } catch (Signatures.Unsigned e) {
+      return result(e);
+    }
+  }
+
+  /** Prints why a request is not signed, and returns the exit code. */
+  public int result(Signatures.Unsigned unsigned) {
+    Console.say(String.valueOf(unsigned.getMessage()));
+    report("request", unsigned.request());
+    return result(unsigned.exit());
+  }
+
+  private int result(ExitCode exit) {
+    if (options.json()) {
+      Map<String, Object> view = new LinkedHashMap<>();
+      view.put("exit", exit.code());
+      view.put("record", ring().sequence());
+      view.put("hash", ring().hash().hex());
+      view.put("behind", behind);
+      view.putAll(reported);
+      Console.json(view);
+    }
+    return exit.code();
+  }
+
+  /** Returns true if an exit code means that the same command is to be run again. */
+  public static boolean isUnfinished(int exit) {
+    return exit == ExitCode.PENDING.code() || exit == ExitCode.CANNOT_SUCCEED.code();
+  }
+
+  /** Returns the changed configuration, or empty if nothing would change. */
+  private Optional<Configuration> wanted(Change change) {
+    try {
+      RingChange made = change.of(ring());
+      return made.changesNothing() ? Optional.empty() : Optional.of(made.configuration(clock.instant()));
+    } catch (EvidenceException e) {
+      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Has the changes signed and submits them, split over as many records as they need. */
+  private void signAndSubmit(Configuration wanted, List<String> warnings) throws IOException, InterruptedException {
+    Duration validity = validity();
+    Optional<Configuration> begun = drafts.begun(ring(), wanted);
+    Configuration content = begun.orElse(wanted);
+    int version = RecordDraft.of(ring(), content, earliestVersion, Wire.MAX_CONTENT).version();
+    requireReaders(ring().record(), version, whyNotVersion1(content, version));
+    List<String> lines = new ArrayList<>(ChangeSummary.lines(ring().configuration(), content));
+    lines.addAll(warnings);
+    if (!warnings.isEmpty() || (begun.isEmpty() && version >= AccessPolicy.RECORD_VERSION)) {
+      confirm(lines);
+    } else {
+      lines.forEach(Console::say);
+    }
+    drafts.keep(ring(), content);
+    Map<String, Octets> consents = consents(content);
+    while (signNextPart(content, consents, validity) > 0) {
+      delivery.awaitApplied();
+      content = new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
+      drafts.keep(ring(), content);
+    }
+  }
+
+  /** Returns the signatures of the keys whose owners must consent to the change. */
+  private Map<String, Octets> consents(Configuration content) throws IOException, InterruptedException {
+    List<OwnerConsent> needed = OwnerConsent.needed(ring(), content);
+    List<Requests.Wish> wishes = new ArrayList<>();
+    for (OwnerConsent consent : needed) {
+      Console.say(
+          "the approvers of key %s must consent first: %s".formatted(consent.key(), String.join("; ", consent.reasons())));
+      wishes.add(signatures.agreement(consent.key(), consent.title(), consent.unsigned().octets(), consent.algorithm()));
+    }
+    List<Octets> signed = signatures.obtain(wishes);
+    Map<String, Octets> byKey = new LinkedHashMap<>();
+    needed.forEach(consent -> byKey.put(consent.key(), signed.get(byKey.size())));
+    return byKey;
+  }
+
+  /** Returns the number of records that the change needs after this one. */
+  private int signNextPart(Configuration content, Map<String, Octets> consents, Duration validity) throws IOException, InterruptedException {
+    RecordDraft draft = RecordDraft.of(ring(), content, consents, earliestVersion, Wire.MAX_CONTENT);
+    if (draft.remaining() > 0) {
+      Console.say(
+          "this change is too large for one record: record %s and %s more have to be approved"
+              .formatted(content.record().sequence(), draft.remaining()));
+    }
+    Requests.Wish wish =
+        signatures.ofAdminKey(RecordName.of(ring(), draft), draft.unsigned().octets(), Purposes.ADMIN, validity);
+    settleCompetitors(wish);
+    delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
+    return draft.remaining();
+  }
+
+  /** Names or cancels this requester's open requests for other records of the same number. */
+  private void settleCompetitors(Requests.Wish wish) throws IOException, InterruptedException {
+    if (!asked.replacesPending() && ring().policy().people().isEmpty()) {
+      return;
+    }
+    String own = session.requests().of(wish).id().hex();
+    for (RequestView other : session.api().requests()) {
+      boolean competes =
+          !other.over()
+              && !other.id().equals(own)
+              && other.key().equals(RingRecord.SWA)
+              && other.purpose().equals(Purposes.ADMIN)
+              && other.requester().equals(session.config().requester());
+      if (competes && asked.replacesPending()) {
+        Console.say("the earlier change, request %s, is %s".formatted(other.id(), session.api().cancel(other.id()).state()));
+      } else if (competes) {
+        Console.say(
+            "another change still waits, request %s. Whichever is approved first ends the other, whose command must then be run again; --replace-pending cancels it now"
+                .formatted(other.id()));
+      }
+    }
+  }
+
+  private String whyNotVersion1(Configuration content, int version) {
+    if (version >= AccessPolicy.RECORD_VERSION) {
+      return "it changes members or their rights";
+    }
+    return RingChange.unsigned(ring(), content.record()).input().length() > Wire.MAX_CONTENT
+        ? TOO_LARGE
+        : "one of its keys is of that version";
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}
