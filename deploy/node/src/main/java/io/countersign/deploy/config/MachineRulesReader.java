@@ -1,8 +1,9 @@
 package io.countersign.deploy.config;
 
 import io.countersign.protocol.evidence.MachineRule;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+
 /** Reads the rules by which a machine approves, from a ring file or a file of their own. */
 final class MachineRulesReader {
   private MachineRulesReader() {}
@@ -15,7 +16,13 @@ final class MachineRulesReader {
       if (rule.has("per-hour") && perHour < 1) {
         problems.add("per-hour must be at least 1: leave it out for no limit");
       }
-      rules.add(new MachineRule(list(rule, "requesters", problems), list(rule, "keys", problems), list(rule, "purposes", problems), list(rule, "names", problems), perHour));
+      rules.add(
+          new MachineRule(
+              list(rule, "requesters", problems),
+              list(rule, "keys", problems),
+              list(rule, "purposes", problems),
+              list(rule, "names", problems),
+              perHour));
       rule.close();
     }
     return rules;

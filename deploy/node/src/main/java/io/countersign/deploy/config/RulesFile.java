@@ -1,11 +1,12 @@
 package io.countersign.deploy.config;
 
-import java.nio.file.Path;
-import io.countersign.protocol.evidence.MachineRule;
-import java.util.List;
-import io.countersign.deploy.config.internal.Hocon;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.protocol.evidence.MachineRule;
+import java.nio.file.Path;
+import java.util.List;
+
 /** A HOCON file with the rules of one machine: {@code version = 1} and a list {@code rules}. */
 public final class RulesFile {
   private static final int VERSION = 1;
@@ -20,7 +21,10 @@ public final class RulesFile {
   public static List<MachineRule> read(Path file) {
     String heading = "The rules in " + file + " cannot be used";
     Problems problems = new Problems();
-    Config config = problems.readable("file of rules", file) ? Hocon.parse(file, problems::add) : ConfigFactory.empty();
+    Config config =
+        problems.readable("file of rules", file)
+            ? Hocon.parse(file, problems::add)
+            : ConfigFactory.empty();
     problems.throwIfAny(heading);
     Fields fields = new Fields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
     int version = fields.number("version");

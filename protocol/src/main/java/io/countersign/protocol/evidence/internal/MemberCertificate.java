@@ -1,18 +1,19 @@
 package io.countersign.protocol.evidence.internal;
 
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.Ring;
-import java.util.Optional;
-import io.countersign.protocol.thresholdrsa.Octets;
-import org.jspecify.annotations.Nullable;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Enrolment;
-import io.countersign.protocol.internal.x509.Certificates;
-import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The X.509 certificate of one approver or party under the admin key: besides records, the only
  * thing that this key signs. Every byte follows from the current record, so a requester chooses
@@ -35,52 +36,73 @@ public record MemberCertificate(String member, Octets toBeSigned) {
    * Derives a member's certificate. It begins when the member's enrolment or TLS certificate was
    * made, and ends with their card or TLS certificate.
    *
-   * @throws EvidenceException {@code content:certificate} if the ring's records are older than version 3, or there is no such active member
+   * @throws EvidenceException {@code content:certificate} if the ring's records are older than
+   *     version 3, or there is no such active member
    */
   public static MemberCertificate of(Ring ring, String member) {
     require(
         ring.formatVersion() >= AccessPolicy.RECORD_VERSION,
-        "the admin key issues certificates only once the ring has records of version 3: add a member first");
+        "the admin key issues certificates only once the ring has records of version 3: add a"
+            + " member first");
     Optional<Ring.Party> party = ring.party(member);
     if (party.isPresent()) {
       Ring.Party found = party.get();
       require(!ring.revokes(member), member + " is revoked and gets no certificate");
       return derive(
           ring,
-          new Certificates.Holder(ring.name(), found.role().label(), member, Octets.of(found.identity().spki())),
+          new Certificates.Holder(
+              ring.name(), found.role().label(), member, Octets.of(found.identity().spki())),
           found.tls().getNotBefore().toInstant().getEpochSecond(),
           found.tls().getNotAfter().toInstant().getEpochSecond());
     }
     Optional<Ring.Agent> agent = ring.agent(member);
-    require(agent.isPresent(), "there is no party or approver '" + Name.printable(member) + "' in ring " + ring.name());
+    require(
+        agent.isPresent(),
+        "there is no party or approver '" + Name.printable(member) + "' in ring " + ring.name());
     Ring.Agent found = agent.orElseThrow();
     require(!ring.revokes(found), member + " is revoked and gets no certificate");
     return derive(
         ring,
-        new Certificates.Holder(ring.name(), "agent", member, Octets.of(found.userKey().getEncoded())),
+        new Certificates.Holder(
+            ring.name(), "agent", member, Octets.of(found.userKey().getEncoded())),
         enrolled(ring, member),
         found.notAfter());
   }
 
-  /** Returns when a card was enrolled, or the current record's date if that is earlier or unknown. */
+  /**
+   * Returns when a card was enrolled, or the current record's date if that is earlier or unknown.
+   */
   private static long enrolled(Ring ring, String agent) {
     AccessPolicy policy = ring.policy();
     long issued = ring.record().issued();
-    return policy.person(agent).map(AccessPolicy.Person::enrolment)
+    return policy
+        .person(agent)
+        .map(AccessPolicy.Person::enrolment)
         .or(() -> policy.machine(agent).map(AccessPolicy.Machine::enrolment))
         .filter(enrolment -> !enrolment.isEmpty())
         .map(enrolment -> Math.min(issued, Enrolment.verified(enrolment).created()))
         .orElse(issued);
   }
 
-  private static MemberCertificate derive(Ring ring, Certificates.Holder subject, long from, long to) {
-    require(from < to && to <= SigningRequest.LAST_SECOND, "the validity of " + subject.name() + " has no usable end: renew it first");
+  private static MemberCertificate derive(
+      Ring ring, Certificates.Holder subject, long from, long to) {
+    require(
+        from < to && to <= SigningRequest.LAST_SECOND,
+        "the validity of " + subject.name() + " has no usable end: renew it first");
     Certificates.Holder issuer =
-        new Certificates.Holder(ring.name(), "authority", RingRecord.SWA, Octets.of(ring.swa().publicKey().getEncoded()));
-    // One key may get several certificates, and no two may share a serial number (RFC 5280, 4.1.2.2).
-    String content = Certificates.toBeSigned(issuer, subject, Certificates.RS256, from, to).sha256().hex();
+        new Certificates.Holder(
+            ring.name(),
+            "authority",
+            RingRecord.SWA,
+            Octets.of(ring.swa().publicKey().getEncoded()));
+    // One key may get several certificates, and no two may share a serial number (RFC 5280,
+    // 4.1.2.2).
+    String content =
+        Certificates.toBeSigned(issuer, subject, Certificates.RS256, from, to).sha256().hex();
     Octets serial = Octets.ofHex(content.substring(0, SERIAL_DIGITS));
-    return new MemberCertificate(subject.name(), Certificates.toBeSigned(issuer, subject, Certificates.RS256, from, to, serial));
+    return new MemberCertificate(
+        subject.name(),
+        Certificates.toBeSigned(issuer, subject, Certificates.RS256, from, to, serial));
   }
 
   /** Returns the only name that the request may have. */
@@ -93,7 +115,10 @@ public record MemberCertificate(String member, Octets toBeSigned) {
     return Certificates.signed(toBeSigned, Certificates.RS256, signature.toByteArray());
   }
 
-  /** Returns true if a request asks the admin key for a certificate. {@link #require} must then pass. */
+  /**
+   * Returns true if a request asks the admin key for a certificate. {@link #require} must then
+   * pass.
+   */
   public static boolean isRequested(SigningRequest request) {
     return request.key().equals(RingRecord.SWA) && request.purpose().equals(PURPOSE);
   }
@@ -119,19 +144,24 @@ public record MemberCertificate(String member, Octets toBeSigned) {
   public static void require(Ring ring, SignedRequest signed, @Nullable Octets content) {
     Octets expected = requireRequest(ring, signed.request()).toBeSigned();
     require(
-        content != null && expected.equals(content) && signed.request().form().equals(SigningRequest.FORM_CONTENT),
+        content != null
+            && expected.equals(content)
+            && signed.request().form().equals(SigningRequest.FORM_CONTENT),
         "the certificate must be enclosed with its request");
     signed.requireContent(expected.toByteArray());
   }
 
   private static MemberCertificate requireRequest(Ring ring, SigningRequest request) {
     require(
-        isRequested(request) && request.name().startsWith(NAME_PREFIX) && request.algorithm() == AdminDocument.ALGORITHM,
+        isRequested(request)
+            && request.name().startsWith(NAME_PREFIX)
+            && request.algorithm() == AdminDocument.ALGORITHM,
         "the admin key certifies only members of its ring: use 'countersign admin certificate'");
     MemberCertificate certificate = of(ring, request.name().substring(NAME_PREFIX.length()));
     require(
         certificate.toBeSigned().sha256().hex().equals(request.digest()),
-        "it is not the certificate that the current record gives %s: run 'countersign admin certificate' again".formatted(certificate.member()));
+        "it is not the certificate that the current record gives %s: run 'countersign admin certificate' again"
+            .formatted(certificate.member()));
     return certificate;
   }
 

@@ -94,7 +94,12 @@ public final class Certificates {
 
   /** Builds a TBSCertificate with its own serial number, for a key that may have another one. */
   public static Octets toBeSigned(
-      Holder issuer, Holder subject, AlgorithmIdentifier algorithm, long notBefore, long notAfter, Octets serial) {
+      Holder issuer,
+      Holder subject,
+      AlgorithmIdentifier algorithm,
+      long notBefore,
+      long notAfter,
+      Octets serial) {
     V3TBSCertificateGenerator made = new V3TBSCertificateGenerator();
     made.setSerialNumber(new ASN1Integer(new BigInteger(1, serial.toByteArray())));
     made.setSignature(algorithm);

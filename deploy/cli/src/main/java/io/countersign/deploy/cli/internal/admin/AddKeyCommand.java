@@ -6,11 +6,12 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyResult;
 import io.countersign.deploy.cli.internal.ceremony.PlanOutput;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -41,12 +42,12 @@ import picocli.CommandLine.Parameters;
           + " then signs a configuration record that lists the new keys. See"
           + " docs/administration.md.",
       "Example: countersign admin add-key keys.conf",
-      AdminCommands.EXITS
+      ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
 final class AddKeyCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
-  @Mixin private AdminOptions admin = new AdminOptions();
+  @Mixin private ChangeOptions admin = new ChangeOptions();
 
   @Parameters(
       paramLabel = "FILE",
@@ -66,10 +67,8 @@ final class AddKeyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
-    RingFolder folder = options.existing();
-    try (Session session = Session.open(folder)) {
-      RingUpdater updater = new RingUpdater(session, folder, clock);
-      updater.fetch();
+    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+      Session session = updater.session();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
         Plan plan = checked(further.plan(file), session.ring(), updater);
@@ -83,7 +82,7 @@ final class AddKeyCommand implements Callable<Integer> {
         DealtKeys before = DealtKeys.of(file, session.keys().records());
         Optional<List<String>> added = before.namesIn(session.ring());
         if (added.isPresent()) {
-          return updater.apply(RingChange::of, admin.timeout(), options.json(), done(added.get()));
+          return updater.apply(RingChange::of, done(added.get()));
         }
         made = dealt(further, checked(further.plan(file), session.ring(), updater));
         before.remember(made.further());
@@ -91,8 +90,6 @@ final class AddKeyCommand implements Callable<Integer> {
       IdentitySigner asking = session.keys().identity();
       return updater.apply(
           ring -> change(ring, made.further(), asking),
-          admin.timeout(),
-          options.json(),
           done(made.further().stream().map(key -> key.record().name()).toList()));
     }
   }

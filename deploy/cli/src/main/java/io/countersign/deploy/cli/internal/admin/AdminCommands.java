@@ -2,10 +2,13 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.FormatsCommand;
+import io.countersign.deploy.cli.internal.change.RecordDelivery;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
@@ -47,10 +50,6 @@ import picocli.CommandLine.Parameters;
       FormatsCommand.class
     })
 public final class AdminCommands {
-  static final String EXITS =
-      "Exit codes: 0 done; 2 coordinator unreachable; 3 refused; 4 waiting for approval;"
-          + " 5 cannot succeed at present; 6 integrity failure.";
-
   private final Clock clock = Clock.systemUTC();
 
   @Command(
@@ -59,12 +58,12 @@ public final class AdminCommands {
         "Revoke a party or an approver permanently.",
         "NAME is a node, requester, approver, heartbeat source or satellite. It is refused"
             + " as soon as the new configuration record applies, even during a signing attempt.",
-        EXITS
+        ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
   int revoke(
       @Mixin RingOptions options,
-      @Mixin AdminOptions admin,
+      @Mixin ChangeOptions admin,
       @Parameters(paramLabel = "NAME", description = "The party or approver to revoke.")
           String name)
       throws IOException, InterruptedException {
@@ -77,12 +76,12 @@ public final class AdminCommands {
         "Extend the validity of approvers' cards.",
         "This also works after they have expired. 'admin renew --all' extends TLS"
             + " certificates too.",
-        EXITS
+        ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
   int extend(
       @Mixin RingOptions options,
-      @Mixin AdminOptions admin,
+      @Mixin ChangeOptions admin,
       @Option(
               names = "--days",
               paramLabel = "DURATION",
@@ -117,14 +116,13 @@ public final class AdminCommands {
         "Change the heartbeat and satellite rules of devices.",
         "The command shows the change and, at a terminal, asks for confirmation. Devices"
             + " apply it without a restart. Time already spent without heartbeats still counts.",
-        EXITS
+        ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
   int guard(
       @Mixin RingOptions options,
-      @Mixin AdminOptions admin,
+      @Mixin ChangeOptions admin,
       @Mixin GuardOptions guard,
-      @Mixin Confirmation confirmation,
       @Parameters(
               paramLabel = "DEVICE",
               arity = "0..*",
@@ -135,7 +133,6 @@ public final class AdminCommands {
     return changed(
         options,
         admin,
-        confirmation,
         ring -> guard.consequences(ring, whose),
         ring -> guard.of(ring, whose),
         "guards of " + (whose.isEmpty() ? "all devices" : String.join(", ", whose)) + " changed");
@@ -147,13 +144,12 @@ public final class AdminCommands {
         "Delete a key and destroy its shares.",
         "This cannot be undone. Existing signatures can still be verified. At a terminal,"
             + " the command asks for confirmation.",
-        EXITS
+        ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)
   int deleteKey(
       @Mixin RingOptions options,
-      @Mixin AdminOptions admin,
-      @Mixin Confirmation confirmation,
+      @Mixin ChangeOptions admin,
       @Parameters(
               paramLabel = "KEY",
               description = "The key to delete. The admin key (swa) cannot be deleted.")
@@ -162,7 +158,6 @@ public final class AdminCommands {
     return changed(
         options,
         admin,
-        confirmation,
         ring -> deletion(ring, name),
         ring -> Changes.deleteKey(ring, name),
         "key " + name + " is deleted");
@@ -189,10 +184,9 @@ public final class AdminCommands {
       mixinStandardHelpOptions = true)
   int record(@Mixin RingOptions options) throws IOException, InterruptedException {
     try (Session session = Session.open(options.existing())) {
-      RingUpdater updater = new RingUpdater(session, options.existing(), clock);
-      updater.fetch();
+      new RecordDelivery(session, options.existing()).fetch();
       Ring ring = session.ring();
-      List<String> revoked = RingUpdater.revoked(ring);
+      List<String> revoked = Changes.revoked(ring);
       if (options.json()) {
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("ring", ring.name());
@@ -248,9 +242,9 @@ public final class AdminCommands {
           List<Path> files)
       throws IOException {
     try (Session session = Session.open(options.existing())) {
-      RingUpdater updater = new RingUpdater(session, options.existing(), clock);
+      RecordDelivery delivery = new RecordDelivery(session, options.existing());
       for (Path file : files) {
-        updater.accept(TextFile.line(file, Jws.MAX_CHARS));
+        delivery.accept(TextFile.line(file, Jws.MAX_CHARS));
       }
       Console.say(
           "record %d of ring %s".formatted(session.ring().sequence(), session.ring().name()));
@@ -259,32 +253,25 @@ public final class AdminCommands {
   }
 
   private int changed(
-      RingOptions options, AdminOptions admin, RingUpdater.Change change, String done)
+      RingOptions options, ChangeOptions admin, RingUpdater.Change change, String done)
       throws IOException, InterruptedException {
-    return changed(options, admin, new Confirmation(), ring -> List.of(), change, done);
+    return changed(options, admin, ring -> List.of(), change, done);
   }
 
   /**
    * Applies a change and returns the exit code.
    *
-   * @param consequences lines to show and confirm first; if there are none, nothing is asked
+   * @param consequences warnings to confirm first
    */
   private int changed(
       RingOptions options,
-      AdminOptions admin,
-      Confirmation confirmation,
+      ChangeOptions admin,
       Function<Ring, List<String>> consequences,
       RingUpdater.Change change,
       String done)
       throws IOException, InterruptedException {
-    try (Session session = Session.open(options.existing())) {
-      RingUpdater updater = new RingUpdater(session, options.existing(), clock);
-      updater.fetch();
-      List<String> shown = consequences.apply(session.ring());
-      if (!shown.isEmpty()) {
-        confirmation.require(shown, options.isNonInteractive());
-      }
-      return updater.apply(change, admin.timeout(), options.json(), done);
+    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+      return updater.apply(change, consequences.apply(updater.ring()), done);
     }
   }
 }

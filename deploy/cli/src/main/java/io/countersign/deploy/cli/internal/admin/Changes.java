@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -17,7 +18,7 @@ final class Changes {
 
   static RingChange revoke(Ring ring, String name) {
     RingChange change = RingChange.of(ring);
-    return RingUpdater.revoked(ring).contains(name) ? change : change.revoke(name);
+    return revoked(ring).contains(name) ? change : change.revoke(name);
   }
 
   /**
@@ -56,5 +57,17 @@ final class Changes {
     return ring.key(name).filter(Ring.KeySet::deleted).isPresent()
         ? change
         : change.deleteKey(name);
+  }
+
+  /** Returns the names of all revoked parties and approvers. */
+  static List<String> revoked(Ring ring) {
+    List<String> names = new ArrayList<>();
+    ring.parties().stream().filter(Ring.Party::revoked).map(Ring.Party::name).forEach(names::add);
+    ring.record().agents().stream()
+        .filter(RingRecord.AgentEntry::revoked)
+        .map(RingRecord.AgentEntry::name)
+        .distinct()
+        .forEach(names::add);
+    return names;
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.admin;
 
+import io.countersign.deploy.cli.internal.change.RecordDelivery;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.ApiException;
@@ -25,7 +26,7 @@ public final class ExpiryNotice {
     String source = "";
     try {
       // Another requester may have renewed the ring already.
-      new RingUpdater(session, folder, clock).fetch();
+      new RecordDelivery(session, folder).fetch();
     } catch (ApiException | IOException notFetched) {
       source = " (by this machine's copy of the ring's record)";
     }

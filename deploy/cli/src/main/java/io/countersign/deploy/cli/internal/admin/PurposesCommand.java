@@ -2,31 +2,20 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.change.Signatures;
 import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Outcomes;
-import io.countersign.deploy.cli.internal.session.RequestProgress;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Confirmation;
-import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.Document;
-import io.countersign.deploy.client.Requests;
-import io.countersign.deploy.client.Signing;
-import io.countersign.deploy.client.SigningOutcome;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.SigningRequest;
-import java.io.ByteArrayInputStream;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.time.Clock;
-import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,18 +33,12 @@ import picocli.CommandLine.Parameters;
       "The public key and the shares stay the same. The key's own approvers must agree"
           + " first, then those of the admin key. See docs/keys.md.",
       "Example: countersign admin purposes ca x509 crl",
-      AdminCommands.EXITS
+      ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
 final class PurposesCommand implements Callable<Integer> {
-  /**
-   * Long enough for both approvals: a repeated command finds the first signature by its request.
-   */
-  private static final Duration VALIDITY = Duration.ofDays(14);
-
   @Mixin private RingOptions options = new RingOptions();
-  @Mixin private AdminOptions admin = new AdminOptions();
-  @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private ChangeOptions admin = new ChangeOptions();
 
   @Parameters(
       index = "0",
@@ -83,42 +66,30 @@ final class PurposesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Purposes purposes = purposes();
-    Clock clock = Clock.systemUTC();
-    RingFolder folder = options.existing();
-    try (Session session = Session.open(folder)) {
-      RingUpdater updater = new RingUpdater(session, folder, clock);
-      updater.fetch();
+    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+      Session session = updater.session();
       Ring.KeySet key = session.key(name);
       KeyRevision revision = revision(key, purposes);
       String done = "key " + name + " is for " + describe(revision.record());
       if (!revision.changesKey()) {
-        return updater.apply(RingChange::of, admin.timeout(), options.json(), done);
+        return updater.apply(RingChange::of, done);
       }
       updater.requireVersion(2, "it changes a key's purposes");
-      confirmation.require(
+      updater.confirm(
           List.of(
               "Key %s is for %s. It will be for %s."
                   .formatted(name, describe(key.record()), describe(revision.record())),
-              "Open requests that it no longer allows will be refused."),
-          options.isNonInteractive());
-      Requests requests = session.requests();
-      Requests.Wish wish = wish(key, revision);
-      SigningOutcome outcome =
-          new Signing(session.api(), requests, clock, new RequestProgress(Console::say))
-              .run(wish, admin.timeout());
-      if (!(outcome instanceof SigningOutcome.Signed signed)) {
-        return reportUnsigned(outcome, session.ring());
+              "Open requests that it no longer allows will be refused."));
+      Signatures signatures = updater.signatures();
+      try {
+        Octets signature =
+            signatures.obtain(
+                signatures.agreement(
+                    name, revision.title(), revision.unsigned().octets(), revision.algorithm()));
+        return updater.apply(ring -> RingChange.of(ring).reviseKey(revision, signature), done);
+      } catch (Signatures.Unsigned e) {
+        return updater.result(e);
       }
-      int exit =
-          updater.apply(
-              ring -> RingChange.of(ring).reviseKey(revision, signed.signature()),
-              admin.timeout(),
-              options.json(),
-              done);
-      if (exit == ExitCode.DONE.code()) {
-        requests.ended(wish);
-      }
-      return exit;
     }
   }
 
@@ -146,34 +117,5 @@ final class PurposesCommand implements Callable<Integer> {
         + (key.signsAnything()
             ? " (any bytes, so also certificates and tokens)"
             : " (restricted to content that its devices inspect)");
-  }
-
-  private static Requests.Wish wish(Ring.KeySet key, KeyRevision revision) throws IOException {
-    Document document =
-        Document.read(
-            new ByteArrayInputStream(revision.unsigned().octets()),
-            List.of(revision.algorithm().hashAlgorithm()));
-    return new Requests.Wish(
-        document,
-        revision.title(),
-        key,
-        revision.algorithm(),
-        SigningRequest.MODE_ANY,
-        VALIDITY,
-        Purposes.ADMIN);
-  }
-
-  private int reportUnsigned(SigningOutcome outcome, Ring ring) {
-    ExitCode exit = Outcomes.exit(outcome);
-    Console.say(Outcomes.sentence(outcome.view(), exit, "the next record of key " + name));
-    if (options.json()) {
-      Map<String, Object> view = new LinkedHashMap<>();
-      view.put("exit", exit.code());
-      view.put("record", ring.sequence());
-      view.put("hash", ring.hash().hex());
-      view.put("behind", List.of());
-      Console.json(view);
-    }
-    return exit.code();
   }
 }

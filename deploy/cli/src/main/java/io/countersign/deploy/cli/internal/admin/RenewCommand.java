@@ -2,6 +2,8 @@ package io.countersign.deploy.cli.internal.admin;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "With NAME, give one party a new TLS key and certificate. Without --certificate,"
           + " the key is generated in that node's directory on this machine.",
       "Nodes apply the change without a restart.",
-      AdminCommands.EXITS
+      ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
 final class RenewCommand implements Callable<Integer> {
@@ -46,7 +48,7 @@ final class RenewCommand implements Callable<Integer> {
   private final Clock clock = Clock.systemUTC();
 
   @Mixin private RingOptions options = new RingOptions();
-  @Mixin private AdminOptions admin = new AdminOptions();
+  @Mixin private ChangeOptions admin = new ChangeOptions();
 
   @Option(names = "--all", description = "All cards and certificates. Keys stay as they are.")
   private boolean all;
@@ -79,9 +81,8 @@ final class RenewCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
     RingFolder folder = options.existing();
-    try (Session session = Session.open(folder)) {
-      RingUpdater updater = new RingUpdater(session, folder, clock);
-      updater.fetch();
+    try (RingUpdater updater = RingUpdater.open(options, admin)) {
+      Session session = updater.session();
       return name == null
           ? renewAll(session, folder, updater)
           : renewOne(name, session.ring(), folder, updater);
@@ -112,10 +113,7 @@ final class RenewCommand implements Callable<Integer> {
             clock.instant(),
             (int) validity.toDays());
     return updater.apply(
-        renewal::of,
-        admin.timeout(),
-        options.json(),
-        "all cards and certificates last until " + renewal.until() + " or longer");
+        renewal::of, "all cards and certificates last until " + renewal.until() + " or longer");
   }
 
   private int renewOne(String party, Ring ring, RingFolder folder, RingUpdater updater)
@@ -124,8 +122,6 @@ final class RenewCommand implements Callable<Integer> {
     ring.party(party).ifPresent(known -> checkReplacement(known, renewed, stolen));
     return updater.apply(
         current -> Changes.renew(current, party, renewed, !stolen),
-        admin.timeout(),
-        options.json(),
         party + " has a new certificate until " + renewed.getNotAfter().toInstant());
   }
 

@@ -1,5 +1,5 @@
 /**
- * The {@code admin} commands. Each describes a change, which {@link RingUpdater} turns into the
+ * The {@code admin} commands. Each describes a change, which {@code RingUpdater} turns into the
  * next configuration record and has signed with the admin key.
  */
 @NullMarked

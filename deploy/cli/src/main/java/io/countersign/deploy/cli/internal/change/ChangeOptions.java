@@ -1,15 +1,16 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.protocol.evidence.Ring;
-import java.util.Optional;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Mixin;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
-import java.time.Duration;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Ring;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 /** The options of every command that changes the ring's configuration. */
 public final class ChangeOptions {
   /** The last line of such a command's help. */

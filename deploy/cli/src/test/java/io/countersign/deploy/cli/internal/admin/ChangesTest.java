@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.testing.TestRing;
 import java.security.cert.X509Certificate;

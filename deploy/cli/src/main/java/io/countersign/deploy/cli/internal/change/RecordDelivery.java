@@ -1,0 +1,138 @@
+package io.countersign.deploy.cli.internal.change;
+
+import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Carries signed configuration records between a requester, the coordinator and local nodes. */
+public final class RecordDelivery {
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final Session session;
+  private final RingFolder folder;
+
+  public RecordDelivery(Session session, RingFolder folder) {
+    this.session = session;
+    this.folder = folder;
+  }
+
+  /** Fetches and applies the configuration records that this requester lacks. */
+  public void fetch() throws IOException, InterruptedException {
+    RecordSync.fetch(session);
+    copyRecordsToNodes();
+  }
+
+  /**
+   * Verifies, stores and applies a configuration record. The admin key's signature makes its source
+   * irrelevant.
+   */
+  public void accept(String text) throws IOException {
+    RecordFolder kept = session.keys().records();
+    if (kept.text(session.ring().sequence()).filter(text::equals).isPresent()) {
+      copyRecordsToNodes(); // This exact record is already current.
+      return;
+    }
+    Ring.Next next = session.ring().next(text);
+    kept.keep(next);
+    session.ring().take(next);
+    copyRecordsToNodes();
+  }
+
+  /**
+   * Copies all configuration records to local heartbeat sources and satellites, which read them
+   * only from files.
+   */
+  private void copyRecordsToNodes() throws IOException {
+    for (String name : folder.nodeNames()) {
+      boolean readsFiles =
+          session
+              .ring()
+              .party(name)
+              .filter(p -> p.role() == Role.HEARTBEAT || p.role() == Role.SATELLITE)
+              .isPresent();
+      if (readsFiles) {
+        session
+            .keys()
+            .records()
+            .copyTo(
+                RecordFolder.beside(
+                    NodeConfigReader.read(folder.node(name).config()).recordFile()));
+      }
+    }
+  }
+
+  /**
+   * Submits the signed record to the coordinator and applies it locally. If the answer is lost,
+   * retries alternate between the old TLS keys and those of the new record, because which ones are
+   * valid depends on whether the record arrived.
+   */
+  void submit(String text) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + SUBMIT_TIMEOUT.toNanos();
+    boolean accepted = false;
+    ApiClient api = session.api();
+    while (true) {
+      try {
+        api.take(text);
+        if (!accepted) {
+          accept(text);
+        }
+        return;
+      } catch (ApiException e) {
+        if (!e.transientFailure() || System.nanoTime() - deadline > 0) {
+          throw e;
+        }
+        if (!accepted) {
+          accept(text);
+          accepted = true;
+        }
+        api = api == session.api() ? session.newConnection() : session.api();
+        TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      }
+    }
+  }
+
+  /**
+   * Waits until every running device has applied the current record. Devices that are down fetch it
+   * later.
+   *
+   * @return the nodes that still lack it when the time is up
+   */
+  List<String> awaitApplied() throws InterruptedException {
+    List<String> behind;
+    long deadline = System.nanoTime() + APPLY_TIMEOUT.toNanos();
+    ApiClient api = session.newConnection();
+    do {
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      try {
+        behind =
+            api.status().devices().stream()
+                .filter(d -> d.state().equals("record-differs"))
+                .map(StatusView.DeviceView::name)
+                .toList();
+      } catch (ApiException e) {
+        if (!e.transientFailure()) {
+          throw e;
+        }
+        behind = List.of("coordinator");
+      }
+    } while (!behind.isEmpty() && System.nanoTime() - deadline < 0);
+    if (!behind.isEmpty()) {
+      Console.say("these nodes have not applied it yet: " + String.join(", ", behind));
+    }
+    return behind;
+  }
+}
