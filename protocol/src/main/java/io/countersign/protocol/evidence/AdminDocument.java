@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Versions;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;
@@ -86,6 +87,39 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
    */
   public static Configuration proposedConfiguration(byte[] octets, Ring ring) {
     return ring.view().nextUnsigned(parse(octets)).configuration();
+  }
+
+  /**
+   * One record's part of a change that spans several records.
+   *
+   * @param number counted from 1
+   * @param from where the part begins in the text of the change
+   * @param to where it ends
+   * @param length of the whole text
+   */
+  public record Part(int number, int from, int to, int length) {
+    /** Returns true for the part with which the whole change takes effect. */
+    public boolean isLast() {
+      return to == length;
+    }
+  }
+
+  /**
+   * Returns which part of a larger change a document is, or empty if it holds a whole change.
+   *
+   * @throws EvidenceException if it is not a record, or does not continue the earlier parts
+   */
+  public static Optional<Part> part(byte[] octets, Ring ring) {
+    byte[] payload = parse(octets).payload().toByteArray();
+    if (Json.version("ring-record", payload, Versions.RECORDS) == RingRecord.VERSION) {
+      return Optional.empty();
+    }
+    ChangeRecord record = Json.read("ring-record", payload, ChangeRecord.class);
+    PendingChanges carried = ring.view().pending.plus(record);
+    return record.offset() == 0 && record.completesChanges()
+        ? Optional.empty()
+        : Optional.of(
+            new Part(carried.parts(), record.offset(), carried.text().length(), record.length()));
   }
 
   /** Parses a signing input, adding the dummy signature that the parser requires. */

@@ -1,5 +1,8 @@
 package io.countersign.protocol.evidence;
 
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The whole content of a ring's configuration at one sequence number, whichever version of record
  * wrote it.
@@ -9,5 +12,33 @@ public record Configuration(RingRecord record, AccessPolicy policy) {
   /** Returns the payload of record 0 with this content: version 1, or 3 if it has a policy. */
   public byte[] firstPayload() {
     return Json.write(policy.equals(AccessPolicy.NONE) ? record : FirstRecordV3.of(this));
+  }
+
+  /** Returns true if both are equal apart from sequence number, previous hash and time. */
+  public boolean hasSameContent(Configuration other) {
+    return record.parties().equals(other.record.parties())
+        && record.agents().equals(other.record.agents())
+        && record.keys().equals(other.record.keys())
+        && record.guards().equals(other.record.guards())
+        && policy.equals(other.policy);
+  }
+
+  /** Returns the metadata of the undeleted keys, without verifying its signatures. */
+  public List<KeyRecord> keyRecords() {
+    return record.keys().stream()
+        .filter(entry -> !entry.deleted())
+        .map(entry -> KeySets.read(Jws.parse(entry.record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS)))
+        .toList();
+  }
+
+  /** Returns the metadata of an undeleted key. */
+  public Optional<KeyRecord> key(String name) {
+    return keyRecords().stream().filter(key -> key.name().equals(name)).findFirst();
+  }
+
+  /** Returns the approvals that a device needs for a key: the policy's number, else the key's. */
+  public int quorum(KeyRecord key, String device) {
+    int dealt = key.quorums().getOrDefault(device, Integer.MAX_VALUE);
+    return policy.key(key.name()).map(k -> k.quorums().getOrDefault(device, dealt)).orElse(dealt);
   }
 }

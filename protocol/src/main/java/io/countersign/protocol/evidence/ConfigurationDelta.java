@@ -1,7 +1,9 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.RecordDelta.Edits;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The difference between two {@link Configuration}s: the content of a version 3 record.
@@ -35,15 +37,22 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
         Map.of());
   }
 
+  /** Returns a copy with the keys' signatures of this change. */
+  ConfigurationDelta with(Map<String, Octets> signatures) {
+    Map<String, String> hex = new TreeMap<>();
+    signatures.forEach((key, signature) -> hex.put(key, signature.hex()));
+    return new ConfigurationDelta(record, policy, hex);
+  }
+
   /**
    * Applies the delta without checking any rule.
    *
-   * @param last the record that completes this delta
+   * @param frame gives the result its sequence number, previous hash and time
    */
-  Configuration applyTo(Configuration before, RingRecordV2 last) {
+  Configuration applyTo(Configuration before, RingRecord frame) {
     AccessPolicy was = before.policy();
     return new Configuration(
-        record.applyTo(before.record(), last),
+        record.applyTo(before.record(), frame),
         new AccessPolicy(
             policy.people().applyTo(was.people()),
             policy.machines().applyTo(was.machines()),

@@ -28,8 +28,8 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
   private static final Set<String> ALGORITHMS = Set.of("ES256", "RS256");
 
   /**
-   * Extra algorithms for a {@link KeyRevision}, which is signed by a key that may allow only one of
-   * these.
+   * Extra algorithms for a {@link KeyRevision} or {@link OwnerConsent}, which is signed by a key
+   * that may allow only one of these.
    */
   private static final Set<String> KEY_ALGORITHMS =
       Set.of("RS384", "RS512", "PS256", "PS384", "PS512");
@@ -113,7 +113,8 @@ public record Jws(String text, String algorithm, String type, String keyId, Octe
     }
     Header header = parts[0].length() <= USUAL_HEADER ? HEADERS.of(parts[0]) : header(parts[0]);
     boolean byRingKey =
-        header.typ().equals(KeyRecord.TYPE) && KEY_ALGORITHMS.contains(header.alg());
+        (header.typ().equals(KeyRecord.TYPE) || header.typ().equals(OwnerConsent.TYPE))
+            && KEY_ALGORITHMS.contains(header.alg());
     if (!ALGORITHMS.contains(header.alg()) && !byRingKey) {
       throw new EvidenceException(
           "jws", "algorithm '" + Name.printable(header.alg()) + "', want ES256 or RS256");

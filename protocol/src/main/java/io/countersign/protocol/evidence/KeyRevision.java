@@ -1,13 +1,8 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The next version of a key's metadata, with different purposes and everything else unchanged.
@@ -80,18 +75,7 @@ public final class KeyRevision {
   static Ring.KeySet apply(Ring.KeySet key, String text) {
     Jws jws = parse(text);
     KeyRevision revision = read(key, jws);
-    SignatureAlgorithm algorithm = revision.algorithm();
-    jws.verify(
-        joseName(algorithm),
-        Ring.serial(key.publicKey()),
-        (input, signature) ->
-            SignatureVerifier.verify(
-                key.modulus(),
-                key.publicExponent(),
-                algorithm,
-                digest(algorithm, input),
-                Octets.of(signature)),
-        "key-record:signature");
+    KeySignature.verify(key, jws, "key-record:signature");
     return new Ring.KeySet(revision.record, jws.payloadSha256(), key.families(), false);
   }
 
@@ -128,32 +112,12 @@ public final class KeyRevision {
 
   /** Returns the first algorithm that the key allows in any mode. */
   public SignatureAlgorithm algorithm() {
-    return record.algorithms().values().stream()
-        .flatMap(List::stream)
-        .map(SignatureAlgorithm::fromLabel)
-        .sorted()
-        .findFirst()
-        .orElseThrow(
-            () -> new EvidenceException("header:alg", "key " + key.name() + " has no algorithm"));
+    return KeySignature.algorithm(record);
   }
 
   /** Returns the JWS for the key to sign. */
   public Jws.Unsigned unsigned() {
-    return Jws.unsigned(
-        joseName(algorithm()), KeyRecord.TYPE, Ring.serial(key.publicKey()), Json.write(record));
-  }
-
-  private static Octets digest(SignatureAlgorithm algorithm, byte[] input) {
-    try {
-      return Octets.of(MessageDigest.getInstance(algorithm.hashAlgorithm()).digest(input));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + algorithm.hashAlgorithm(), e);
-    }
-  }
-
-  /** Returns the JWS algorithm name (RFC 7518, section 3.1). */
-  private static String joseName(SignatureAlgorithm algorithm) {
-    return (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
+    return KeySignature.unsigned(key, KeyRecord.TYPE, Json.write(record));
   }
 
   private static void require(boolean holds, String detail) {

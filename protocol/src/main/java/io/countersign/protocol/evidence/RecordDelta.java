@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The difference between a configuration record and its predecessor: the content of a {@link
- * RingRecordV2}. A key entry without families keeps those of the entry that it replaces, so a key's
+ * ChangeRecord}. A key entry without families keeps those of the entry that it replaces, so a key's
  * public data is written only once. Applying a delta checks no rules; {@link RingSuccession} checks
  * the result.
  */
@@ -78,17 +78,22 @@ record RecordDelta(
   /**
    * Applies the delta and returns the full record.
    *
-   * @param last the version 2 record that completes this delta
+   * @param frame gives the result its sequence number, previous hash and time
    * @throws EvidenceException {@code ring-record} if a position does not exist
    */
-  RingRecord applyTo(RingRecord before, RingRecordV2 last) {
+  RingRecord applyTo(RingRecord before, RingRecord frame) {
     List<KeyEntry> entries = keys.applyTo(before.keys());
     for (int at = 0; at < entries.size(); at++) {
       if (entries.get(at).families().isEmpty()) {
         entries.set(at, with(entries.get(at), familiesAt(before, at)));
       }
     }
-    return last.with(
+    return new RingRecord(
+        RingRecord.VERSION,
+        frame.ring(),
+        frame.sequence(),
+        frame.previous(),
+        frame.issued(),
         parties.applyTo(before.parties()),
         agents.applyTo(before.agents()),
         entries,

@@ -1,9 +1,13 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Map;
+
 /**
  * The next unsigned configuration record for a change, in the earliest format that can hold it.
  * Version 1 is the whole {@link RingRecord}. Version 2 holds only the changes, and is used if the
- * whole record is too long, has version 2 content, or follows a version 2 record.
+ * whole record is too long, has version 2 content, or follows a version 2 record. Version 3 is used
+ * from the first change of members or policy on.
  *
  * @param unsigned the document for the admin key to sign
  * @param version the format version that every node must be able to read
@@ -32,6 +36,16 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
    * @param content from {@link RingChange#configuration}
    */
   public static RecordDraft of(Ring ring, Configuration content, int earliest, int maxBytes) {
+    return of(ring, content, Map.of(), earliest, maxBytes);
+  }
+
+  /**
+   * Like {@link #of(Ring, Configuration, int, int)}, for a change that needs the consent of keys.
+   *
+   * @param consents by key name, the signature of each of {@link OwnerConsent#needed}
+   */
+  public static RecordDraft of(
+      Ring ring, Configuration content, Map<String, Octets> consents, int earliest, int maxBytes) {
     RingView view = ring.view();
     RingRecord wanted = content.record();
     int needed =
@@ -45,12 +59,12 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
         return new RecordDraft(whole, RingRecord.VERSION, 0);
       }
     }
-    int version = Math.max(RingRecordV2.VERSION, Math.max(earliest, needed));
+    int version = Math.max(ChangeRecord.VERSION, Math.max(earliest, needed));
     String changes =
         Json.writeAscii(
-            version == RingRecordV2.VERSION
+            version == ChangeRecord.VERSION
                 ? RecordDelta.between(view.record, wanted)
-                : ConfigurationDelta.between(view.configuration(), content));
+                : ConfigurationDelta.between(view.configuration(), content).with(consents));
     int from = view.pending.carriedOf(changes);
     int room = room(view, maxBytes);
     int to = endOfPart(changes, from, room);
@@ -58,8 +72,8 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
     for (int at = to; at < changes.length(); at = endOfPart(changes, at, room)) {
       remaining++;
     }
-    RingRecordV2 part =
-        new RingRecordV2(
+    ChangeRecord part =
+        new ChangeRecord(
             version,
             view.record.ring(),
             view.record.sequence() + 1,
@@ -73,7 +87,10 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
 
   /** Returns the same content, renumbered to follow the current record. */
   public static RingRecord following(Ring ring, RingRecord wanted) {
-    RingView view = ring.view();
+    return following(ring.view(), wanted);
+  }
+
+  static RingRecord following(RingView view, RingRecord wanted) {
     return new RingRecord(
         wanted.v(),
         wanted.ring(),
@@ -86,7 +103,7 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
         wanted.guards());
   }
 
-  private static Jws.Unsigned unsigned(RingView view, RingRecordV2 record) {
+  private static Jws.Unsigned unsigned(RingView view, ChangeRecord record) {
     return Jws.unsigned(
         "RS256", RingRecord.TYPE, Ring.serial(view.swa().publicKey()), Json.write(record));
   }
@@ -96,15 +113,15 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
    * fields.
    */
   private static int room(RingView view, int maxBytes) {
-    RingRecordV2 frame =
-        new RingRecordV2(
-            RingRecordV2.VERSION,
+    ChangeRecord frame =
+        new ChangeRecord(
+            ChangeRecord.VERSION,
             view.record.ring(),
             Long.MAX_VALUE,
             view.hash.hex(),
             Long.MAX_VALUE,
-            RingRecordV2.MAX_LENGTH,
-            RingRecordV2.MAX_LENGTH - 1,
+            ChangeRecord.MAX_LENGTH,
+            ChangeRecord.MAX_LENGTH - 1,
             "{");
     int room = (maxBytes - unsigned(view, frame).input().length()) / 4 * 3;
     if (room < 2) {

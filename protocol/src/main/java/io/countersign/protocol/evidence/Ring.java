@@ -238,7 +238,9 @@ public final class Ring {
    */
   List<KeySet> requireNext(RingRecord record, Octets hash) {
     RingView now = view;
-    return requireProposal(now, now.next(record, hash));
+    int version =
+        now.formatVersion < AccessPolicy.RECORD_VERSION ? RingRecord.VERSION : now.formatVersion;
+    return requireProposal(now, now.next(new Configuration(record, now.policy), hash, version));
   }
 
   /**
@@ -324,6 +326,17 @@ public final class Ring {
 
   public Optional<Party> party(String name) {
     return Optional.ofNullable(view.parties.get(name));
+  }
+
+  /**
+   * Returns a party's entry for each address and identity key that it had, oldest first and ending
+   * with the current one. What it signed earlier verifies under one of them.
+   */
+  public List<Party> history(String name) {
+    RingView now = view;
+    return Stream.concat(now.past.formerParties().stream(), now.parties.values().stream())
+        .filter(party -> party.name().equals(name))
+        .toList();
   }
 
   /** Returns true if the party is revoked, and false for an unknown name. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -149,7 +150,21 @@ public final class RingChange {
       keys.add(entry);
       names.add(record.name());
     }
-    agents.replaceAll(agent -> agent.entitled(record.name(), entitled.contains(agent.name())));
+    agents.replaceAll(
+        agent -> {
+          // A person may also serve devices that have no share of this key.
+          boolean elsewhere =
+              agent.node().isEmpty() && !record.quorums().containsKey(agent.device());
+          return agent.entitled(record.name(), entitled.contains(agent.name()) && !elsewhere);
+        });
+    // A new admin key has its own quorums.
+    policy
+        .key(record.name())
+        .map(
+            k ->
+                new AccessPolicy.Key(
+                    k.name(), Map.of(), k.selfApproval(), k.veto(), k.chained(), k.ownerConsent()))
+        .ifPresent(settings -> policy = policy.with(settings));
     return this;
   }
 
@@ -223,9 +238,12 @@ public final class RingChange {
   /**
    * Builds and validates the unsigned record.
    *
-   * @throws EvidenceException as {@link Ring#requireNext}
+   * @throws EvidenceException as {@link Ring#requireNext}, and if the policy was changed
    */
   public RingRecord record(Instant now) {
+    require(
+        policy.equals(ring.policy()),
+        "it changes the access policy, which a plain record cannot hold");
     RingRecord next = build(now);
     ring.requireNext(next, Octets.of(Json.write(next)).sha256());
     return next;
@@ -259,7 +277,7 @@ public final class RingChange {
         guards);
   }
 
-  /** Returns the document, of purpose admin, that the admin key signs for a record. */
+  /** Returns the document, of purpose admin, that the admin key signs for a record of version 1. */
   public static Jws.Unsigned unsigned(Ring ring, RingRecord record) {
     return Jws.unsigned(
         "RS256", RingRecord.TYPE, Ring.serial(ring.swa().publicKey()), Json.write(record));

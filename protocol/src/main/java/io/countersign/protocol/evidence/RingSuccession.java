@@ -1,90 +1,85 @@
 package io.countersign.protocol.evidence;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The rules for what a configuration record may change (I3).
  *
- * <p>It may permanently revoke parties and agents, renew TLS certificates, and change card expiries
- * and guard policies. It may add keys with their approvers, revise their purposes, permanently
- * delete them, and replace the admin key. Names, roles, addresses, identity and agreement keys,
- * cards and all other key data are fixed. A record that would leave the ring unable to sign another
- * is rejected, because that could never be repaired.
+ * <p>In any version, it may add keys, revise their purposes, permanently delete them, replace the
+ * admin key and change guard policies. A record that would leave the ring unable to sign another is
+ * rejected, because that could never be repaired. The rules for members depend on the version:
+ * {@link FixedMembershipRules} before version 3, then {@link MembershipRules}, {@link PolicyRules}
+ * and {@link QuorumRules}.
  */
 final class RingSuccession {
   private RingSuccession() {}
 
   /**
+   * Runs the checks that need only the entries of the next record.
+   *
    * @throws EvidenceException {@code ring-record:sequence}, {@code ring-record:change}
    */
-  static void check(RingView before, RingRecord next) {
-    checkFollows(before, next);
+  static void checkEntries(RingView before, Configuration content, int version) {
     RingRecord last = before.record;
+    RingRecord next = content.record();
+    checkFollows(before, next);
+    checkVersion(before, version);
     require(next.issued() >= last.issued(), "it is dated before the current record");
     checkKeys(before, next.keys());
-    boolean successor = !hasSameSwa(before, next.keys());
-    require(
-        next.parties().size() == last.parties().size()
-            && next.agents().size() == last.agents().size(),
-        "it adds or removes parties or agents");
+    if (version < AccessPolicy.RECORD_VERSION) {
+      FixedMembershipRules.checkEntries(before, next);
+    } else {
+      MembershipRules.checkEntries(last, next);
+    }
     require(
         GuardRules.haveSameDevices(last.guards(), next.guards()),
         "it gives a device a guard, or takes one away");
-    for (int i = 0; i < last.parties().size(); i++) {
-      checkParty(last.parties().get(i), next.parties().get(i));
-    }
-    for (int i = 0; i < last.agents().size(); i++) {
-      checkAgent(last.agents().get(i), next.agents().get(i), successor);
-    }
+    require(!content.hasSameContent(before.configuration()), "it changes nothing");
+  }
+
+  /** Rejects an earlier version after version 3, because its rules know nothing of the policy. */
+  static void checkVersion(RingView before, int version) {
     require(
-        !(next.parties().equals(last.parties())
-            && next.agents().equals(last.agents())
-            && next.keys().equals(last.keys())
-            && next.guards().equals(last.guards())),
-        "it changes nothing");
+        version >= AccessPolicy.RECORD_VERSION
+            || before.formatVersion < AccessPolicy.RECORD_VERSION,
+        "it is of version %d, and this ring's records are of version %d"
+            .formatted(version, before.formatVersion));
+  }
+
+  /**
+   * Runs the checks that need the next record parsed.
+   *
+   * @throws EvidenceException {@code ring-record}, {@code ring-record:change}
+   */
+  static void check(RingView before, RingView next, int version) {
+    require(
+        List.copyOf(next.keys.keySet())
+            .subList(0, before.keys.size())
+            .equals(List.copyOf(before.keys.keySet())),
+        "it renames a key");
+    if (version < AccessPolicy.RECORD_VERSION) {
+      FixedMembershipRules.checkRights(before, next);
+      checkUsable(next);
+    } else {
+      PolicyRules.check(next);
+      MembershipRules.check(before, next);
+      checkUsable(next);
+      QuorumRules.check(before, next);
+    }
+  }
+
+  /** Runs the rules of version 3 for record 0. */
+  static void checkFirst(RingView first) {
+    PolicyRules.check(first);
+    MembershipRules.checkFirst(first);
+    QuorumRules.checkFirst(first);
   }
 
   /** Returns the earliest version whose rules could allow a change. */
   static int versionFor(RingView before, Configuration content) {
-    RingRecord last = before.record;
-    RingRecord next = content.record();
-    boolean sameMembers =
-        content.policy().equals(before.policy)
-            && members(before, next, hasSameSwa(before, next.keys()))
-                .equals(members(before, last, hasSameSwa(before, next.keys())));
-    return sameMembers ? before.formatVersion : AccessPolicy.RECORD_VERSION;
-  }
-
-  /** Returns all that records before version 3 cannot change about parties and agents. */
-  private static List<Object> members(RingView before, RingRecord record, boolean sameSwa) {
-    List<Object> fixed = new ArrayList<>();
-    record
-        .parties()
-        .forEach(p -> fixed.add(List.of(p.name(), p.address(), p.identity(), p.agreement())));
-    for (RingRecord.AgentEntry agent : record.agents()) {
-      fixed.add(List.of(agent.name(), agent.device(), agent.node(), agent.userKey()));
-      fixed.add(
-          agent.keys().stream()
-              .filter(
-                  key -> before.keys.containsKey(key) && (sameSwa || !key.equals(RingRecord.SWA)))
-              .sorted()
-              .toList());
-    }
-    return fixed;
-  }
-
-  /** Like {@link #check}, for a record of version 3, which may also change members and policy. */
-  static void checkWithMembership(RingView before, Configuration content) {
-    RingRecord last = before.record;
-    RingRecord next = content.record();
-    checkFollows(before, next);
-    require(next.issued() >= last.issued(), "it is dated before the current record");
-    checkKeys(before, next.keys());
-    require(
-        next.parties().size() >= last.parties().size()
-            && next.agents().size() >= last.agents().size(),
-        "it removes parties or agents; revoke them instead");
+    return FixedMembershipRules.couldAllow(before, content)
+        ? before.formatVersion
+        : AccessPolicy.RECORD_VERSION;
   }
 
   private static void checkKeys(RingView before, List<RingRecord.KeyEntry> next) {
@@ -125,35 +120,8 @@ final class RingSuccession {
           before.keys.containsKey(key.name()) || !key.record().purposes().contains(Purposes.ADMIN),
           "key " + key.name() + " has the purpose admin, which only the key swa can have");
     }
-  }
-
-  private static boolean hasSameSwa(RingView before, List<RingRecord.KeyEntry> next) {
-    int at = List.copyOf(before.keys.keySet()).indexOf(RingRecord.SWA);
-    return next.get(at).isSame(before.record.keys().get(at));
-  }
-
-  /**
-   * Requires that no agent gains rights to an existing key. Its approvers were fixed when it was
-   * created.
-   *
-   * @throws EvidenceException {@code ring-record:change}
-   */
-  static void checkRights(RingView before, RingView next) {
-    boolean successor = !next.swa().recordId().equals(before.swa().recordId());
-    require(
-        List.copyOf(next.keys.keySet())
-            .subList(0, before.keys.size())
-            .equals(List.copyOf(before.keys.keySet())),
-        "it renames a key");
-    for (Ring.Agent agent : next.agents.values()) {
-      Ring.Agent was = before.agents.get(agent.name());
-      for (String key : agent.keys()) {
-        require(
-            !before.keys.containsKey(key)
-                || successor && key.equals(RingRecord.SWA)
-                || was != null && was.keys().contains(key),
-            agent.name() + " would gain the right to approve for the existing key " + key);
-      }
+    if (next.formatVersion >= AccessPolicy.RECORD_VERSION) {
+      ProposalRules.check(before, next);
     }
   }
 
@@ -183,7 +151,7 @@ final class RingSuccession {
    * @throws EvidenceException {@code ring-record:change} if the ring could not sign another record,
    *     or a device would have too few heartbeat sources or satellites
    */
-  static void checkUsable(RingView next) {
+  private static void checkUsable(RingView next) {
     require(has(next, Role.COORDINATOR), "it leaves no coordinator");
     require(has(next, Role.REQUESTER), "it leaves nobody who can ask for another record");
     GuardRules.requireEnough(next);
@@ -225,14 +193,9 @@ final class RingSuccession {
         && !ring.revokes(device.name() + Ring.MESSAGE_SERVER_SUFFIX);
   }
 
-  private static void checkParty(RingRecord.PartyEntry last, RingRecord.PartyEntry next) {
-    require(
-        next.name().equals(last.name())
-            && next.role().equals(last.role())
-            && next.address().equals(last.address())
-            && next.identity().equals(last.identity())
-            && next.agreement().equals(last.agreement()),
-        "it has another name, role, address or key for " + last.name());
+  /** Checks a party by the rules that all versions share. */
+  static void checkRevocationAndCertificates(
+      RingRecord.PartyEntry last, RingRecord.PartyEntry next) {
     require(next.revoked() || !last.revoked(), last.name() + " was revoked");
     boolean same = next.tls().equals(last.tls());
     require(same || !next.revoked(), last.name() + " is revoked and gets no certificate");
@@ -241,24 +204,7 @@ final class RingSuccession {
         "the former certificate of " + last.name() + " is not the one that it had");
   }
 
-  /**
-   * @param successor true if the admin key is replaced, in which case its approvers may change
-   */
-  private static void checkAgent(
-      RingRecord.AgentEntry last, RingRecord.AgentEntry next, boolean successor) {
-    List<String> kept =
-        last.keys().stream().filter(key -> !successor || !key.equals(RingRecord.SWA)).toList();
-    require(
-        next.name().equals(last.name())
-            && next.device().equals(last.device())
-            && next.node().equals(last.node())
-            && next.userKey().equals(last.userKey())
-            && next.keys().containsAll(kept),
-        "it has another name, device, node or card for " + last.name() + ", or fewer keys");
-    require(next.revoked() || !last.revoked(), last.name() + " was revoked");
-  }
-
-  private static void require(boolean holds, String detail) {
+  static void require(boolean holds, String detail) {
     if (!holds) {
       throw new EvidenceException("ring-record:change", detail);
     }

@@ -49,6 +49,14 @@ final class RingView {
 
   final PendingChanges pending;
 
+  /** The verified enrolments of the policy, by approver. */
+  final Map<String, EnrolledCard> enrolments;
+
+  final RingPast past;
+
+  /** See {@link #settled()}. */
+  private final long settled;
+
   /**
    * Recently validated successors. Checking a large new key takes longer than a coordinator waits
    * for a vote, so a retry must not start that check again.
@@ -86,6 +94,14 @@ final class RingView {
         Math.max(
             Math.max(version, keyFormatVersion(record)),
             before.map(last -> last.formatVersion).orElse(version));
+    this.enrolments = EnrolledCard.of(policy, before.map(last -> last.enrolments).orElse(Map.of()));
+    this.settled = pending.parts() == 0 ? record.sequence() : before.orElseThrow().settled;
+    this.past = RingPast.of(before, this);
+  }
+
+  /** Returns the number of the last record that was not an early part of a change. */
+  long settled() {
+    return settled;
   }
 
   /** Returns the highest format version among the key metadata in a record. */
@@ -117,7 +133,7 @@ final class RingView {
           "the record has hash " + jws.payloadSha256().hex() + ", node.conf pins " + pin.hex());
     }
     int version = version(jws.payload());
-    check(version != RingRecordV2.VERSION, "record number 0 is written in version 1 or 3");
+    check(version != ChangeRecord.VERSION, "record number 0 is written in version 1 or 3");
     Configuration content =
         version == RingRecord.VERSION
             ? new Configuration(read(jws.payload()), AccessPolicy.NONE)
@@ -131,6 +147,9 @@ final class RingView {
     RingView first =
         new RingView(content, jws.payloadSha256(), Optional.empty(), version, PendingChanges.NONE);
     first.requireSigned(jws);
+    if (version >= AccessPolicy.RECORD_VERSION) {
+      RingSuccession.checkFirst(first);
+    }
     return first;
   }
 
@@ -169,20 +188,14 @@ final class RingView {
     if (version(payload) == RingRecord.VERSION) {
       return next(read(payload), payload.sha256());
     }
-    RingRecordV2 part = Json.read("ring-record", payload.toByteArray(), RingRecordV2.class);
+    ChangeRecord part = Json.read("ring-record", payload.toByteArray(), ChangeRecord.class);
     RingRecord unchanged =
         part.with(record.parties(), record.agents(), record.keys(), record.guards());
     RingSuccession.checkFollows(this, unchanged);
+    RingSuccession.checkVersion(this, part.v());
     PendingChanges changes = pending.plus(part);
     if (part.completesChanges()) {
-      byte[] json = changes.text().getBytes(StandardCharsets.US_ASCII);
-      Configuration content =
-          part.v() == RingRecordV2.VERSION
-              ? new Configuration(
-                  Json.read("ring-record", json, RecordDelta.class).applyTo(record, part), policy)
-              : Json.read("ring-record", json, ConfigurationDelta.class)
-                  .applyTo(configuration(), part);
-      return next(content, payload.sha256(), part.v());
+      return completed(changes.text(), unchanged, payload.sha256(), part.v());
     }
     check(
         part.issued() == record.issued(),
@@ -193,6 +206,19 @@ final class RingView {
         Optional.of(this),
         part.v(),
         changes);
+  }
+
+  /** Validates a complete change text, with the number and time of the given record. */
+  private RingView completed(String changes, RingRecord frame, Octets hash, int version) {
+    byte[] json = changes.getBytes(StandardCharsets.US_ASCII);
+    if (version < AccessPolicy.RECORD_VERSION) {
+      RingRecord changed = Json.read("ring-record", json, RecordDelta.class).applyTo(record, frame);
+      return next(new Configuration(changed, policy), hash, version);
+    }
+    ConfigurationDelta delta = Json.read("ring-record", json, ConfigurationDelta.class);
+    RingView next = next(delta.applyTo(configuration(), frame), hash, version);
+    OwnerConsent.requireGiven(this, next.configuration(), delta.consents());
+    return next;
   }
 
   /**
@@ -209,19 +235,11 @@ final class RingView {
     return new Configuration(record, policy);
   }
 
-  /** Like {@link #next(RingRecord, Octets)}, by the rules of a version. */
+  /** Like {@link #next(RingRecord, Octets)}, by the rules of a version, except for consents. */
   RingView next(Configuration content, Octets hash, int version) {
-    boolean fixedMembers = version < AccessPolicy.RECORD_VERSION;
-    if (fixedMembers) {
-      RingSuccession.check(this, content.record());
-    } else {
-      RingSuccession.checkWithMembership(this, content);
-    }
+    RingSuccession.checkEntries(this, content, version);
     RingView next = new RingView(content, hash, Optional.of(this), version, PendingChanges.NONE);
-    if (fixedMembers) {
-      RingSuccession.checkRights(this, next);
-    }
-    RingSuccession.checkUsable(next);
+    RingSuccession.check(this, next, version);
     return next;
   }
 
@@ -289,7 +307,7 @@ final class RingView {
     return served;
   }
 
-  private boolean hasRole(String name, Role role) {
+  boolean hasRole(String name, Role role) {
     Ring.Party party = parties.get(name);
     return party != null && party.role() == role;
   }
@@ -410,13 +428,15 @@ final class RingView {
   }
 
   AccessPolicy.Key settings(String key) {
-    return policy
-        .key(key)
-        .orElseGet(() -> new AccessPolicy.Key(key, Map.of(), false, false, false, false));
+    return policy.key(key).orElseGet(() -> defaults(key));
+  }
+
+  /** Returns the settings that a key has without an entry in the policy. */
+  AccessPolicy.Key defaults(String key) {
+    return new AccessPolicy.Key(key, Map.of(), false, false, false, past.setApart().contains(key));
   }
 
   int quorum(Ring.KeySet key, String device) {
-    int dealt = key.record().quorums().getOrDefault(device, Integer.MAX_VALUE);
-    return policy.key(key.name()).map(k -> k.quorums().getOrDefault(device, dealt)).orElse(dealt);
+    return configuration().quorum(key.record(), device);
   }
 }

@@ -8,6 +8,8 @@
  *       view, and {@link KeyRecord} a key's metadata.
  *   <li>Changing it: {@link RingChange} builds the next record, {@link RecordDraft} encodes it,
  *       {@link AdminDocument} checks it before signing, and {@code RingSuccession} holds the rules.
+ *   <li>People and rights: {@link AccessPolicy}, which with the record makes a {@link
+ *       Configuration}; {@link Enrolment}; {@link OwnerConsent}.
  *   <li>Content types: {@link ContentKind} and {@link Purposes}.
  *   <li>Encoding: {@link Jws} and {@link Json}.
  * </ul>

@@ -99,7 +99,7 @@ class RecordDraftTest {
   @Test
   void anotherChangeNeedNotWaitForUnfinishedParts() {
     take(RecordDraft.of(ring, newKey(), 1, TIGHT));
-    RingRecordV2 second = payload(RecordDraft.of(ring, newKey(), 1, TIGHT));
+    ChangeRecord second = payload(RecordDraft.of(ring, newKey(), 1, TIGHT));
     assertThat(second.offset()).isPositive();
 
     take(RecordDraft.of(ring, revocation(), 1, TIGHT));
@@ -191,8 +191,8 @@ class RecordDraftTest {
 
     assertThat(Json.writeAscii(Json.read("test", changes.getBytes(UTF_8), RecordDelta.class)))
         .isEqualTo(changes);
-    assertThat(Json.read("test", record.getBytes(UTF_8), RingRecordV2.class))
-        .isEqualTo(new RingRecordV2(2, "r", 3, "ab", 4, 9, 1, "\"p"));
+    assertThat(Json.read("test", record.getBytes(UTF_8), ChangeRecord.class))
+        .isEqualTo(new ChangeRecord(2, "r", 3, "ab", 4, 9, 1, "\"p"));
   }
 
   private RingRecord revocation() {
@@ -210,8 +210,8 @@ class RecordDraftTest {
     return new RecordDelta(delta.parties(), delta.agents(), keys, delta.guards());
   }
 
-  private static RingRecordV2 payload(RecordDraft draft) {
-    return Json.read("test", draft.unsigned().payload().toByteArray(), RingRecordV2.class);
+  private static ChangeRecord payload(RecordDraft draft) {
+    return Json.read("test", draft.unsigned().payload().toByteArray(), ChangeRecord.class);
   }
 
   private byte[] whole(RecordDelta delta) {
@@ -225,7 +225,7 @@ class RecordDraftTest {
 
   private byte[] part(long issued, int length, int offset, String changes) {
     return Json.write(
-        new RingRecordV2(
+        new ChangeRecord(
             2,
             ring.name(),
             ring.sequence() + 1,

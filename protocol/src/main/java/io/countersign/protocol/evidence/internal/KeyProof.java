@@ -1,6 +1,8 @@
 package io.countersign.protocol.evidence.internal;
 
+import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.charset.StandardCharsets;
@@ -32,14 +34,19 @@ public final class KeyProof {
 
   /** Tells whether a certificate carries this party's proof for its key. */
   public static boolean isIn(X509Certificate certificate, Ring.Party party) {
-    byte[] statement = statement(party.name(), certificate.getPublicKey().getEncoded());
+    return isIn(certificate, party.name(), party.identity());
+  }
+
+  static boolean isIn(X509Certificate certificate, String party, IdentityPublicKey identity) {
+    byte[] statement = statement(party, certificate.getPublicKey().getEncoded());
     return alternativeNames(certificate).stream()
         .map(name -> String.valueOf(name.get(1)))
         .filter(name -> name.startsWith(PREFIX))
         .map(name -> name.substring(PREFIX.length()))
         .filter(hex -> Hex.spells(hex, SIGNATURE_BYTES))
         .limit(1)
-        .anyMatch(hex -> party.verify(statement, HexFormat.of().parseHex(hex)));
+        .anyMatch(
+            hex -> IdentityVerifier.verify(identity, statement, HexFormat.of().parseHex(hex)));
   }
 
   private static Collection<List<?>> alternativeNames(X509Certificate certificate) {

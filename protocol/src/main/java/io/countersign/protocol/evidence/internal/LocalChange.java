@@ -1,9 +1,11 @@
 package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,5 +35,66 @@ public final class LocalChange {
     }
     Matcher name = NAME.matcher(request.name());
     return name.matches() ? ring.policy().localClass(name.group(1)) : Optional.empty();
+  }
+
+  /** Returns why a valid successor is not a local change of a class, or empty if it is one. */
+  static Optional<String> objection(
+      Configuration before, Configuration after, AccessPolicy.LocalClass managed) {
+    RingRecord last = before.record();
+    RingRecord next = after.record();
+    if (!next.parties().equals(last.parties())
+        || !next.keys().equals(last.keys())
+        || !next.guards().equals(last.guards())
+        || !withoutPeople(after.policy()).equals(withoutPeople(before.policy()))) {
+      return Optional.of("it changes more than people");
+    }
+    List<String> touched =
+        next.agents().stream()
+            .map(RingRecord.AgentEntry::name)
+            .distinct()
+            .filter(
+                name ->
+                    !entries(after, name).equals(entries(before, name))
+                        || !after.policy().person(name).equals(before.policy().person(name)))
+            .toList();
+    if (touched.isEmpty()) {
+      return Optional.of("it changes nobody");
+    }
+    return touched.stream()
+        .filter(
+            name ->
+                !isMember(after, name, managed)
+                    || !(entries(before, name).isEmpty() || isMember(before, name, managed)))
+        .findFirst()
+        .map(
+            name ->
+                "%s is not a person of that class who serves only %s and only the class's keys"
+                    .formatted(name, managed.device()));
+  }
+
+  private static boolean isMember(
+      Configuration content, String name, AccessPolicy.LocalClass managed) {
+    return content
+            .policy()
+            .person(name)
+            .filter(p -> p.agentClass().equals(managed.name()))
+            .isPresent()
+        && entries(content, name).stream()
+            .allMatch(
+                a -> a.device().equals(managed.device()) && managed.keys().containsAll(a.keys()));
+  }
+
+  private static List<RingRecord.AgentEntry> entries(Configuration content, String name) {
+    return content.record().agents().stream().filter(a -> a.name().equals(name)).toList();
+  }
+
+  private static AccessPolicy withoutPeople(AccessPolicy policy) {
+    return new AccessPolicy(
+        List.of(),
+        policy.machines(),
+        policy.requesters(),
+        policy.keys(),
+        policy.manufacturers(),
+        policy.classes());
   }
 }

@@ -1,10 +1,11 @@
 package io.countersign.protocol.evidence.internal;
 
 import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Jws;
-import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.OwnerConsent;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -14,6 +15,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -30,23 +32,25 @@ public final class ProposedRecord {
 
   private final Ring ring;
   private final RingRecord last;
+  private final Configuration content;
   private final RingRecord next;
   private final long now;
 
   /** The time at which the record's cards and certificates must still be valid. */
   private final long validAt;
 
-  private ProposedRecord(Ring ring, RingRecord next, Instant now, boolean asIssued) {
+  private ProposedRecord(Ring ring, Configuration content, Instant now, boolean asIssued) {
     this.ring = ring;
     this.last = ring.record();
-    this.next = next;
+    this.content = content;
+    this.next = content.record();
     this.now = now.getEpochSecond();
     this.validAt = asIssued ? Math.min(this.now, next.issued()) : this.now;
   }
 
   /**
-   * Checks a request whose document {@link AdminDocument#read} has accepted. Requests for keys
-   * other than the admin key pass.
+   * Checks a request whose document {@link AdminDocument#read} has accepted. For another key than
+   * the admin key, it checks only that an {@link OwnerConsent} fits the current record.
    *
    * @param asIssued true to judge expiry by the record's own date. A device that gave a partial
    *     signature signs no other record of that number, so the record must stay signable however
@@ -55,19 +59,36 @@ public final class ProposedRecord {
    */
   public static void check(
       SigningRequest request, @Nullable Octets document, Ring ring, Instant now, boolean asIssued) {
+    if (!request.purpose().equals(Purposes.ADMIN)) {
+      require(
+          !Renewal.isDeclared(request) && LocalChange.declared(ring, request).isEmpty(),
+          CHANGE,
+          "the request is named as a renewal or a local change, but is not for a record");
+      return;
+    }
     if (!request.key().equals(RingRecord.SWA)) {
+      if (document != null && OwnerConsent.isConsent(document.toByteArray())) {
+        OwnerConsent unused = OwnerConsent.read(document.toByteArray(), ring);
+      }
       return;
     }
     if (document == null) {
       throw new EvidenceException(CHANGE, "the record did not come with its request");
     }
-    RingRecord next = AdminDocument.proposed(document.toByteArray(), ring);
+    Configuration next = AdminDocument.proposedConfiguration(document.toByteArray(), ring);
     check(next, ring, now, asIssued);
     require(
         !Renewal.isDeclared(request) || Renewal.onlyRenews(ring, next),
         CHANGE,
         "the request is named as a renewal, but the record does more than extend cards and"
             + " certificates");
+    Optional<String> objection =
+        LocalChange.declared(ring, request)
+            .flatMap(managed -> LocalChange.objection(ring.configuration(), next, managed));
+    if (objection.isPresent()) {
+      throw new EvidenceException(
+          CHANGE, "the request is named as a local change, but " + objection.get());
+    }
   }
 
   /**
@@ -76,7 +97,13 @@ public final class ProposedRecord {
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
    */
   public static void check(RingRecord next, Ring ring, Instant now, boolean asIssued) {
-    ProposedRecord proposed = new ProposedRecord(ring, next, now, asIssued);
+    check(new Configuration(next, ring.policy()), ring, now, asIssued);
+  }
+
+  /** Like {@link #check(RingRecord, Ring, Instant, boolean)}, with the access policy. */
+  public static void check(Configuration content, Ring ring, Instant now, boolean asIssued) {
+    RingRecord next = content.record();
+    ProposedRecord proposed = new ProposedRecord(ring, content, now, asIssued);
     if (next.sequence() != proposed.last.sequence() + 1) {
       throw new EvidenceException(
           "ring-record:sequence", "record " + next.sequence() + " is no longer the next one");
@@ -93,10 +120,7 @@ public final class ProposedRecord {
    * Returns true for a non-final part of a change that spans several records. It has no effect yet.
    */
   private boolean isEarlyPart() {
-    return next.parties().equals(last.parties())
-        && next.agents().equals(last.agents())
-        && next.keys().equals(last.keys())
-        && next.guards().equals(last.guards());
+    return content.hasSameContent(ring.configuration());
   }
 
   /**
@@ -111,10 +135,14 @@ public final class ProposedRecord {
   }
 
   private void checkCards() {
-    for (int i = 0; i < last.agents().size(); i++) {
+    for (int i = 0; i < next.agents().size(); i++) {
       RingRecord.AgentEntry card = next.agents().get(i);
+      boolean unchanged =
+          ring.agent(card.name()).filter(was -> was.notAfter() == card.notAfter()).isPresent()
+              && (i >= last.agents().size()
+                  || card.userKey().equals(last.agents().get(i).userKey()));
       require(
-          card.notAfter() == last.agents().get(i).notAfter() || card.notAfter() > validAt,
+          unchanged || card.notAfter() > validAt,
           DATE,
           "it ends the card of %s in the past: give a later date, or revoke the card"
               .formatted(card.name()));
@@ -126,9 +154,9 @@ public final class ProposedRecord {
   }
 
   private void checkCertificates() {
-    for (int i = 0; i < last.parties().size(); i++) {
+    for (int i = 0; i < next.parties().size(); i++) {
       RingRecord.PartyEntry party = next.parties().get(i);
-      if (party.tls().equals(last.parties().get(i).tls())) {
+      if (i < last.parties().size() && party.tls().equals(last.parties().get(i).tls())) {
         continue;
       }
       X509Certificate certificate = PinnedKeys.current(party);
@@ -183,43 +211,18 @@ public final class ProposedRecord {
       return false;
     }
     X509Certificate only = PinnedKeys.current(after);
-    return !PinnedKeys.of(before).stream().allMatch(only.getPublicKey()::equals)
-        && !KeyProof.isIn(only, ring.party(after.name()).orElseThrow());
+    boolean sameKeys =
+        after.identity().equals(before.identity())
+            && PinnedKeys.of(before).stream().allMatch(only.getPublicKey()::equals);
+    return !sameKeys && !KeyProof.isIn(only, after.name(), RecordKeys.identity(after.identity()));
   }
 
   /** Tells whether the ring could sign a further record now, without these parties. */
   private boolean canSign(Set<String> without) {
-    Set<String> gone = new TreeSet<>(without);
-    next.parties().stream()
-        .filter(RingRecord.PartyEntry::revoked)
-        .forEach(party -> gone.add(party.name()));
-    KeyRecord swa = adminKey();
-    long devices =
-        swa.quorums().entrySet().stream()
-            .filter(quorum -> !gone.contains(quorum.getKey()))
-            .filter(quorum -> !gone.contains(quorum.getKey() + Ring.MESSAGE_SERVER_SUFFIX))
-            .filter(quorum -> approvers(quorum.getKey(), gone) >= quorum.getValue())
-            .count();
-    return devices >= swa.threshold() && has(Role.COORDINATOR, gone) && has(Role.REQUESTER, gone);
-  }
-
-  /** Returns the admin key after the record is applied, which may be a new one. */
-  private KeyRecord adminKey() {
-    int at = ring.keys().stream().map(Ring.KeySet::name).toList().indexOf(RingRecord.SWA);
-    Jws jws = Jws.parse(next.keys().get(at).record(), KeyRecord.TYPE, KeyRecord.MAX_CHARS);
-    return Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
-  }
-
-  private long approvers(String device, Set<String> gone) {
-    return next.agents().stream()
-        .filter(agent -> agent.device().equals(device) && agent.keys().contains(RingRecord.SWA))
-        .filter(agent -> !agent.revoked() && !gone.contains(agent.node()))
-        .filter(agent -> agent.notAfter() > validAt)
-        .count();
-  }
-
-  private boolean has(Role role, Set<String> gone) {
-    return ring.parties(role).stream().anyMatch(party -> !gone.contains(party.name()));
+    Roster roster = Roster.without(content, without);
+    return !roster.parties(Role.COORDINATOR).isEmpty()
+        && roster.administeringDevices(validAt)
+            >= content.key(RingRecord.SWA).orElseThrow().threshold();
   }
 
   private static void require(boolean holds, String check, String detail) {

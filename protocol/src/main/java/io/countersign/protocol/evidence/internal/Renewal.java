@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence.internal;
 
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -22,10 +23,13 @@ public final class Renewal {
 
   /** Returns the name of the request for a record, which declares a renewal if it is one. */
   public static String requestName(Ring ring, RingRecord next) {
-    return (onlyRenews(ring, next) ? "renewal-" : "record-")
-        + next.sequence()
-        + "-of-"
-        + next.ring();
+    return onlyRenews(ring, new Configuration(next, ring.policy()))
+        ? requestName(next.sequence(), next.ring())
+        : RecordName.ordinary(next.sequence(), next.ring());
+  }
+
+  static String requestName(long sequence, String ring) {
+    return "renewal-" + sequence + "-of-" + ring;
   }
 
   /** Tells whether a request for this key and of this name declares itself a renewal. */
@@ -43,10 +47,13 @@ public final class Renewal {
     return isDeclared(request) ? Long.MAX_VALUE : agent.notAfter();
   }
 
-  /** Tells whether a record changes nothing but end dates, and only to later ones. */
-  static boolean onlyRenews(Ring ring, RingRecord next) {
+  /** Tells whether a record changes end dates to later ones, and nothing else. */
+  static boolean onlyRenews(Ring ring, Configuration content) {
     RingRecord last = ring.record();
-    return next.keys().equals(last.keys())
+    RingRecord next = content.record();
+    return !content.hasSameContent(ring.configuration())
+        && content.policy().equals(ring.policy())
+        && next.keys().equals(last.keys())
         && next.guards().equals(last.guards())
         && next.agents().size() == last.agents().size()
         && next.parties().size() == last.parties().size()

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.KeyRevision;
+import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       KeyRecord#digestOnly} needs the content, and refuses the signing inputs of other types.
  *   <li>a typed purpose: enclosed content that parses as that type.
  *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
- *       AdminDocument}; for any other key, that key's own {@link KeyRevision}.
+ *       AdminDocument}; for any other key, that key's own {@link KeyRevision} or {@link
+ *       OwnerConsent}.
  * </ul>
  */
 public final class SigningRule {
@@ -172,12 +174,16 @@ public final class SigningRule {
   private static Optional<Violation> checkRevision(
       Ring.KeySet key, SigningRequest request, byte[] content) {
     try {
-      KeyRevision.requireRequest(key, request, content);
+      if (OwnerConsent.isConsent(content)) {
+        OwnerConsent.requireRequest(key, request, content);
+      } else {
+        KeyRevision.requireRequest(key, request, content);
+      }
       return Optional.empty();
     } catch (EvidenceException e) {
       return violation(
           Reason.PURPOSE,
-          "as admin, key %s signs only a change of its own purposes, and swa the ring's records (%s)"
+          "as admin, key %s signs only a change of its own purposes or its consent, and swa the ring's records (%s)"
               .formatted(key.name(), e.getMessage()));
     }
   }

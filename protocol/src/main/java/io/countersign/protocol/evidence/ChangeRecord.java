@@ -5,20 +5,20 @@ import io.countersign.protocol.evidence.internal.Versions;
 import java.util.List;
 
 /**
- * The payload of a version 2 configuration record. It states only the changes; the preceding
- * record's hash fixes the rest. Changes too long for one signed document span consecutive records,
- * and only the last of these takes effect.
+ * The payload of a configuration record of version 2 or 3, other than record 0. It states only the
+ * changes; the preceding record's hash fixes the rest. Changes too long for one signed document
+ * span consecutive records, and only the last of these takes effect.
  *
  * @param v version: 2 for a {@link RecordDelta}, 3 for a {@link ConfigurationDelta}
  * @param previous SHA-256 of the preceding payload, hex
  * @param issued epoch seconds; equal to the preceding record's unless this one completes its
  *     changes
- * @param length of the whole JSON text of the {@link RecordDelta}, which is ASCII
+ * @param length of the whole JSON text of the delta, which is ASCII
  * @param offset where this record's part begins in that text; 0 abandons unfinished changes
  * @param changes this record's part of that text
  */
 @ReadsUpTo(Versions.RECORDS)
-record RingRecordV2(
+record ChangeRecord(
     int v,
     String ring,
     long sequence,
@@ -32,7 +32,7 @@ record RingRecordV2(
   /** Maximum length of a change text. It exceeds the public data of any one ceremony. */
   static final int MAX_LENGTH = Jws.MAX_CHARS;
 
-  RingRecordV2 {
+  ChangeRecord {
     require(v >= VERSION && v <= Versions.RECORDS, Versions.unreadable(v, Versions.RECORDS));
     require(length <= MAX_LENGTH, "its changes have " + length + " bytes, at most " + MAX_LENGTH);
     require(

@@ -1,0 +1,200 @@
+package io.countersign.protocol.evidence;
+
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A key's consent to a change that widens access to it. A key with {@link
+ * AccessPolicy.Key#ownerConsent} signs it, in a request of purpose {@code admin} that its own
+ * approvers decide, and the configuration record carries the signature. So the admin key's owners
+ * cannot give themselves another owner's key.
+ *
+ * <p>The document holds the whole change and names the record that it starts from. It has no date,
+ * so the same change always gives the same document.
+ */
+public final class OwnerConsent {
+  public static final String TYPE = "countersign-consent+jws";
+
+  /** Name of the check that fails if a consent is missing, invalid or out of date. */
+  public static final String CHECK = "ring-record:consent";
+
+  private static final int VERSION = 1;
+
+  /**
+   * @param sequence number of the last record that took effect; early parts of a change do not
+   * @param previous SHA-256 of that record's payload, hex
+   * @param changes the change, without any consents
+   */
+  @ReadsUpTo(VERSION)
+  private record Payload(
+      int v, String ring, String key, long sequence, String previous, ConfigurationDelta changes) {
+    String title() {
+      return "consent of key %s to a change of record %d".formatted(key, sequence);
+    }
+  }
+
+  private final Ring.KeySet key;
+  private final Payload payload;
+  private final Configuration configuration;
+  private final List<String> reasons;
+
+  private OwnerConsent(RingView before, Ring.KeySet key, Configuration next, List<String> reasons) {
+    this.key = key;
+    this.configuration = next;
+    this.reasons = List.copyOf(reasons);
+    this.payload =
+        new Payload(
+            VERSION,
+            before.record.ring(),
+            key.name(),
+            before.settled(),
+            before.hashes.get((int) before.settled()).hex(),
+            ConfigurationDelta.between(before.configuration(), next));
+  }
+
+  /**
+   * Returns the consents that a change needs, in the order of the keys. Pass their signatures to
+   * {@link RecordDraft}.
+   *
+   * @param next from {@link RingChange#configuration}
+   */
+  public static List<OwnerConsent> needed(Ring ring, Configuration next) {
+    return needed(ring.view(), next);
+  }
+
+  private static List<OwnerConsent> needed(RingView before, Configuration next) {
+    List<OwnerConsent> needed = new ArrayList<>();
+    for (KeyRecord record : next.keyRecords()) {
+      Ring.KeySet key = before.keys.get(record.name());
+      if (key != null && before.settings(key.name()).ownerConsent()) {
+        List<String> reasons = Widening.of(before, next, key.record());
+        if (!reasons.isEmpty()) {
+          needed.add(new OwnerConsent(before, key, next, reasons));
+        }
+      }
+    }
+    return needed;
+  }
+
+  /**
+   * Requires exactly the consents that a change needs.
+   *
+   * @param signatures in hex, by key name
+   */
+  static void requireGiven(RingView before, Configuration next, Map<String, String> signatures) {
+    List<OwnerConsent> needed = needed(before, next);
+    for (OwnerConsent consent : needed) {
+      String signature = signatures.getOrDefault(consent.key(), "");
+      require(
+          Hex.spells(signature, (consent.key.modulusBits() + 7) / Byte.SIZE),
+          "key %s has not consented to this change, in which %s"
+              .formatted(consent.key(), consent.reasons.get(0)));
+      KeySignature.verify(
+          consent.key, consent.unsigned().with(Octets.ofHex(signature).toByteArray()), CHECK);
+    }
+    require(signatures.size() == needed.size(), "it carries a consent that it does not need");
+  }
+
+  /** Tells whether a document is the signing input of a consent, valid or not. */
+  public static boolean isConsent(byte[] octets) {
+    try {
+      return parse(octets).type().equals(TYPE);
+    } catch (EvidenceException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Checks that a request asks a key for its own consent, under the name that says so. Only {@link
+   * #read} can check the change.
+   *
+   * @throws EvidenceException {@code jws}, {@code jws:type}, {@code ring-record:consent}
+   */
+  public static void requireRequest(Ring.KeySet key, SigningRequest request, byte[] content) {
+    Payload given = payload(content);
+    SignatureAlgorithm algorithm = KeySignature.algorithm(key.record());
+    require(
+        given.key().equals(key.name())
+            && Arrays.equals(content, KeySignature.unsigned(key, TYPE, Json.write(given)).octets())
+            && request.algorithm() == algorithm,
+        "the consent must be that of key " + key.name() + ", signed with " + algorithm.label());
+    require(
+        request.name().equals(given.title()), "the request must be named '" + given.title() + "'");
+  }
+
+  /**
+   * Parses a document and validates its change against the current record.
+   *
+   * @throws EvidenceException {@code ring-record:consent} if it is out of date or not needed; as
+   *     {@link Ring#next(String)} if the change is not allowed
+   */
+  public static OwnerConsent read(byte[] octets, Ring ring) {
+    RingView before = ring.view();
+    Payload given = payload(octets);
+    require(
+        given.previous().equals(before.hashes.get((int) before.settled()).hex()),
+        "the consent is for a change of record %d, which is not this ring's current one: run the command again"
+            .formatted(given.sequence()));
+    Configuration next =
+        given
+            .changes()
+            .applyTo(before.configuration(), RecordDraft.following(before, before.record));
+    RingView unused = before.next(next, Octets.of(octets).sha256(), AccessPolicy.RECORD_VERSION);
+    return needed(before, next).stream()
+        .filter(consent -> Arrays.equals(octets, consent.unsigned().octets()))
+        .findFirst()
+        .orElseThrow(
+            () -> new EvidenceException(CHECK, "it is not a consent that this change needs"));
+  }
+
+  private static Jws parse(byte[] octets) {
+    // Add the dummy signature that the parser requires.
+    return Jws.parse(new String(octets, StandardCharsets.ISO_8859_1) + ".AA", TYPE, Jws.MAX_CHARS);
+  }
+
+  private static Payload payload(byte[] octets) {
+    return Json.read(CHECK, parse(octets).payload().toByteArray(), Payload.class);
+  }
+
+  /** Returns the name of the key that consents. */
+  public String key() {
+    return key.name();
+  }
+
+  /** Returns the configuration after the change. */
+  public Configuration configuration() {
+    return configuration;
+  }
+
+  /** Returns how the change widens access to the key, as clauses. */
+  public List<String> reasons() {
+    return reasons;
+  }
+
+  /** Returns the document name of the request, which approvers see. */
+  public String title() {
+    return payload.title();
+  }
+
+  /** Returns the algorithm of the request. */
+  public SignatureAlgorithm algorithm() {
+    return KeySignature.algorithm(key.record());
+  }
+
+  /** Returns the JWS for the key to sign. */
+  public Jws.Unsigned unsigned() {
+    return KeySignature.unsigned(key, TYPE, Json.write(payload));
+  }
+
+  private static void require(boolean holds, String detail) {
+    if (!holds) {
+      throw new EvidenceException(CHECK, detail);
+    }
+  }
+}

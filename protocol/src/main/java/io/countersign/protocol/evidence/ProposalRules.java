@@ -1,0 +1,136 @@
+package io.countersign.protocol.evidence;
+
+import static io.countersign.protocol.evidence.RingSuccession.require;
+
+import io.countersign.protocol.evidence.internal.LookAlikes;
+import io.countersign.protocol.evidence.internal.ManufacturerChain;
+import io.countersign.protocol.evidence.internal.SmallestSets;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The rules for a record of version 3 that apply only before it is signed. They rest on heuristics
+ * or on the JDK's certificate checks, which may change, so stored records are exempt.
+ */
+final class ProposalRules {
+  private static final int MAX_ADDRESS = 259;
+  private static final int MAX_PORT = 65535;
+  private static final Pattern ADDRESS =
+      Pattern.compile("[A-Za-z0-9._:%\\[\\]-]+:([1-9][0-9]{0,4})");
+
+  private ProposalRules() {}
+
+  /**
+   * @throws EvidenceException {@code ring-record:change}, {@code ring-record:manufacturer}
+   */
+  static void check(RingView before, RingView next) {
+    List<String> added = new ArrayList<>(names(next));
+    added.removeAll(Set.copyOf(names(before)));
+    Optional<String> alike = LookAlikes.problem(added, names(next));
+    require(alike.isEmpty(), alike.orElse(""));
+    next.parties.values().forEach(party -> checkAddress(before, next, party));
+    checkCardModels(before, next);
+    next.configuration().keyRecords().forEach(key -> checkNobodySignsAlone(before, next, key));
+  }
+
+  private static List<String> names(RingView view) {
+    return Stream.concat(view.parties.keySet().stream(), view.agents.keySet().stream()).toList();
+  }
+
+  private static void checkAddress(RingView before, RingView next, Ring.Party party) {
+    Ring.Party was = before.parties.get(party.name());
+    String address = party.address();
+    if (was != null && was.address().equals(address)) {
+      return;
+    }
+    if (party.role() == Role.REQUESTER) {
+      require(address.isEmpty(), "the requester " + party.name() + " takes no address");
+      return;
+    }
+    require(
+        isAddress(address),
+        "the address of %s must be HOST:PORT, got '%s'"
+            .formatted(party.name(), Name.printable(address)));
+    for (Ring.Party other : next.parties.values()) {
+      boolean shared =
+          !other.name().equals(party.name())
+              && other.address().equalsIgnoreCase(address)
+              && usesUdp(other) == usesUdp(party);
+      // Coordinators keep the address of a revoked node out of the cluster.
+      require(
+          !shared || (other.revoked() && usesUdp(other)),
+          "%s would have the address of %s%s: choose another"
+              .formatted(party.name(), other.revoked() ? "the revoked node " : "", other.name()));
+    }
+  }
+
+  private static boolean isAddress(String address) {
+    Matcher parts = ADDRESS.matcher(address);
+    return address.length() <= MAX_ADDRESS
+        && parts.matches()
+        && Integer.parseInt(parts.group(1)) <= MAX_PORT;
+  }
+
+  private static boolean usesUdp(Ring.Party party) {
+    return party.role() == Role.HEARTBEAT || party.role() == Role.SATELLITE;
+  }
+
+  /** Requires an approved model for each new enrolment, and one approver for each unit. */
+  private static void checkCardModels(RingView before, RingView next) {
+    if (next.policy.manufacturers().stream().allMatch(maker -> maker.cards().isEmpty())) {
+      return;
+    }
+    List<ManufacturerChain.Maker> makers =
+        next.policy.manufacturers().stream()
+            .map(
+                m ->
+                    new ManufacturerChain.Maker(
+                        m.name(),
+                        m.certificate(),
+                        m.cards().stream().map(AccessPolicy.Model::name).toList()))
+            .toList();
+    ManufacturerChain chains =
+        new ManufacturerChain(
+            "ring-record:manufacturer",
+            makers,
+            Instant.ofEpochSecond(Math.min(next.record.issued(), SigningRequest.LAST_SECOND)));
+    next.enrolments.forEach(
+        (name, card) -> {
+          if (!card.equals(before.enrolments.get(name))) {
+            Enrolment enrolment = card.enrolment();
+            Octets key = Octets.of(enrolment.publicKey().getEncoded());
+            requireOwnUnit(next, name, chains.verify(name, key, enrolment.chain()).keyHash());
+          }
+        });
+  }
+
+  private static void requireOwnUnit(RingView ring, String name, Octets unit) {
+    for (Ring.Agent other : ring.agents.values()) {
+      EnrolledCard card = ring.enrolments.get(other.name());
+      if (card != null
+          && !other.name().equals(name)
+          && !ring.revokes(other)
+          && ManufacturerChain.claims(card.enrolment().chain(), unit)) {
+        throw new EvidenceException(
+            "ring-record:manufacturer", other.name() + " and " + name + " present the same card");
+      }
+    }
+  }
+
+  /** A key that one holder could use already is exempt, and so is a new key in such a ring. */
+  private static void checkNobodySignsAlone(RingView before, RingView next, KeyRecord key) {
+    Optional<String> sole = SmallestSets.soleHolder(next.configuration(), key);
+    KeyRecord was = before.keys.getOrDefault(key.name(), before.swa()).record();
+    require(
+        sole.isEmpty() || SmallestSets.soleHolder(before.configuration(), was).isPresent(),
+        "%s alone could sign with key %s: spread the cards over more people or nodes"
+            .formatted(sole.orElse(""), key.name()));
+  }
+}

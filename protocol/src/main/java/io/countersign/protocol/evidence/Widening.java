@@ -1,0 +1,137 @@
+package io.countersign.protocol.evidence;
+
+import io.countersign.protocol.evidence.internal.Roster;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Lists the ways in which a change widens access to one key. Stored records are judged by it, so
+ * what counts is part of record version 3.
+ */
+final class Widening {
+  private final RingView view;
+  private final Configuration before;
+  private final Configuration after;
+  private final KeyRecord record;
+  private final String key;
+  private final List<String> reasons = new ArrayList<>();
+
+  private Widening(RingView view, Configuration after, KeyRecord record) {
+    this.view = view;
+    this.before = view.configuration();
+    this.after = after;
+    this.record = record;
+    this.key = record.name();
+  }
+
+  /** Returns one clause for each way, or nothing if access stays or narrows. */
+  static List<String> of(RingView before, Configuration after, KeyRecord key) {
+    Widening widening = new Widening(before, after, key);
+    widening.approvers();
+    widening.requesters();
+    widening.quorums();
+    widening.settings();
+    widening.classes();
+    return widening.reasons.stream().distinct().toList();
+  }
+
+  private void approvers() {
+    Set<List<String>> known = new HashSet<>();
+    Roster.of(before).entitled(key).forEach(agent -> known.add(card(agent)));
+    for (RingRecord.AgentEntry agent : Roster.of(after).entitled(key)) {
+      if (known.contains(card(agent))) {
+        noteIf(hasWiderRules(agent.name()), "the machine " + agent.name() + " gets other rules");
+      } else {
+        reasons.add(
+            "a new card or right lets %s approve at %s".formatted(agent.name(), agent.device()));
+      }
+    }
+  }
+
+  private static List<String> card(RingRecord.AgentEntry agent) {
+    return List.of(agent.name(), agent.device(), agent.node(), agent.userKey());
+  }
+
+  /**
+   * Only dropping the last rules for the key is sure to narrow: without an earlier rule, requests
+   * would pass to a later one with another hourly limit.
+   */
+  private boolean hasWiderRules(String machine) {
+    if (before.policy().machine(machine).isEmpty()) {
+      return false;
+    }
+    List<MachineRule> was = rules(before, machine);
+    List<MachineRule> is = rules(after, machine);
+    return is.size() > was.size() || !is.equals(was.subList(0, is.size()));
+  }
+
+  /** Returns a machine's rules for the key, without their other keys. */
+  private List<MachineRule> rules(Configuration content, String machine) {
+    return content.policy().machine(machine).stream()
+        .flatMap(entry -> entry.rules().stream())
+        .filter(rule -> rule.allowsKey(key))
+        .map(
+            r ->
+                new MachineRule(r.requesters(), List.of(key), r.purposes(), r.names(), r.perHour()))
+        .toList();
+  }
+
+  private void requesters() {
+    List<RingRecord.PartyEntry> known = Roster.of(before).requesters(key);
+    for (RingRecord.PartyEntry party : Roster.of(after).requesters(key)) {
+      String name = party.name();
+      noteIf(
+          known.stream()
+              .noneMatch(p -> p.name().equals(name) && p.identity().equals(party.identity())),
+          "a new identity key or right lets " + name + " submit requests");
+      String person = person(before, name);
+      noteIf(
+          !person.isEmpty() && !person.equals(person(after, name)),
+          person + " counts for the requests of " + name);
+    }
+  }
+
+  private static String person(Configuration content, String requester) {
+    return content.policy().requester(requester).map(AccessPolicy.Requester::person).orElse("");
+  }
+
+  private void quorums() {
+    for (KeyRecord.Device device : record.devices()) {
+      int was = before.quorum(record, device.name());
+      int is = after.quorum(record, device.name());
+      noteIf(is < was, "%s needs %d approvals instead of %d".formatted(device.name(), is, was));
+    }
+  }
+
+  private void settings() {
+    AccessPolicy.Key was = view.settings(key);
+    AccessPolicy.Key is = after.policy().key(key).orElseGet(() -> view.defaults(key));
+    noteIf(is.selfApproval() && !was.selfApproval(), "people count for their own requests");
+    noteIf(was.veto() && !is.veto(), "a refusal is no longer a veto");
+    noteIf(was.chained() && !is.chained(), "approvals are no longer chained");
+    noteIf(was.ownerConsent() && !is.ownerConsent(), "the key's consent is no longer needed");
+  }
+
+  private void classes() {
+    for (AccessPolicy.LocalClass is : after.policy().classes()) {
+      boolean known =
+          before
+              .policy()
+              .localClass(is.name())
+              .filter(was -> was.keys().contains(key) && was.device().equals(is.device()))
+              .filter(was -> was.quorum() <= is.quorum())
+              .isPresent();
+      noteIf(
+          is.keys().contains(key) && !known,
+          "%d people of %s manage the class %s".formatted(is.quorum(), is.device(), is.name()));
+    }
+  }
+
+  private void noteIf(boolean widens, String reason) {
+    if (widens) {
+      reasons.add(reason);
+    }
+  }
+}

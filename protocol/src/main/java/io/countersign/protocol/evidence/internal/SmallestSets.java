@@ -1,0 +1,138 @@
+package io.countersign.protocol.evidence.internal;
+
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The smallest sets of card holders that could sign with a key alone. A holder is a person, or an
+ * agents' node with all of its cards. Expired cards count, because they can be renewed. An empty
+ * list means that no such set exists.
+ *
+ * @param people a smallest set of people only
+ * @param nodes a smallest set of agents' nodes only
+ * @param mixed a smallest set of any holders
+ * @param exact false if the search was cut short, so that smaller sets may exist. A set of one is
+ *     always found
+ */
+public record SmallestSets(
+    List<String> people, List<String> nodes, List<String> mixed, boolean exact) {
+  private static final int MOST_NAMES_SHOWN = 8;
+
+  /**
+   * An approver who counts for the key at one device.
+   *
+   * @param node the agents' node that hosts their card; empty for a person
+   */
+  public record Approver(String name, String device, String node) {
+    String holder() {
+      return node.isEmpty() ? name : node;
+    }
+  }
+
+  public SmallestSets {
+    people = List.copyOf(people);
+    nodes = List.copyOf(nodes);
+    mixed = List.copyOf(mixed);
+  }
+
+  /** Returns the sets for a key of the current record. */
+  public static SmallestSets of(Ring ring, String key) {
+    return of(ring.configuration(), key);
+  }
+
+  /** Returns the sets for a key. An unknown or deleted key has none. */
+  public static SmallestSets of(Configuration content, String key) {
+    return content
+        .key(key)
+        .map(record -> of(record.threshold(), quorums(content, record), approvers(content, key)))
+        .orElseGet(() -> new SmallestSets(List.of(), List.of(), List.of(), true));
+  }
+
+  /**
+   * Returns the sets for a key that is only planned.
+   *
+   * @param quorums the approvals that each of its devices needs
+   */
+  public static SmallestSets of(
+      int threshold, Map<String, Integer> quorums, List<Approver> approvers) {
+    List<Approver> persons = approvers.stream().filter(a -> a.node().isEmpty()).toList();
+    List<Approver> machines = approvers.stream().filter(a -> !a.node().isEmpty()).toList();
+    CoverSearch.Result people = new CoverSearch(threshold, quorums, persons).run();
+    CoverSearch.Result nodes = new CoverSearch(threshold, quorums, machines).run();
+    CoverSearch.Result any =
+        persons.isEmpty()
+            ? nodes
+            : machines.isEmpty() ? people : new CoverSearch(threshold, quorums, approvers).run();
+    List<String> mixed =
+        Stream.of(people, nodes, any)
+            .map(CoverSearch.Result::holders)
+            .filter(set -> !set.isEmpty())
+            .min(Comparator.comparingInt(List::size))
+            .orElse(List.of());
+    return new SmallestSets(
+        people.holders(), nodes.holders(), mixed, people.exact() && nodes.exact() && any.exact());
+  }
+
+  /** Returns a holder who could sign alone, without searching for larger sets. */
+  public static Optional<String> soleHolder(Configuration content, KeyRecord key) {
+    return new CoverSearch(key.threshold(), quorums(content, key), approvers(content, key.name()))
+        .sole();
+  }
+
+  private static Map<String, Integer> quorums(Configuration content, KeyRecord key) {
+    Map<String, Integer> quorums = new HashMap<>();
+    Roster.of(content).devices(key).forEach(d -> quorums.put(d, content.quorum(key, d)));
+    return quorums;
+  }
+
+  private static List<Approver> approvers(Configuration content, String key) {
+    return Roster.of(content).able(key).stream()
+        .map(agent -> new Approver(agent.name(), agent.device(), agent.node()))
+        .toList();
+  }
+
+  /** Returns true if one holder could sign alone. */
+  public boolean isOne() {
+    return mixed.size() == 1;
+  }
+
+  /**
+   * Returns one line, such as {@code 2 people (ada, bo) could sign alone; no set of nodes could}.
+   */
+  public String text() {
+    if (mixed.isEmpty()) {
+      return "nobody can sign: too few devices have their quorum";
+    }
+    List<String> sets = new ArrayList<>();
+    if (!people.isEmpty()) {
+      sets.add(named(people, "person", "people"));
+    }
+    if (!nodes.isEmpty()) {
+      sets.add(named(nodes, "agents' node", "agents' nodes"));
+    }
+    if (!mixed.equals(people) && !mixed.equals(nodes)) {
+      sets.add(named(mixed, "holder", "people and nodes together"));
+    }
+    return String.join(" or ", sets)
+        + " could sign alone"
+        + (nodes.isEmpty() ? "; no set of nodes could" : "")
+        + (exact ? "" : "; smaller sets may exist, because the ring is too large to try all");
+  }
+
+  private static String named(List<String> set, String one, String many) {
+    return "%d %s (%s%s)"
+        .formatted(
+            set.size(),
+            set.size() == 1 ? one : many,
+            String.join(", ", set.subList(0, Math.min(set.size(), MOST_NAMES_SHOWN))),
+            set.size() > MOST_NAMES_SHOWN ? ", ..." : "");
+  }
+}
