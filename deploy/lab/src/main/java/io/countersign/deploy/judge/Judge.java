@@ -34,15 +34,21 @@ public final class Judge {
 
   /** Runs the judge without the rest of the program: {@code java -cp JAR ...judge.Judge FOLDER}. */
   public static void main(String[] args) throws IOException, InterruptedException {
-    Verdict verdict = judge(Path.of(args[0]));
-    verdict.lines().forEach(System.out::println);
-    System.exit(verdict.isGood() ? 0 : 6);
+    try {
+      Verdict verdict = judge(Path.of(args[0]));
+      verdict.lines().forEach(System.out::println);
+      System.exit(verdict.isGood() ? 0 : 6);
+    } catch (IllegalArgumentException e) {
+      System.err.println(args[0] + " cannot be judged: " + e.getMessage());
+      System.exit(1);
+    }
   }
 
   /**
    * Judges a drill and writes {@code report.html} into its directory.
    *
-   * @throws IllegalArgumentException if the directory is not a drill's output
+   * @throws IllegalArgumentException if the directory is not a drill's output, or its ring has
+   *     people or later configuration records
    */
   public static Verdict judge(Path folder) throws IOException, InterruptedException {
     History history = History.read(folder.resolve(HISTORY));

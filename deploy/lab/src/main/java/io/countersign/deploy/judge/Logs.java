@@ -43,6 +43,10 @@ final class Logs {
     }
     for (LogCopy copy : logs.copies) {
       for (LogLine line : copy.lines()) {
+        if (line.kind().equals("node-record-taken") && line.body().number("sequence") > 0) {
+          throw new IllegalArgumentException(
+              line.node() + " applied a later configuration record, but " + RingFacts.LIMIT);
+        }
         logs.byRequest.computeIfAbsent(line.request(), id -> new ArrayList<>()).add(line);
       }
     }

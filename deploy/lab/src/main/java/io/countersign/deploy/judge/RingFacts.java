@@ -21,6 +21,11 @@ record RingFacts(
     Map<String, Agent> agents,
     int threshold,
     Map<String, Integer> quorums) {
+  /** Ends the message for a history that the judge would misjudge. */
+  static final String LIMIT =
+      "the judge knows only a ring with a single record of version 1, as 'drill chaos' creates it."
+          + " Check other rings with 'audit verify' and 'verify --evidence'";
+
   /** A card holder registered at one device. */
   record Agent(String name, String device, PublicKey card) {}
 
@@ -32,6 +37,10 @@ record RingFacts(
    */
   static RingFacts of(String record, String key) {
     Fields payload = Fields.ofJws(record);
+    if (payload.number("v") != 1) {
+      throw new IllegalArgumentException(
+          "the ring's record is of version " + payload.number("v") + ", but " + LIMIT);
+    }
     Map<String, PublicKey> parties = new LinkedHashMap<>();
     for (Fields party : payload.objects("parties")) {
       parties.put(party.text("name"), Crypto.key("EC", party.text("identity")));

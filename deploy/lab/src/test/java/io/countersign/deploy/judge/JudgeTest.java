@@ -1,7 +1,9 @@
 package io.countersign.deploy.judge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Base64;
 import io.countersign.deploy.judge.Finding.Kind;
 import io.countersign.protocol.log.LogEntry;
 import java.io.IOException;
@@ -45,6 +47,22 @@ class JudgeTest {
     assertThat(verdict.signed()).isEqualTo(1);
     assertThat(verdict.latency().get("serial").median()).isEqualTo(8_000);
     assertThat(Files.readString(folder.resolve("report.html"))).contains("All as promised");
+  }
+
+  @Test
+  void refusesARingOfPeople() throws Exception {
+    byte[] payload = "{\"v\":3}".getBytes(StandardCharsets.UTF_8);
+    String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(payload);
+    Files.writeString(folder.resolve("ring.jws"), "e30." + encoded + ".AA");
+
+    assertThatThrownBy(drill::judge).hasMessageContaining("record is of version 3");
+  }
+
+  @Test
+  void refusesARingWhoseConfigurationChanged() {
+    drill.log("amber", "node-record-taken", Map.of("sequence", 1, "hash", "00"));
+
+    assertThatThrownBy(drill::judge).hasMessageContaining("amber applied a later");
   }
 
   @Test

@@ -34,7 +34,12 @@ final class DrillJudgeCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, folder + " has no " + Judge.HISTORY + ": name the --output of a drill");
     }
-    Verdict verdict = Judge.judge(folder);
+    Verdict verdict;
+    try {
+      verdict = Judge.judge(folder);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.LOCAL, folder + " cannot be judged: " + e.getMessage());
+    }
     if (options.json()) {
       Console.json(verdict);
     } else {
