@@ -1,53 +1,57 @@
 package io.countersign.protocol.offline;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.offline.EvidenceReport.Approver;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks that a quorum of a device's agents approved a request (I2). */
+/** Checks that the approvals of a request met a device's {@link Quorum} (I2). */
 final class ApprovalCheck {
   private static final Set<String> LAPSED = Set.of("approval:revoked", "approval:expired");
 
   private final Ring ring;
-  private final Ring.KeySet key;
   private final SignedRequest request;
   private final Instant signedAt;
 
   /**
+   * @param ring the configuration at the time of signing
    * @param signedAt the time of signing
    */
-  ApprovalCheck(Ring ring, Ring.KeySet key, SignedRequest request, Instant signedAt) {
+  ApprovalCheck(Ring ring, SignedRequest request, Instant signedAt) {
     this.ring = ring;
-    this.key = key;
     this.request = request;
     this.signedAt = signedAt;
   }
 
   /**
-   * Returns the names of the valid approvers. Revoked and expired approvals are skipped, as a
-   * device does; any other defect means tampering.
+   * Returns the approvers who count. Revoked and expired approvals are skipped, as a device does;
+   * any other defect means tampering.
    *
    * @throws EvidenceException {@code quorum} if too few remain, or {@code approval:revoked} or
-   *     {@code approval:expired} if that is the cause; {@code approval:twice} for a duplicate; or
-   *     as {@link SignedApproval#verified}
+   *     {@code approval:expired} if that is the cause; {@code approval:twice} for a duplicate;
+   *     {@code approval:chain} for a broken chain; or as {@link SignedApproval#verified}
    */
-  List<String> approved(Ring.Party device, List<String> approvals) {
-    List<String> names = new ArrayList<>();
+  List<Approver> approved(Ring.Party device, List<String> approvals) {
+    Quorum quorum = Quorum.of(ring, request.request(), device.name());
+    Ring.Party approving = ring.party(quorum.approvingDevice()).orElseThrow();
+    List<SignedApproval> valid = new ArrayList<>();
     Optional<EvidenceException> lapsed = Optional.empty();
     for (String text : approvals) {
       try {
-        String agent =
-            SignedApproval.verified(text, request, ring, device, signedAt).approval().agent();
-        if (names.contains(agent)) {
+        SignedApproval one = SignedApproval.verified(text, request, ring, approving, judged(text));
+        String agent = one.approval().agent();
+        if (names(valid).contains(agent)) {
           throw new EvidenceException("approval:twice", agent + " counts once at " + device.name());
         }
-        names.add(agent);
+        valid.add(one);
       } catch (EvidenceException e) {
         if (!LAPSED.contains(e.check())) {
           throw e;
@@ -55,11 +59,37 @@ final class ApprovalCheck {
         lapsed = Optional.of(e);
       }
     }
-    int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
-    if (names.size() < need) {
-      throw lapsed.orElseGet(() -> tooFew(device, names, need));
+    List<String> names = names(quorum.counting(valid));
+    if (names.size() < valid.size() && lapsed.isEmpty()) {
+      throw new EvidenceException(
+          "approval:chain",
+          "the approvals of %s at %s do not form one chain"
+              .formatted(String.join(", ", names(valid)), device.name()));
     }
-    return names;
+    if (names.size() < quorum.need()) {
+      throw lapsed.orElseGet(() -> tooFew(device, names, quorum.need()));
+    }
+    return names.stream()
+        .map(name -> new Approver(name, ring.policy().kind(name), approving.name()))
+        .toList();
+  }
+
+  /**
+   * Returns the time at which to judge an approval. With an access policy, an approval may end long
+   * before its request, so it gets the tolerance that {@link Release#judged} gives the request.
+   */
+  private Instant judged(String approval) {
+    long expires = SignedApproval.expiryOf(approval);
+    long late = signedAt.getEpochSecond() - expires;
+    boolean tolerated =
+        ring.formatVersion() >= AccessPolicy.RECORD_VERSION
+            && late > 0
+            && late <= SignedRequest.CLOCK_SKEW_SECONDS;
+    return tolerated ? Instant.ofEpochSecond(expires) : signedAt;
+  }
+
+  private static List<String> names(List<SignedApproval> approvals) {
+    return approvals.stream().map(one -> one.approval().agent()).toList();
   }
 
   private static EvidenceException tooFew(Ring.Party device, List<String> names, int need) {

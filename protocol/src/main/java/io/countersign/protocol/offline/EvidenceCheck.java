@@ -1,5 +1,8 @@
 package io.countersign.protocol.offline;
 
+import io.countersign.protocol.offline.EvidenceReport.Approver;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -66,7 +69,26 @@ public final class EvidenceCheck {
    * @param pin the ring's trusted fingerprint: SHA-256 of the payload of record 0
    */
   public static Findings verify(EvidenceFile file, Octets pin, Subject document, Octets signature) {
-    return new EvidenceCheck(file, ring(file.records(), pin)).run(document, Optional.of(signature));
+    return report(file, pin, document, Optional.of(signature)).findings();
+  }
+
+  /**
+   * Like {@link #verify}, or without a signature like {@link #combine}, and also tells which
+   * approvers were people.
+   */
+  public static EvidenceReport report(
+      EvidenceFile file, Octets pin, Subject document, Optional<Octets> signature) {
+    return new EvidenceCheck(file, ring(file.records(), pin)).run(document, signature);
+  }
+
+  /**
+   * Checks an evidence file by itself. The result holds for the digest in its request, and says
+   * nothing about any particular file.
+   */
+  public static EvidenceReport report(EvidenceFile file, Octets pin) {
+    EvidenceCheck check = new EvidenceCheck(file, ring(file.records(), pin));
+    SigningRequest asked = check.request.request();
+    return check.run(new Subject(asked.size(), algorithm -> asked.dochash()), Optional.empty());
   }
 
   /**
@@ -81,10 +103,10 @@ public final class EvidenceCheck {
    * @param ring the configuration at the time of signing
    */
   static Findings combine(EvidenceFile file, Ring ring, Subject document) {
-    return new EvidenceCheck(file, ring).run(document, Optional.empty());
+    return new EvidenceCheck(file, ring).run(document, Optional.empty()).findings();
   }
 
-  private Findings run(Subject document, Optional<Octets> signature) {
+  private EvidenceReport run(Subject document, Optional<Octets> signature) {
     SigningRequest asked = request.request();
     signature.ifPresent(s -> document.requireSigned(ring, key, asked.algorithm(), s));
     document.requireOf(asked);
@@ -98,9 +120,12 @@ public final class EvidenceCheck {
     Instant then = release.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
-    List<Findings.Device> devices = devices(attempt.devices(), then);
+    Map<String, List<Approver>> approvers = approvers(attempt.devices(), then);
+    List<Findings.Device> devices = new ArrayList<>();
+    approvers.forEach(
+        (device, its) -> devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
     release.requireOf(
-        request, file.attempt(), devices.stream().map(Findings.Device::name).toList());
+        request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
     attempt.requireVotes();
     Signature made = attempt.signature();
     if (signature.isPresent() && !signature.get().equals(made.octets())) {
@@ -110,7 +135,7 @@ public final class EvidenceCheck {
     if (!made.octets().sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
     }
-    return new Findings(
+    Findings findings = new Findings(
         ring.name(),
         ring.genesis(),
         ring.sequence(),
@@ -121,19 +146,20 @@ public final class EvidenceCheck {
         release.coordinator(),
         release.at(),
         made);
+    return new EvidenceReport(findings, approvers);
   }
 
-  private List<Findings.Device> devices(List<Ring.Party> signers, Instant then) {
-    ApprovalCheck approvals = new ApprovalCheck(ring, key, request, then);
-    List<Findings.Device> devices = new ArrayList<>();
+  /** Returns the approvers of each device, in signing order. */
+  private Map<String, List<Approver>> approvers(List<Ring.Party> signers, Instant then) {
+    ApprovalCheck approvals = new ApprovalCheck(ring, request, then);
+    Map<String, List<Approver>> devices = new LinkedHashMap<>();
     for (int i = 0; i < signers.size(); i++) {
       Ring.Party device = signers.get(i);
       if (device.revoked()) {
         throw new EvidenceException(
             "header:revoked", "the device " + device.name() + " was revoked when it signed");
       }
-      List<String> approved = approvals.approved(device, file.signers().get(i).approvals());
-      devices.add(new Findings.Device(device.name(), approved));
+      devices.put(device.name(), approvals.approved(device, file.signers().get(i).approvals()));
     }
     return devices;
   }

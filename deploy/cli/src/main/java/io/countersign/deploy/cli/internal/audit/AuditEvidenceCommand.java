@@ -1,5 +1,13 @@
 package io.countersign.deploy.cli.internal.audit;
 
+import io.countersign.deploy.cli.internal.file.EvidenceView;
+import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceReport;
+import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -77,10 +85,36 @@ final class AuditEvidenceCommand implements Callable<Integer> {
             OutputFile.Existing.forced(force),
             CommandInputs.of(options, archive, record.file(options)));
     target.writePrivately(Octets.of(evidence.octets()));
-    if (!target.isStandardOutput()) {
+    Optional<EvidenceReport> report = checked(evidence, ring);
+    report.map(EvidenceFiles::lines).orElse(List.of()).forEach(Console::say);
+    if (target.isStandardOutput()) {
+      return ExitCode.DONE.code();
+    }
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", ExitCode.DONE.code());
+      result.put("file", target.toString());
+      result.put("good", report.isPresent());
+      report.ifPresent(found -> result.put("evidence", EvidenceView.of(found)));
+      Console.json(result);
+    } else {
       Console.print(target.toString());
     }
     return ExitCode.DONE.code();
+  }
+
+  /** Checks the evidence. A failure is only a warning, because an auditor needs that file too. */
+  private static Optional<EvidenceReport> checked(EvidenceFile evidence, Ring ring) {
+    try {
+      return Optional.of(
+          EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, ring.genesis())));
+    } catch (CommandFailure failed) {
+      Console.say(
+          "the evidence was written, but does not verify: "
+              + failed.getMessage()
+              + ". Keep the archive, and compare it with the coordinator's log");
+      return Optional.empty();
+    }
   }
 
   private CommandFailure notInArchive() {

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.file;
 
+import io.countersign.protocol.offline.EvidenceReport;
+import java.util.stream.Collectors;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.Document;
@@ -94,15 +96,14 @@ public final class EvidenceFiles {
   }
 
   /** Describes who requested, who approved, which devices signed, and when. */
-  public static List<String> lines(Findings found) {
+  public static List<String> lines(EvidenceReport report) {
+    Findings found = report.findings();
     List<String> lines = new ArrayList<>();
     lines.add(
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));
     for (Findings.Device device : found.devices()) {
-      lines.add(
-          "signed by %s, approved there by %s"
-              .formatted(device.name(), String.join(", ", device.approved())));
+      lines.add(line(device.name(), report.approversOf(device)));
     }
     lines.add(
         "%s, released %s by the clock of %s"
@@ -114,5 +115,16 @@ public final class EvidenceFiles {
         "key %s of ring %s, configuration record %d; record 0 is %s"
             .formatted(found.request().key(), found.ring(), found.ringRecord(), found.genesis()));
     return lines;
+  }
+
+  private static String line(String device, List<EvidenceReport.Approver> approvers) {
+    String served = approvers.isEmpty() ? device : approvers.get(0).device();
+    return "signed by %s, approved %s by %s"
+        .formatted(
+            device,
+            served.equals(device) ? "there" : "as a local change at " + served,
+            approvers.stream()
+                .map(one -> one.name() + " (" + one.kind().label() + ")")
+                .collect(Collectors.joining(", ")));
   }
 }

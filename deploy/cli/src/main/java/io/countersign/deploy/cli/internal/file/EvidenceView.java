@@ -1,5 +1,6 @@
-package io.countersign.deploy.cli.internal.sign;
+package io.countersign.deploy.cli.internal.file;
 
+import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
 import java.util.List;
 
@@ -13,7 +14,7 @@ import java.util.List;
  * @param released release time of the signature in epoch seconds, by the clock of {@code
  *     coordinator}
  */
-record EvidenceView(
+public record EvidenceView(
     String ring,
     long record,
     String genesis,
@@ -23,10 +24,35 @@ record EvidenceView(
     String key,
     String algorithm,
     String mode,
-    List<Findings.Device> devices,
+    List<Device> devices,
     String coordinator,
     long released) {
-  static EvidenceView of(Findings found) {
+  /**
+   * A signing device.
+   *
+   * @param approved the names in {@code approvals}
+   */
+  public record Device(String name, List<String> approved, List<Approval> approvals) {}
+
+  /**
+   * One approval.
+   *
+   * @param kind {@code person} or {@code machine}
+   * @param device the device that the approver served
+   */
+  public record Approval(String agent, String kind, String device) {}
+
+  private static Device device(EvidenceReport report, Findings.Device device) {
+    return new Device(
+        device.name(),
+        device.approved(),
+        report.approversOf(device).stream()
+            .map(one -> new Approval(one.name(), one.kind().label(), one.device()))
+            .toList());
+  }
+
+  public static EvidenceView of(EvidenceReport report) {
+    Findings found = report.findings();
     return new EvidenceView(
         found.ring(),
         found.ringRecord(),
@@ -37,7 +63,7 @@ record EvidenceView(
         found.request().key(),
         found.request().alg(),
         found.mode(),
-        found.devices(),
+        found.devices().stream().map(device -> device(report, device)).toList(),
         found.coordinator(),
         found.at().getEpochSecond());
   }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.deploy.cli.internal.file.EvidenceView;
+import java.util.Optional;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
@@ -11,7 +13,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
-import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,10 +84,10 @@ public final class CombineCommand implements Callable<Integer> {
                 CommandInputs.of(options, bundle, source.path()))
             .apartFromJson(options.json());
     Document document = EvidenceFiles.document(file);
-    Findings found =
+    EvidenceReport found =
         EvidenceFiles.checked(
-            () -> EvidenceCheck.combine(given, pin, EvidenceFiles.subject(document)));
-    target.write(found.signature().octets());
+            () -> EvidenceCheck.report(given, pin, EvidenceFiles.subject(document), Optional.empty()));
+    target.write(found.findings().signature().octets());
     EvidenceFiles.lines(found).forEach(Console::say);
     if (!trusted) {
       Console.say(

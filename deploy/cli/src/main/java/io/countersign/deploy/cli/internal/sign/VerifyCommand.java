@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.deploy.cli.internal.file.EvidenceView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
@@ -12,7 +13,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
-import io.countersign.protocol.offline.Findings;
+import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -91,10 +92,10 @@ public final class VerifyCommand implements Callable<Integer> {
     try {
       Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
       EvidenceFile given = EvidenceFiles.read(evidence);
-      Findings found =
-          EvidenceFiles.checked(() -> EvidenceCheck.verify(given, pin, document, signature));
+      EvidenceReport found =
+          EvidenceFiles.checked(() -> EvidenceCheck.report(given, pin, document, Optional.of(signature)));
       return report(
-          ExitCode.DONE, "good " + found.request().alg() + " signature", Optional.of(found));
+          ExitCode.DONE, "good " + found.findings().request().alg() + " signature", Optional.of(found));
     } catch (CommandFailure refused) {
       return reported(refused);
     }
@@ -140,7 +141,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return report(exit, sentence, Optional.empty());
   }
 
-  private int report(ExitCode exit, String sentence, Optional<Findings> found) {
+  private int report(ExitCode exit, String sentence, Optional<EvidenceReport> found) {
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("exit", exit.code());
