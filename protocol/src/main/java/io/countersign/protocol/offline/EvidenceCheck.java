@@ -1,5 +1,6 @@
 package io.countersign.protocol.offline;
 
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import java.util.Map;
 import java.util.LinkedHashMap;
@@ -185,7 +186,7 @@ public final class EvidenceCheck {
       throw new EvidenceException(
           "key:deleted", key.name() + " was deleted when its signature was released");
     }
-    if (!SigningRule.hasPurpose(key.record(), asked.purpose())) {
+    if (!SigningRule.hasPurpose(key.record(), asked.purpose()) && !MemberCertificate.isRequested(ring, asked)) {
       throw new EvidenceException(
           "request:purpose", key.name() + " is for " + key.record().purposes());
     }

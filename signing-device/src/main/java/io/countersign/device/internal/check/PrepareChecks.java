@@ -1,5 +1,6 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -57,10 +58,7 @@ public final class PrepareChecks {
     request.requireValidAt(now);
     Ring.KeySet key = key(request.request());
     int index = index(key);
-    Optional<SigningRule.Violation> violation = SigningRule.check(key, request, prepare.content());
-    if (violation.isPresent()) {
-      throw refusal(violation.get());
-    }
+    checkContent(key, request, prepare.content());
     PublicRecord record = family(request.request(), key, prepare.plan());
     HeaderHash header = header(request, key, index, record, prepare);
     return new Checked(request, key, index, prepare.plan(), header);
@@ -133,6 +131,17 @@ public final class PrepareChecks {
                     Code.BAD_REQUEST,
                     "request:device",
                     self.name() + " holds no share of key " + key.name()));
+  }
+
+  private void checkContent(Ring.KeySet key, SignedRequest request, @Nullable Octets content) {
+    if (MemberCertificate.isRequested(request.request())) {
+      MemberCertificate.require(ring, request, content);
+      return;
+    }
+    Optional<SigningRule.Violation> violation = SigningRule.check(key, request, content);
+    if (violation.isPresent()) {
+      throw refusal(violation.get());
+    }
   }
 
   private static RefusalException refusal(SigningRule.Violation violation) {
