@@ -59,7 +59,8 @@ class PeopleDeviceTest {
     people.take(ring, change.policy(policy -> policy.with(settings(Map.of(), true, false))));
   }
 
-  private static AccessPolicy.Key settings(Map<String, Integer> quorums, boolean veto, boolean chained) {
+  private static AccessPolicy.Key settings(
+      Map<String, Integer> quorums, boolean veto, boolean chained) {
     return new AccessPolicy.Key(TestRing.MAIN, quorums, false, veto, chained, false);
   }
 
@@ -77,7 +78,8 @@ class PeopleDeviceTest {
   }
 
   private Prepare prepare(SignedApproval... approvals) {
-    return Bench.prepare(request, attempt.plan(), Arrays.stream(approvals).map(one -> one.jws().text()).toList());
+    return Bench.prepare(
+        request, attempt.plan(), Arrays.stream(approvals).map(one -> one.jws().text()).toList());
   }
 
   private Prepare prepare() {
@@ -96,9 +98,13 @@ class PeopleDeviceTest {
             act,
             "not this build",
             Bench.NOW.getEpochSecond());
-    var card = ring.policy().person(name).isPresent() ? people.signer(name) : Bench.TEST_RING.cardSigner(name);
+    var card =
+        ring.policy().person(name).isPresent()
+            ? people.signer(name)
+            : Bench.TEST_RING.cardSigner(name);
     String serial = ring.agent(name).orElseThrow().serial();
-    return new Veto(request.id(), request.jws().text(), SignedDissent.sign(dissent, serial, card).jws().text());
+    return new Veto(
+        request.id(), request.jws().text(), SignedDissent.sign(dissent, serial, card).jws().text());
   }
 
   private Veto veto() {
@@ -118,7 +124,8 @@ class PeopleDeviceTest {
     device.ask(prepare(), Voted.class);
     change.run();
     device.restart();
-    assertThat(refused(attempt.signPartially(), check).code()).isIn(Code.ATTEMPT_USED, Code.EXPIRED);
+    assertThat(refused(attempt.signPartially(), check).code())
+        .isIn(Code.ATTEMPT_USED, Code.EXPIRED);
     assertThat(device.kinds()).doesNotContain("release");
   }
 
@@ -131,7 +138,8 @@ class PeopleDeviceTest {
 
   @Test
   void aReplacedCardEndsTheVote() {
-    assertOutdates(() -> people.take(ring, people.add(RingChange.of(ring), "ada", DEVICES)), "approval:card");
+    assertOutdates(
+        () -> people.take(ring, people.add(RingChange.of(ring), "ada", DEVICES)), "approval:card");
   }
 
   @Test
@@ -142,7 +150,8 @@ class PeopleDeviceTest {
             .findFirst()
             .orElseThrow();
     var without =
-        new RingRecord.AgentEntry("ada", SELF, "", ada.userKey(), ada.notAfter(), false, List.of(RingRecord.SWA));
+        new RingRecord.AgentEntry(
+            "ada", SELF, "", ada.userKey(), ada.notAfter(), false, List.of(RingRecord.SWA));
     assertOutdates(() -> people.take(ring, RingChange.of(ring).put(without)), "approval:key");
   }
 
@@ -195,10 +204,15 @@ class PeopleDeviceTest {
     String serial = ring.agent(name).orElseThrow().serial();
     SignedApproval later =
         SignedApproval.sign(
-            Bench.approvalOf(name, request, 1), AgentKind.MACHINE, "", serial, Bench.TEST_RING.cardSigner(name));
+            Bench.approvalOf(name, request, 1),
+            AgentKind.MACHINE,
+            "",
+            serial,
+            Bench.TEST_RING.cardSigner(name));
     Prepare prepare = prepare(later, SignedApproval.again(Bench.approval("agent-1-2", request, 1)));
 
-    assertThat(new CoreDevice(1).ask(prepare, Refused.class).refusal().detail()).contains("approval:version");
+    assertThat(new CoreDevice(1).ask(prepare, Refused.class).refusal().detail())
+        .contains("approval:version");
     device.ask(prepare, Voted.class);
   }
 

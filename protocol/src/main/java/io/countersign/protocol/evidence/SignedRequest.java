@@ -1,11 +1,11 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.Optional;
 
 /**
  * A signing request with its JWS. An instance from {@link #verified} has a valid signature from a
@@ -71,8 +71,7 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
       throw new EvidenceException(
           "request:revoked", "the requester " + request.requester() + " is revoked");
     }
-    Optional<AccessPolicy.Requester> rights = ring.policy().requester(request.requester());
-    if (rights.isPresent() && !rights.get().keys().contains(request.key())) {
+    if (!RequesterRights.allow(ring.policy(), request)) {
       throw new EvidenceException(
           "request:rights",
           "the requester %s may not use key %s: ask for the right with 'countersign admin rights'"

@@ -1,21 +1,21 @@
 package io.countersign.protocol.offline;
 
-import io.countersign.protocol.evidence.internal.MemberCertificate;
-import io.countersign.protocol.offline.EvidenceReport.Approver;
-import java.util.Map;
-import java.util.LinkedHashMap;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Signature;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -124,7 +124,8 @@ public final class EvidenceCheck {
     Map<String, List<Approver>> approvers = approvers(attempt.devices(), then);
     List<Findings.Device> devices = new ArrayList<>();
     approvers.forEach(
-        (device, its) -> devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
+        (device, its) ->
+            devices.add(new Findings.Device(device, its.stream().map(Approver::name).toList())));
     release.requireOf(
         request, file.attempt(), attempt.devices().stream().map(Ring.Party::name).toList());
     attempt.requireVotes();
@@ -136,17 +137,18 @@ public final class EvidenceCheck {
     if (!made.octets().sha256().hex().equals(release.signature())) {
       throw new EvidenceException("log:released", "the coordinator logged another signature");
     }
-    Findings findings = new Findings(
-        ring.name(),
-        ring.genesis(),
-        ring.sequence(),
-        request.id(),
-        asked,
-        file.mode(),
-        devices,
-        release.coordinator(),
-        release.at(),
-        made);
+    Findings findings =
+        new Findings(
+            ring.name(),
+            ring.genesis(),
+            ring.sequence(),
+            request.id(),
+            asked,
+            file.mode(),
+            devices,
+            release.coordinator(),
+            release.at(),
+            made);
     return new EvidenceReport(findings, approvers);
   }
 
@@ -186,7 +188,8 @@ public final class EvidenceCheck {
       throw new EvidenceException(
           "key:deleted", key.name() + " was deleted when its signature was released");
     }
-    if (!SigningRule.hasPurpose(key.record(), asked.purpose()) && !MemberCertificate.isRequested(ring, asked)) {
+    if (!SigningRule.hasPurpose(key.record(), asked.purpose())
+        && !MemberCertificate.isRequested(ring, asked)) {
       throw new EvidenceException(
           "request:purpose", key.name() + " is for " + key.record().purposes());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.internal.Quorum;
+import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -67,6 +68,36 @@ class PeopleQuorumTest {
 
     assertThatThrownBy(() -> request.requireRequesterIn(ring))
         .hasMessageContaining("request:rights");
+  }
+
+  @Test
+  void anAdministratorMayAskAnyKeyForConsentButNoMachineWithoutRulesGivesIt() {
+    Ring mixed = MADE.freshRing();
+    var rights = new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of("swa"));
+    RingChange change = people.add(RingChange.of(mixed), "dee", List.of(DEVICE));
+    people.take(mixed, change.policy(policy -> policy.with(rights)));
+    SigningRequest r = request.request();
+    SigningRequest consent =
+        new SigningRequest(
+            r.v(),
+            r.key(),
+            Purposes.ADMIN,
+            r.alg(),
+            r.mode(),
+            r.digest(),
+            r.size(),
+            r.name(),
+            r.form(),
+            r.requester(),
+            r.notBefore(),
+            r.notAfter(),
+            r.nonce());
+
+    assertThat(RequesterRights.allow(mixed.policy(), consent)).isTrue();
+    assertThat(RequesterRights.allow(mixed.policy(), r)).isFalse();
+    assertThat(Quorum.of(mixed, consent, DEVICE).entitled())
+        .extracting(Ring.Agent::name)
+        .containsExactly("dee");
   }
 
   @Test

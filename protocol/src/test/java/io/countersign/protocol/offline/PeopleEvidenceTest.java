@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Evidence from a ring of people is judged by the configuration that was current at signing. */
+@SuppressWarnings("TimeInStaticInitializer") // The test ring is dated by the real clock.
 class PeopleEvidenceTest {
   private static final TestRing MADE = TestRing.of(2, 3);
   private static final List<String> SIGNERS = List.of("device-1", "device-2");
@@ -75,7 +76,8 @@ class PeopleEvidenceTest {
     List<EvidenceFile.Signer> signers = new ArrayList<>();
     for (EvidenceFile.Signer s : BY_MACHINES.signers()) {
       List<String> given = texts(approvals.apply("device-" + s.device()));
-      signers.add(new EvidenceFile.Signer(s.device(), given, s.vote(), s.y(), s.proof(), s.signature()));
+      signers.add(
+          new EvidenceFile.Signer(s.device(), given, s.vote(), s.y(), s.proof(), s.signature()));
     }
     Map<String, Object> release = Release.body(1, SIGNERS, SIGNATURE, records.size() - 1);
     return new EvidenceFile(
@@ -136,7 +138,8 @@ class PeopleEvidenceTest {
     take(people.add(RingChange.of(ring), "ada", DEVICES));
 
     assertThat(approvers(before)).hasSize(2);
-    assertThatThrownBy(() -> approvers(evidence(old::get))).hasMessageContaining("approval:signature");
+    assertThatThrownBy(() -> approvers(evidence(old::get)))
+        .hasMessageContaining("approval:signature");
     assertThat(approvers(evidence(this::unchained))).hasSize(2);
   }
 
@@ -159,7 +162,8 @@ class PeopleEvidenceTest {
             });
 
     assertThat(approvers(chained)).extracting(Approver::name).containsExactly("cy", "ada");
-    assertThatThrownBy(() -> approvers(evidence(this::unchained))).hasMessageContaining("approval:chain");
+    assertThatThrownBy(() -> approvers(evidence(this::unchained)))
+        .hasMessageContaining("approval:chain");
   }
 
   @Test
@@ -187,7 +191,8 @@ class PeopleEvidenceTest {
     Instant last = Instant.ofEpochSecond(brief.expires() + SignedRequest.CLOCK_SKEW_SECONDS);
 
     assertThat(new ApprovalCheck(ring, REQUEST, last).approved(device, given)).hasSize(2);
-    assertThatThrownBy(() -> new ApprovalCheck(ring, REQUEST, last.plusSeconds(1)).approved(device, given))
+    assertThatThrownBy(
+            () -> new ApprovalCheck(ring, REQUEST, last.plusSeconds(1)).approved(device, given))
         .hasMessageContaining("approval:expired");
   }
 

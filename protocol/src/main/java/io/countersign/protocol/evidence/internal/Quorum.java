@@ -107,6 +107,13 @@ public record Quorum(
     if (policy.machine(agent.name()).filter(m -> m.ruleFor(request).isEmpty()).isPresent()) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
+    boolean approvesAnything =
+        policy.kind(agent.name()) == AgentKind.MACHINE && policy.machine(agent.name()).isEmpty();
+    if (approvesAnything && !RequesterRights.hasKey(policy, request.requester(), request.key())) {
+      return objection(
+          "approval:rule",
+          " is a machine without rules, and the requester has no right to the key");
+    }
     return Optional.empty();
   }
 

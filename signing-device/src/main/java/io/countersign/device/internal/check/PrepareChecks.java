@@ -1,12 +1,12 @@
 package io.countersign.device.internal.check;
 
-import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;

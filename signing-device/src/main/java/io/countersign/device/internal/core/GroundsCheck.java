@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 
@@ -56,7 +57,7 @@ final class GroundsCheck {
       throw new RefusalException(
           Code.EXPIRED, "request:revoked", "the key of the requester " + name + " was replaced");
     }
-    if (ring.policy().requester(name).filter(r -> !r.keys().contains(asked.key())).isPresent()) {
+    if (!RequesterRights.allow(ring.policy(), asked)) {
       throw new RefusalException(
           Code.EXPIRED,
           "request:rights",

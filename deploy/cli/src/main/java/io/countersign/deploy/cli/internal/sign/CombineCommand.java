@@ -1,11 +1,10 @@
 package io.countersign.deploy.cli.internal.sign;
 
-import io.countersign.deploy.cli.internal.file.EvidenceView;
-import java.util.Optional;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.EvidenceView;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -86,7 +86,9 @@ public final class CombineCommand implements Callable<Integer> {
     Document document = EvidenceFiles.document(file);
     EvidenceReport found =
         EvidenceFiles.checked(
-            () -> EvidenceCheck.report(given, pin, EvidenceFiles.subject(document), Optional.empty()));
+            () ->
+                EvidenceCheck.report(
+                    given, pin, EvidenceFiles.subject(document), Optional.empty()));
     target.write(found.findings().signature().octets());
     EvidenceFiles.lines(found).forEach(Console::say);
     if (!trusted) {

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.sign;
 
-import io.countersign.deploy.cli.internal.file.EvidenceView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.EvidenceView;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.file.SignatureInput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -93,9 +93,12 @@ public final class VerifyCommand implements Callable<Integer> {
       Octets signature = SignatureInput.read(signatureFile, length -> length % 128 == 0);
       EvidenceFile given = EvidenceFiles.read(evidence);
       EvidenceReport found =
-          EvidenceFiles.checked(() -> EvidenceCheck.report(given, pin, document, Optional.of(signature)));
+          EvidenceFiles.checked(
+              () -> EvidenceCheck.report(given, pin, document, Optional.of(signature)));
       return report(
-          ExitCode.DONE, "good " + found.findings().request().alg() + " signature", Optional.of(found));
+          ExitCode.DONE,
+          "good " + found.findings().request().alg() + " signature",
+          Optional.of(found));
     } catch (CommandFailure refused) {
       return reported(refused);
     }
