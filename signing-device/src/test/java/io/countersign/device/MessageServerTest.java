@@ -143,6 +143,14 @@ class MessageServerTest {
   }
 
   @Test
+  void handsOnAVeto() throws Exception {
+    DeviceProtocol veto = new DeviceProtocol.Veto(REQUEST, "a.b.c", "d.e.f");
+    SealedEnvelope inner = inner(veto);
+    pass(veto, inner);
+    assertThat(link.sent.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(inner);
+  }
+
+  @Test
   void handsOnWhatAListedSenderSentForItsDeviceAndReadsNothingOfIt() throws Exception {
     SealedEnvelope inner = inner(prove(1));
     pass(prove(1), inner);

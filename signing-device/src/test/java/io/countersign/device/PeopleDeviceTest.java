@@ -10,17 +10,22 @@ import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.LocalChange;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.PartiallySigned;
 import io.countersign.protocol.wire.DeviceProtocol.Prepare;
@@ -37,6 +42,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -214,6 +220,74 @@ class PeopleDeviceTest {
     assertThat(new CoreDevice(1).ask(prepare, Refused.class).refusal().detail())
         .contains("approval:version");
     device.ask(prepare, Voted.class);
+  }
+
+  /** Returns a request to the admin key, with the approvals of ada and bo for one device. */
+  private Prepare forAdminKey(String purpose, String name, byte[] document, String approvedAt) {
+    SigningRequest r = request.request();
+    Octets content = Octets.of(document);
+    SignedRequest signed =
+        Bench.sign(
+            new SigningRequest(
+                r.v(),
+                RingRecord.SWA,
+                purpose,
+                r.alg(),
+                r.mode(),
+                content.sha256().hex(),
+                document.length,
+                name,
+                r.form(),
+                r.requester(),
+                r.notBefore(),
+                r.notAfter(),
+                r.nonce()));
+    return Bench.prepare(
+        signed,
+        Bench.plan(signed, SigningMode.PARALLEL, 1, 1, 2, 3),
+        content,
+        Stream.of("ada", "bo")
+            .map(one -> people.approve(ring, one, approvedAt, signed, "").jws().text())
+            .toList());
+  }
+
+  @Test
+  void theQuorumOfAClassDecidesItsLocalChangesAndNothingElse() {
+    String home = "device-4";
+    var staff = new AccessPolicy.LocalClass("staff", home, 2, List.of(TestRing.MAIN));
+    people.take(ring, RingChange.of(ring).policy(policy -> policy.withClasses(List.of(staff))));
+    String enrolment = people.enrol("dee");
+    String card = Enrolment.verified(enrolment).userKey();
+    long end = ring.agent("ada").orElseThrow().notAfter();
+    RingChange hire =
+        RingChange.of(ring)
+            .put(new RingRecord.AgentEntry("dee", home, "", card, end, false, staff.keys()))
+            .policy(policy -> policy.with(new AccessPolicy.Person("dee", "", "staff", enrolment)));
+    byte[] local = TestPeople.draft(ring, hire).octets();
+    byte[] wider = TestPeople.draft(ring, RingChange.of(ring).revoke("cy")).octets();
+    String name = LocalChange.requestName(ring.sequence() + 1, "staff");
+
+    refused(forAdminKey("admin", name, wider, home), "ring-record:change");
+    refused(forAdminKey("admin", name, local, SELF), "quorum");
+    refused(forAdminKey("admin", "record", local, home), "quorum");
+    Prepare good = forAdminKey("admin", name, local, home);
+    device.ask(good, Voted.class);
+    SignedRequest signed = SignedRequest.verified(good.signedRequest(), ring);
+    device.ask(new TestAttempt(signed, good.plan()).signPartially(), PartiallySigned.class);
+  }
+
+  @Test
+  void theAdminKeySignsOnlyTheCertificateThatTheRecordImplies() {
+    MemberCertificate ada = MemberCertificate.of(ring, "ada");
+    byte[] other = MemberCertificate.of(ring, "bo").toBeSigned().toByteArray();
+
+    refused(
+        forAdminKey(MemberCertificate.PURPOSE, ada.requestName(), other, SELF),
+        "content:certificate");
+    device.ask(
+        forAdminKey(
+            MemberCertificate.PURPOSE, ada.requestName(), ada.toBeSigned().toByteArray(), SELF),
+        Voted.class);
   }
 
   @Test

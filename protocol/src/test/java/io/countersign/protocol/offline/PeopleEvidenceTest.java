@@ -122,7 +122,8 @@ class PeopleEvidenceTest {
             last.agents().stream().filter(agent -> !agent.revoked()).toList(),
             last.keys(),
             last.guards());
-    byte[] payload = new Configuration(first, ring.policy()).firstPayload();
+    var rights = new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of("swa", TestRing.MAIN));
+    byte[] payload = new Configuration(first, ring.policy().with(rights)).firstPayload();
     String serial = Ring.serial(ring.swa().publicKey());
     records.clear();
     records.add(people.signed(Jws.unsigned("RS256", RingRecord.TYPE, serial, payload)));
