@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -122,8 +123,13 @@ class PeopleEvidenceTest {
             last.agents().stream().filter(agent -> !agent.revoked()).toList(),
             last.keys(),
             last.guards());
-    var rights = new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of("swa", TestRing.MAIN));
-    byte[] payload = new Configuration(first, ring.policy().with(rights)).firstPayload();
+    AccessPolicy policy = ring.policy();
+    for (Ring.Party requester : ring.parties(Role.REQUESTER)) {
+      policy =
+          policy.with(
+              new AccessPolicy.Requester(requester.name(), "", List.of("swa", TestRing.MAIN)));
+    }
+    byte[] payload = new Configuration(first, policy).firstPayload();
     String serial = Ring.serial(ring.swa().publicKey());
     records.clear();
     records.add(people.signed(Jws.unsigned("RS256", RingRecord.TYPE, serial, payload)));
