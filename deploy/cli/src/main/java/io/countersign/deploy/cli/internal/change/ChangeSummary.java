@@ -1,20 +1,47 @@
 package io.countersign.deploy.cli.internal.change;
 
+import io.countersign.protocol.evidence.internal.SmallestSets;
+import io.countersign.protocol.evidence.RingRecord;
+import java.util.List;
+import io.countersign.protocol.evidence.KeyRecord;
+import java.util.stream.IntStream;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.protocol.evidence.Configuration;
 import java.util.ArrayList;
-import java.util.List;
-
 /** What an administrator reads before a change is requested. */
 final class ChangeSummary {
   private ChangeSummary() {}
 
-  /** Returns the difference. */
+  /** Returns the difference, then who could sign alone with each key that the change affects. */
   static List<String> lines(Configuration before, Configuration after) {
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "Record %s of ring %s will:".formatted(after.record().sequence(), after.record().ring()));
+    lines.add("Record %s of ring %s will:".formatted(after.record().sequence(), after.record().ring()));
     ConfigurationDiff.between(before, after).lines().forEach(line -> lines.add("  " + line));
+    List<String> keys = affected(before, after);
+    if (!keys.isEmpty()) {
+      lines.add("Afterwards:");
+      keys.forEach(key -> lines.add("  key " + key + ": " + SmallestSets.of(after, key).text()));
+    }
     return lines;
+  }
+
+  private static List<String> affected(Configuration before, Configuration after) {
+    List<KeyRecord> keys = after.keyRecords();
+    return IntStream.range(0, keys.size())
+        .filter(i -> !after.record().keys().get(i).deleted())
+        .mapToObj(i -> keys.get(i).name())
+        .filter(key -> !access(before, key).equals(access(after, key)))
+        .toList();
+  }
+
+  /** Returns all that decides who can sign with a key. */
+  private static List<Object> access(Configuration content, String key) {
+    return List.of(
+        content.keyRecords().stream().filter(record -> record.name().equals(key)).toList(),
+        content.record().agents().stream().filter(agent -> agent.keys().contains(key)).toList(),
+        content.record().parties().stream().filter(RingRecord.PartyEntry::revoked).toList(),
+        content.policy().key(key),
+        content.policy().machines(),
+        content.policy().requesters().stream().filter(entry -> entry.keys().contains(key)).toList());
   }
 }
