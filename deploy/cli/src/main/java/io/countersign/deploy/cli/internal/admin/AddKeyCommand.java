@@ -17,17 +17,20 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PublicDataSize;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,23 +78,34 @@ final class AddKeyCommand implements Callable<Integer> {
         PlanOutput.write(plan, output.get(), file);
         return ExitCode.DONE.code();
       }
-      Outcome made;
       if (PlanFile.isOfOneCeremony(file)) {
-        made = FurtherKeys.ofTranscript(file);
-      } else {
-        DealtKeys before = DealtKeys.of(file, session.keys().records());
-        Optional<List<String>> added = before.namesIn(session.ring());
-        if (added.isPresent()) {
-          return updater.apply(RingChange::of, done(added.get()));
-        }
-        made = dealt(further, checked(further.plan(file), session.ring(), updater));
-        before.remember(made.further());
+        return add(FurtherKeys.ofTranscript(file), updater);
       }
-      IdentitySigner asking = session.keys().identity();
-      return updater.apply(
-          ring -> change(ring, made.further(), asking),
-          done(made.further().stream().map(key -> key.record().name()).toList()));
+      DealtKeys before = DealtKeys.of(file, session.keys().records());
+      WaitingNote waiting = before.transcript();
+      Optional<List<String>> added = before.namesIn(session.ring());
+      if (added.isPresent()) {
+        return waiting.endWith(updater.apply(RingChange::of, done(added.get())));
+      }
+      Optional<Path> earlier = waiting.read().map(Path::of).filter(Files::exists);
+      Path transcript =
+          earlier.isPresent()
+              ? earlier.get()
+              : dealt(further, checked(further.plan(file), session.ring(), updater));
+      Outcome made = FurtherKeys.ofTranscript(transcript);
+      before.remember(made.further());
+      waiting.write(transcript.toAbsolutePath().toString());
+      return waiting.endWith(add(made, updater));
     }
+  }
+
+  private static int add(Outcome made, RingUpdater updater)
+      throws IOException, InterruptedException {
+    Session session = updater.session();
+    return updater.apply(
+        ring ->
+            change(ring, made.further(), session.config().requester(), session.keys().identity()),
+        done(made.further().stream().map(key -> key.record().name()).toList()));
   }
 
   private static String done(List<String> keys) {
@@ -128,24 +142,40 @@ final class AddKeyCommand implements Callable<Integer> {
     return plan;
   }
 
-  private Outcome dealt(FurtherKeys further, Plan plan) throws IOException, InterruptedException {
+  private Path dealt(FurtherKeys further, Plan plan) throws IOException, InterruptedException {
     CeremonyResult.require(further.deal(plan));
     Path transcript = further.transcript(plan);
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"
             + " with "
             + Shell.line("countersign", "admin", "add-key", transcript.toString()));
-    return FurtherKeys.ofTranscript(transcript);
+    return transcript;
   }
 
   private static RingChange change(
-      Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
+      Ring ring, List<Outcome.FurtherKey> keys, String requester, IdentitySigner asking) {
     RingChange change = RingChange.of(ring);
     for (Outcome.FurtherKey key : keys) {
       if (!DealtKeys.isIn(ring, key.record())) {
         change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
+        change.policy(policy -> withRight(policy, requester, key.record().name()));
       }
     }
     return change;
+  }
+
+  /** Lets the requester who adds a key use it, if that requester is limited to certain keys. */
+  private static AccessPolicy withRight(AccessPolicy policy, String requester, String key) {
+    return policy
+        .requester(requester)
+        .filter(rights -> !rights.keys().contains(key))
+        .map(
+            rights ->
+                policy.with(
+                    new AccessPolicy.Requester(
+                        requester,
+                        rights.person(),
+                        Stream.concat(rights.keys().stream(), Stream.of(key)).toList())))
+        .orElse(policy);
   }
 }

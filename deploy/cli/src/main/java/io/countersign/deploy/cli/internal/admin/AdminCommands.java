@@ -8,6 +8,16 @@ import io.countersign.deploy.cli.internal.change.RecordDelivery;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.policy.AddAgentCommand;
+import io.countersign.deploy.cli.internal.policy.CertificateCommand;
+import io.countersign.deploy.cli.internal.policy.ClassCommands;
+import io.countersign.deploy.cli.internal.policy.KeySettingsCommand;
+import io.countersign.deploy.cli.internal.policy.ManufacturerCommands;
+import io.countersign.deploy.cli.internal.policy.MembersCommand;
+import io.countersign.deploy.cli.internal.policy.QuorumCommand;
+import io.countersign.deploy.cli.internal.policy.ReplaceCardCommand;
+import io.countersign.deploy.cli.internal.policy.RightsCommand;
+import io.countersign.deploy.cli.internal.policy.RulesCommand;
 import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TextFile;
@@ -44,6 +54,16 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true,
     subcommands = {
+      MembersCommand.class,
+      AddAgentCommand.class,
+      ReplaceCardCommand.class,
+      RightsCommand.class,
+      QuorumCommand.class,
+      KeySettingsCommand.class,
+      RulesCommand.class,
+      ManufacturerCommands.class,
+      ClassCommands.class,
+      CertificateCommand.class,
       AddKeyCommand.class,
       RenewCommand.class,
       PurposesCommand.class,

@@ -25,7 +25,10 @@ final class DealtKeys {
 
   private final Path note;
 
-  private DealtKeys(Path note) {
+  private final WaitingNote transcript;
+
+  private DealtKeys(Path note, WaitingNote transcript) {
+    this.transcript = transcript;
     this.note = note;
   }
 
@@ -37,7 +40,8 @@ final class DealtKeys {
   static DealtKeys of(Path file, RecordFolder own) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       String hash = Octets.of(in.readNBytes(MAX_BYTES)).sha256().hex();
-      return new DealtKeys(own.path().resolve("dealt-" + hash + ".txt"));
+      return new DealtKeys(
+          own.path().resolve("dealt-" + hash + ".txt"), new WaitingNote(own, "keys-" + hash));
     }
   }
 
@@ -54,6 +58,11 @@ final class DealtKeys {
             .filter(key -> !key.name().equals(RingRecord.SWA))
             .map(key -> line(key) + "\n")
             .collect(Collectors.joining()));
+  }
+
+  /** Returns the note with the path of the transcript of keys that still wait for approval. */
+  WaitingNote transcript() {
+    return transcript;
   }
 
   /** Returns the names of the listed keys, if there are any and the ring has them all. */

@@ -11,6 +11,7 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.RenewedTls;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.KeyProof;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -83,9 +86,7 @@ final class RenewCommand implements Callable<Integer> {
     RingFolder folder = options.existing();
     try (RingUpdater updater = RingUpdater.open(options, admin)) {
       Session session = updater.session();
-      return name == null
-          ? renewAll(session, folder, updater)
-          : renewOne(name, session.ring(), folder, updater);
+      return name == null ? renewAll(session, folder, updater) : renewOne(name, folder, updater);
     }
   }
 
@@ -116,10 +117,37 @@ final class RenewCommand implements Callable<Integer> {
         renewal::of, "all cards and certificates last until " + renewal.until() + " or longer");
   }
 
-  private int renewOne(String party, Ring ring, RingFolder folder, RingUpdater updater)
+  private int renewOne(String party, RingFolder folder, RingUpdater updater)
       throws IOException, InterruptedException {
-    X509Certificate renewed = certificate == null ? make(folder, party) : read(certificate);
-    ring.party(party).ifPresent(known -> checkReplacement(known, renewed, stolen));
+    if (certificate != null) {
+      return replace(party, read(certificate), updater);
+    }
+    if (!Name.isValid(party)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "'" + Name.printable(party) + "' is not a valid party name");
+    }
+    WaitingNote note =
+        new WaitingNote(
+            updater.session().keys().records(),
+            "renew-" + party + "-" + validity.toDays() + (stolen ? "-stolen" : ""));
+    Optional<X509Certificate> waiting =
+        note.read().map(hex -> RecordKeys.certificate(party, hex)).filter(this::isRecent);
+    X509Certificate renewed = waiting.isPresent() ? waiting.get() : make(folder, party);
+    note.write(RingRenewal.hex(renewed));
+    return note.endWith(replace(party, renewed, updater));
+  }
+
+  private boolean isRecent(X509Certificate generated) {
+    Instant now = clock.instant();
+    Instant made = generated.getNotBefore().toInstant();
+    return made.isBefore(now)
+        && made.plus(RingRenewal.REPEAT).isAfter(now)
+        && generated.getNotAfter().toInstant().isAfter(now);
+  }
+
+  private int replace(String party, X509Certificate renewed, RingUpdater updater)
+      throws IOException, InterruptedException {
+    updater.ring().party(party).ifPresent(known -> checkReplacement(known, renewed, stolen));
     return updater.apply(
         current -> Changes.renew(current, party, renewed, !stolen),
         party + " has a new certificate until " + renewed.getNotAfter().toInstant());
@@ -150,10 +178,6 @@ final class RenewCommand implements Callable<Integer> {
   }
 
   private X509Certificate make(RingFolder folder, String party) throws IOException {
-    if (!Name.isValid(party)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "'" + Name.printable(party) + "' is not a valid party name");
-    }
     NodeKeys.Sources files =
         new LocalParties(folder)
             .files(party)

@@ -32,6 +32,9 @@ import java.util.TreeMap;
  * signed with its own key where that is on this machine, and with a one-time key otherwise.
  */
 final class RingRenewal {
+  /** How long after a renewal was begun the same command still counts as a repetition. */
+  static final Duration REPEAT = Duration.ofDays(14);
+
   private static final String DRAFT_FILE = "renewal.json";
 
   private final Ring ring;
@@ -68,6 +71,11 @@ final class RingRenewal {
     if (started.isPresent() && !new RingRenewal(ring, started.get()).isEmpty()) {
       return new RingRenewal(ring, started.get());
     }
+    Optional<Draft> applied =
+        read(file).filter(old -> old.days() == days && wasApproved(old, ring, now));
+    if (applied.isPresent()) {
+      return new RingRenewal(ring, new Draft(parties, days, applied.get().until(), Map.of()));
+    }
     Instant until = now.plus(Duration.ofDays(days)).truncatedTo(ChronoUnit.DAYS);
     Draft draft = new Draft(parties, days, until.getEpochSecond(), reissue(ring, local, until));
     PrivateFiles.folder(folder);
@@ -83,6 +91,17 @@ final class RingRenewal {
     long left = draft.until() - now.getEpochSecond();
     long asked = Duration.ofDays(draft.days()).toSeconds();
     return left > asked / 2 && left <= asked;
+  }
+
+  /** Returns true if people approved a recent draft, so that a later day must not renew again. */
+  private static boolean wasApproved(Draft draft, Ring ring, Instant now) {
+    Instant until = Instant.ofEpochSecond(draft.until());
+    return !ring.policy().people().isEmpty()
+        && isFirstHalf(draft, now)
+        && until.minus(Duration.ofDays(draft.days())).plus(REPEAT).isAfter(now)
+        && ring.parties().stream()
+            .allMatch(
+                party -> party.revoked() || !party.tls().getNotAfter().toInstant().isBefore(until));
   }
 
   private static Optional<Draft> read(Path file) throws IOException {
@@ -126,7 +145,7 @@ final class RingRenewal {
     return party.tls().equals(certificate) || party.formerTls().equals(Optional.of(certificate));
   }
 
-  private static String hex(X509Certificate certificate) {
+  static String hex(X509Certificate certificate) {
     try {
       return HexFormat.of().formatHex(certificate.getEncoded());
     } catch (CertificateEncodingException e) {

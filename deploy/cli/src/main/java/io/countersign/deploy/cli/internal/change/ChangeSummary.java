@@ -1,13 +1,14 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.protocol.evidence.internal.SmallestSets;
-import io.countersign.protocol.evidence.RingRecord;
-import java.util.List;
-import io.countersign.protocol.evidence.KeyRecord;
-import java.util.stream.IntStream;
 import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
 /** What an administrator reads before a change is requested. */
 final class ChangeSummary {
   private ChangeSummary() {}
@@ -15,7 +16,8 @@ final class ChangeSummary {
   /** Returns the difference, then who could sign alone with each key that the change affects. */
   static List<String> lines(Configuration before, Configuration after) {
     List<String> lines = new ArrayList<>();
-    lines.add("Record %s of ring %s will:".formatted(after.record().sequence(), after.record().ring()));
+    lines.add(
+        "Record %s of ring %s will:".formatted(after.record().sequence(), after.record().ring()));
     ConfigurationDiff.between(before, after).lines().forEach(line -> lines.add("  " + line));
     List<String> keys = affected(before, after);
     if (!keys.isEmpty()) {
@@ -42,6 +44,8 @@ final class ChangeSummary {
         content.record().parties().stream().filter(RingRecord.PartyEntry::revoked).toList(),
         content.policy().key(key),
         content.policy().machines(),
-        content.policy().requesters().stream().filter(entry -> entry.keys().contains(key)).toList());
+        content.policy().requesters().stream()
+            .filter(entry -> entry.keys().contains(key))
+            .toList());
   }
 }

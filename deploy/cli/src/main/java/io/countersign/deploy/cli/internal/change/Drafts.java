@@ -1,26 +1,27 @@
 package io.countersign.deploy.cli.internal.change;
 
-import java.nio.file.StandardCopyOption;
-import java.nio.charset.StandardCharsets;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.ReadsUpTo;
-import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.deploy.local.PrivateFiles;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.List;
-import io.countersign.protocol.evidence.Json;
-import java.util.function.IntPredicate;
-import java.io.IOException;
-import java.nio.file.Files;
-import io.countersign.protocol.evidence.EvidenceException;
-import java.time.Duration;
-import java.nio.file.DirectoryStream;
-import io.countersign.protocol.evidence.Configuration;
-import java.time.Clock;
-import java.util.ArrayList;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
 /**
  * The unsigned records that a requester has begun. A repeated command finds its draft here, so it
  * keeps its approvals and never asks the admin key to sign two records with one number.
@@ -59,8 +60,8 @@ final class Drafts {
   }
 
   /**
-   * Returns true if the last draft was approved and applied while no command waited, and the
-   * wanted change only repeats it with the dates of a later day.
+   * Returns true if the last draft was approved and applied while no command waited, and the wanted
+   * change only repeats it with the dates of a later day.
    */
   boolean isFinished(Ring ring, Configuration wanted) throws IOException {
     if (!Files.exists(latest())) {
@@ -139,7 +140,9 @@ final class Drafts {
     return new Configuration(stored.record(), stored.policy());
   }
 
-  /** Returns false for a record that devices now refuse, such as one made while the clock was ahead. */
+  /**
+   * Returns false for a record that devices now refuse, such as one made while the clock was ahead.
+   */
   private boolean hasAcceptableDates(Ring ring, Configuration draft) {
     try {
       ProposedRecord.check(draft, ring, clock.instant(), /* asIssued= */ true);
@@ -159,22 +162,29 @@ final class Drafts {
   /** Returns the keys without the signatures of their metadata, which differ from run to run. */
   private static List<RingRecord.KeyEntry> unsignedKeys(Configuration content) {
     return content.record().keys().stream()
-        .map(key -> new RingRecord.KeyEntry(
+        .map(
+            key ->
+                new RingRecord.KeyEntry(
                     key.record().substring(0, key.record().lastIndexOf('.') + 1),
-                    key.families(), key.holders(), key.deleted()))
+                    key.families(),
+                    key.holders(),
+                    key.deleted()))
         .toList();
   }
 
   /**
    * Returns true if two drafts make the same change to approvers' cards. Validity counts from the
-   * day of the command, so a later draft may give a new or extended card a correspondingly later end.
+   * day of the command, so a later draft may give a new or extended card a correspondingly later
+   * end.
    *
    * @param current the record that both drafts follow
    */
   static boolean isSameCardChange(RingRecord current, RingRecord begun, RingRecord wanted) {
     List<RingRecord.AgentEntry> now = current.agents();
     return movesOnlyDates(
-        begun, wanted, i -> i >= now.size() || begun.agents().get(i).notAfter() != now.get(i).notAfter());
+        begun,
+        wanted,
+        i -> i >= now.size() || begun.agents().get(i).notAfter() != now.get(i).notAfter());
   }
 
   /** Returns true if the cards differ only in that the dated ones end later by the time between. */

@@ -1,34 +1,35 @@
 package io.countersign.deploy.cli.internal.change;
 
-import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.protocol.evidence.internal.RecordName;
-import io.countersign.protocol.evidence.OwnerConsent;
-import io.countersign.protocol.evidence.internal.MemberCertificate;
-import io.countersign.protocol.wire.Wire;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.deploy.client.Requests;
 import io.countersign.coordinator.RequestView;
-import io.countersign.protocol.evidence.RecordDraft;
-import io.countersign.protocol.evidence.Purposes;
-import java.util.Optional;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.io.IOException;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.protocol.evidence.EvidenceException;
-import java.time.Duration;
-import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.evidence.Configuration;
 import io.countersign.deploy.cli.CommandFailure;
-import java.time.Clock;
-import java.util.ArrayList;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.Requests;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.OwnerConsent;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.RecordDraft;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.RecordName;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * Applies a change to a ring: drafts the next configuration record, has the admin key sign it like
  * any document, submits it to the coordinator, and waits until the nodes apply it (I3). Approval
@@ -74,7 +75,8 @@ public final class RingUpdater implements AutoCloseable {
   }
 
   /** Opens the requester's keys and fetches the records that it lacks. */
-  public static RingUpdater open(RingOptions options, ChangeOptions asked) throws IOException, InterruptedException {
+  public static RingUpdater open(RingOptions options, ChangeOptions asked)
+      throws IOException, InterruptedException {
     RingUpdater updater = new RingUpdater(Session.open(options.existing()), options, asked);
     boolean fetched = false;
     try {
@@ -150,7 +152,6 @@ public final class RingUpdater implements AutoCloseable {
     }
   }
 
-
   /** Shows what is about to happen and, at a terminal, asks. {@link #apply} does not ask again. */
   public void confirm(List<String> consequences) {
     asked.confirmation().require(consequences, options.isNonInteractive() || confirmed);
@@ -170,7 +171,8 @@ public final class RingUpdater implements AutoCloseable {
    * @param done the message to print on success
    * @return the exit code
    */
-  public int apply(Change change, List<String> warnings, String done) throws IOException, InterruptedException {
+  public int apply(Change change, List<String> warnings, String done)
+      throws IOException, InterruptedException {
     return run(
         () -> {
           Optional<Configuration> wanted = wanted(change);
@@ -183,7 +185,9 @@ public final class RingUpdater implements AutoCloseable {
             signAndSubmit(wanted.get(), warnings);
             whenSigned.run();
             behind = delivery.awaitApplied();
-            Console.say("record %d of ring %s is active: %s".formatted(ring().sequence(), ring().name(), done));
+            Console.say(
+                "record %d of ring %s is active: %s"
+                    .formatted(ring().sequence(), ring().name(), done));
           }
           drafts.forgetFinished(ring());
           signatures.forgetObtained();
@@ -191,7 +195,9 @@ public final class RingUpdater implements AutoCloseable {
         });
   }
 
-  /** Runs a step that asks for {@link #signatures}, prints the result, and returns the exit code. */
+  /**
+   * Runs a step that asks for {@link #signatures}, prints the result, and returns the exit code.
+   */
   public int run(Step step) throws IOException, InterruptedException {
     try {
       step.run();
@@ -230,14 +236,17 @@ public final class RingUpdater implements AutoCloseable {
   private Optional<Configuration> wanted(Change change) {
     try {
       RingChange made = change.of(ring());
-      return made.changesNothing() ? Optional.empty() : Optional.of(made.configuration(clock.instant()));
+      return made.changesNothing()
+          ? Optional.empty()
+          : Optional.of(made.configuration(clock.instant()));
     } catch (EvidenceException e) {
       throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()));
     }
   }
 
   /** Has the changes signed and submits them, split over as many records as they need. */
-  private void signAndSubmit(Configuration wanted, List<String> warnings) throws IOException, InterruptedException {
+  private void signAndSubmit(Configuration wanted, List<String> warnings)
+      throws IOException, InterruptedException {
     Duration validity = validity();
     Optional<Configuration> begun = drafts.begun(ring(), wanted);
     Configuration content = begun.orElse(wanted);
@@ -254,19 +263,24 @@ public final class RingUpdater implements AutoCloseable {
     Map<String, Octets> consents = consents(content);
     while (signNextPart(content, consents, validity) > 0) {
       delivery.awaitApplied();
-      content = new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
+      content =
+          new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
       drafts.keep(ring(), content);
     }
   }
 
   /** Returns the signatures of the keys whose owners must consent to the change. */
-  private Map<String, Octets> consents(Configuration content) throws IOException, InterruptedException {
+  private Map<String, Octets> consents(Configuration content)
+      throws IOException, InterruptedException {
     List<OwnerConsent> needed = OwnerConsent.needed(ring(), content);
     List<Requests.Wish> wishes = new ArrayList<>();
     for (OwnerConsent consent : needed) {
       Console.say(
-          "the approvers of key %s must consent first: %s".formatted(consent.key(), String.join("; ", consent.reasons())));
-      wishes.add(signatures.agreement(consent.key(), consent.title(), consent.unsigned().octets(), consent.algorithm()));
+          "the approvers of key %s must consent first: %s"
+              .formatted(consent.key(), String.join("; ", consent.reasons())));
+      wishes.add(
+          signatures.agreement(
+              consent.key(), consent.title(), consent.unsigned().octets(), consent.algorithm()));
     }
     List<Octets> signed = signatures.obtain(wishes);
     Map<String, Octets> byKey = new LinkedHashMap<>();
@@ -275,15 +289,18 @@ public final class RingUpdater implements AutoCloseable {
   }
 
   /** Returns the number of records that the change needs after this one. */
-  private int signNextPart(Configuration content, Map<String, Octets> consents, Duration validity) throws IOException, InterruptedException {
-    RecordDraft draft = RecordDraft.of(ring(), content, consents, earliestVersion, Wire.MAX_CONTENT);
+  private int signNextPart(Configuration content, Map<String, Octets> consents, Duration validity)
+      throws IOException, InterruptedException {
+    RecordDraft draft =
+        RecordDraft.of(ring(), content, consents, earliestVersion, Wire.MAX_CONTENT);
     if (draft.remaining() > 0) {
       Console.say(
           "this change is too large for one record: record %s and %s more have to be approved"
               .formatted(content.record().sequence(), draft.remaining()));
     }
     Requests.Wish wish =
-        signatures.ofAdminKey(RecordName.of(ring(), draft), draft.unsigned().octets(), Purposes.ADMIN, validity);
+        signatures.ofAdminKey(
+            RecordName.of(ring(), draft), draft.unsigned().octets(), Purposes.ADMIN, validity);
     settleCompetitors(wish);
     delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
     return draft.remaining();
@@ -301,10 +318,12 @@ public final class RingUpdater implements AutoCloseable {
               && !other.id().equals(own)
               && other.key().equals(RingRecord.SWA)
               && other.name().contains("-" + (ring().sequence() + 1) + "-")
- && !other.name().startsWith(MemberCertificate.NAME_PREFIX)
+              && !other.name().startsWith(MemberCertificate.NAME_PREFIX)
               && other.requester().equals(session.config().requester());
       if (competes && asked.replacesPending()) {
-        Console.say("the earlier change, request %s, is %s".formatted(other.id(), session.api().cancel(other.id()).state()));
+        Console.say(
+            "the earlier change, request %s, is %s"
+                .formatted(other.id(), session.api().cancel(other.id()).state()));
       } else if (competes) {
         Console.say(
             "another change still waits, request %s. Whichever is approved first ends the other, whose command must then be run again; --replace-pending cancels it now"

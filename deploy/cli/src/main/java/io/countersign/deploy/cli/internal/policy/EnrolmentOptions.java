@@ -1,0 +1,144 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.evidence.RingChange;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of commands that enrol cards: who vouches for them, their validity, and certificates.
+ */
+final class EnrolmentOptions {
+  private static final int DAYS_MAX = 36_500;
+
+  @Option(
+      names = "--words",
+      paramLabel = "WORDS",
+      description =
+          "The words that the card's holder read to you, in quotes; once for each enrolment"
+              + " (default: a prompt).")
+  private List<String> words = new ArrayList<>();
+
+  @Option(
+      names = "--accept-enrolments",
+      description = "Do not compare words. Use this only if you created the cards yourself.")
+  private boolean accept;
+
+  @Option(
+      names = "--days",
+      paramLabel = "DURATION",
+      defaultValue = "825d",
+      converter = DurationConverter.Days.class,
+      description = "Validity of a new card from now (default: 825d; a bare number is days).")
+  private Duration validity = Duration.ZERO;
+
+  @Option(
+      names = "--certificates",
+      paramLabel = "DIR",
+      description =
+          "Then also request each card's X.509 certificate, and write or replace DIR/NAME.pem.")
+  private Optional<Path> certificates = Optional.empty();
+
+  /** Returns when a new card expires. */
+  Instant until(Instant now) {
+    if (validity.toDays() < 1 || validity.toDays() > DAYS_MAX) {
+      throw Names.mistake("--days must be from 1 to " + DAYS_MAX + " days");
+    }
+    return now.plus(validity).truncatedTo(ChronoUnit.DAYS);
+  }
+
+  /**
+   * Confirms the enrolments, applies the change that contains them, and gets their certificates.
+   *
+   * @return the exit code
+   */
+  int enrol(
+      RingUpdater updater,
+      RingOptions options,
+      List<Path> paths,
+      List<EnrolmentFile> files,
+      RingChange change,
+      String done)
+      throws IOException, InterruptedException {
+    Map<String, OutputFile> outputs = new LinkedHashMap<>();
+    if (certificates.isPresent()) {
+      Files.createDirectories(certificates.get());
+      for (EnrolmentFile file : files) {
+        String output = certificates.get().resolve(file.name() + ".pem").toString();
+        outputs.put(file.name(), OutputFile.of(output, OutputFile.Existing.REPLACE, paths));
+      }
+    }
+    BufferedReader answers =
+        new BufferedReader(
+            options.isNonInteractive()
+                ? new StringReader("")
+                : new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (EnrolmentFile file : files) {
+      if (!ApproverChanges.isEnrolled(updater.ring(), file)) {
+        confirm(file, answers);
+      }
+    }
+    updater.whenActive(
+        () -> {
+          if (outputs.isEmpty()) {
+            Console.say(
+                "for an X.509 certificate under the admin key, run 'countersign admin certificate"
+                    + " NAME --output NAME.pem'");
+          } else {
+            CertificateCommand.issue(updater, outputs);
+          }
+        });
+    return updater.apply(ring -> change, done);
+  }
+
+  /**
+   * Requires that someone vouches for an enrolment: it proves possession of a card, but not whose
+   * it is.
+   */
+  void confirm(EnrolmentFile file, BufferedReader answers) throws IOException {
+    if (!words.isEmpty()) {
+      if (words.stream().map(EnrolmentOptions::plain).noneMatch(plain(file.words())::equals)) {
+        throw Names.refused(
+            "the enrolment of %s does not have the words given, so it may be someone else's card: have them read the words of 'countersign card show' again"
+                .formatted(file.name()));
+      }
+      return;
+    }
+    Console.say("The enrolment of %s has the words: %s".formatted(file.name(), file.words()));
+    if (accept) {
+      return;
+    }
+    Console.say("Have " + file.name() + " read their words to you. Type yes if all are the same:");
+    String answer = answers.readLine();
+    if (answer == null || !Set.of("y", "yes").contains(plain(answer))) {
+      throw Names.mistake(
+          "the enrolment of %s is not confirmed, so nothing was changed: answer yes, or give --words or --accept-enrolments"
+              .formatted(file.name()));
+    }
+  }
+
+  private static String plain(String text) {
+    return text.toLowerCase(Locale.ROOT).replaceAll("[\\s,]+", " ").strip();
+  }
+}

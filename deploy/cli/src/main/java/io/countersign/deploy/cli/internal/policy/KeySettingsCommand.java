@@ -1,0 +1,68 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin key-settings}: shows or sets how approvals for a key count. */
+@Command(
+    name = "key-settings",
+    description = {
+      "Show or set how a key's approvals count.",
+      "Settings that are not named stay as they are. Without options, they are shown.",
+      "Example: countersign admin key-settings release --veto --no-self-approval",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
+public final class KeySettingsCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
+
+  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  private String key = "";
+
+  @Option(
+      names = "--self-approval",
+      negatable = true,
+      description = "A person counts for their own requester's requests.")
+  private Optional<Boolean> selfApproval = Optional.empty();
+
+  @Option(names = "--veto", negatable = true, description = "One person's refusal ends a request.")
+  private Optional<Boolean> veto = Optional.empty();
+
+  @Option(
+      names = "--chained",
+      negatable = true,
+      description = "Each approval at a device also signs the one before it.")
+  private Optional<Boolean> chained = Optional.empty();
+
+  @Option(
+      names = "--owner-consent",
+      negatable = true,
+      description = "The key's own approvers must consent to changes that widen access to it.")
+  private Optional<Boolean> ownerConsent = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    PolicyChanges.Settings wanted =
+        new PolicyChanges.Settings(selfApproval, veto, chained, ownerConsent);
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      if (wanted.isEmpty()) {
+        Overview.of(updater.ring())
+            .onlyKey(Names.key(updater.ring(), key).name())
+            .print(options.json());
+        return ExitCode.DONE.code();
+      }
+      return updater.apply(
+          ring -> PolicyChanges.settings(ring, key, wanted), "key " + key + " has these settings");
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin manufacturer}: the approved manufacturers and their models. */
+@Command(
+    name = "manufacturer",
+    description = {
+      "Approve manufacturers of cards and devices, and their models.",
+      "Once a card model is listed, every new card must be of an approved model. 'admin members'"
+          + " shows the list."
+    },
+    mixinStandardHelpOptions = true)
+public final class ManufacturerCommands {
+  @Command(
+      name = "add",
+      description = {
+        "Approve a manufacturer, or replace its certificate and models.",
+        "Example: countersign admin manufacturer add acme acme.pem --card-model 'Key 5=FIPS 140-3'",
+        ChangeOptions.EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int add(
+      @Mixin RingOptions options,
+      @Mixin ChangeOptions change,
+      @Parameters(index = "0", paramLabel = "NAME", description = "A name for the manufacturer.")
+          String name,
+      @Parameters(
+              index = "1",
+              paramLabel = "CERTIFICATE",
+              description = "Its certificate, PEM or DER.")
+          Path certificate,
+      @Option(
+              names = "--card-model",
+              paramLabel = "MODEL[=STANDARD]",
+              description = "An approved model of card; repeat for more.")
+          @Nullable List<String> cards,
+      @Option(
+              names = "--device-model",
+              paramLabel = "MODEL[=STANDARD]",
+              description = "An approved model of device; repeat for more.")
+          @Nullable List<String> devices)
+      throws IOException, InterruptedException {
+    if (cards == null && devices == null) {
+      throw Names.mistake("name at least one model, with --card-model or --device-model");
+    }
+    List<Octets> read = CertificateReader.read(certificate);
+    if (read.size() != 1) {
+      throw Names.mistake(
+          certificate + " has " + read.size() + " certificates: give only the manufacturer's own");
+    }
+    AccessPolicy.Manufacturer entry =
+        new AccessPolicy.Manufacturer(name, read.get(0).hex(), models(cards), models(devices));
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      return updater.apply(
+          ring -> PolicyChanges.addManufacturer(ring, entry),
+          "manufacturer " + name + " is approved");
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Withdraw the approval of a manufacturer.",
+        "Cards that are enrolled already keep counting.",
+        "Example: countersign admin manufacturer remove acme",
+        ChangeOptions.EXITS
+      },
+      mixinStandardHelpOptions = true)
+  int remove(
+      @Mixin RingOptions options,
+      @Mixin ChangeOptions change,
+      @Parameters(paramLabel = "NAME", description = "The manufacturer.") String name)
+      throws IOException, InterruptedException {
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      return updater.apply(
+          ring -> PolicyChanges.removeManufacturer(ring, name),
+          "there is no manufacturer '" + Name.printable(name) + "'");
+    }
+  }
+
+  private static List<AccessPolicy.Model> models(@Nullable List<String> typed) {
+    return typed == null
+        ? List.of()
+        : typed.stream()
+            .map(text -> text.split("=", 2))
+            .map(
+                parts ->
+                    new AccessPolicy.Model(
+                        parts[0].strip(), parts.length == 1 ? "" : parts[1].strip()))
+            .toList();
+  }
+}

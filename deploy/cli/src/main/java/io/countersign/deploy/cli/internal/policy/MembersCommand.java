@@ -1,0 +1,32 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code countersign admin members}: who may do what. */
+@Command(
+    name = "members",
+    description = {
+      "Show approvers, requesters and keys with their rights.",
+      "Example: countersign admin members --format json",
+      "Exit codes: 0 done; 2 coordinator unreachable; 6 integrity failure."
+    },
+    mixinStandardHelpOptions = true)
+public final class MembersCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (Session session = Session.open(options.existing())) {
+      RecordSync.fetch(session);
+      Overview.of(session.ring()).print(options.json());
+    }
+    return ExitCode.DONE.code();
+  }
+}

@@ -1,0 +1,91 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import java.util.Collection;
+import java.util.List;
+
+/** Checks the names that a user typed against the ring. */
+final class Names {
+  private Names() {}
+
+  /** Returns the named devices; {@code all} stands for every device that is not revoked. */
+  static List<String> devices(Ring ring, List<String> typed) {
+    List<String> known = ring.inForce(Role.DEVICE).stream().map(Ring.Party::name).toList();
+    return typed.equals(List.of("all")) && !known.contains("all")
+        ? known
+        : among(ring, "device", typed, known);
+  }
+
+  static List<String> keys(Ring ring, List<String> typed) {
+    return among(ring, "key", typed, activeKeys(ring));
+  }
+
+  static Ring.KeySet key(Ring ring, String typed) {
+    return ring.key(keys(ring, List.of(typed)).get(0)).orElseThrow();
+  }
+
+  static List<String> activeKeys(Ring ring) {
+    return ring.keys().stream().filter(key -> !key.deleted()).map(Ring.KeySet::name).toList();
+  }
+
+  /** Returns those of the keys of which a device holds a share. */
+  static List<String> heldBy(Ring ring, String device, Collection<String> keys) {
+    return activeKeys(ring).stream()
+        .filter(
+            key -> keys.contains(key) && ring.key(key).orElseThrow().indexOf(device).isPresent())
+        .toList();
+  }
+
+  static String party(Ring ring, Role role, String typed) {
+    List<String> known = ring.inForce(role).stream().map(Ring.Party::name).toList();
+    return one(ring, role == Role.AGENTS ? "agents' node" : role.label(), typed, known);
+  }
+
+  static Ring.Agent approver(Ring ring, String typed) {
+    if (ring.agent(typed).filter(Ring.Agent::revoked).isPresent()) {
+      throw refused(
+          typed
+              + " is revoked, and a revoked name never returns: enrol a new card under another"
+              + " name");
+    }
+    return ring.agent(one(ring, "approver", typed, ring.record().cards().keySet())).orElseThrow();
+  }
+
+  static AccessPolicy.LocalClass localClass(Ring ring, String typed) {
+    List<String> known =
+        ring.policy().classes().stream().map(AccessPolicy.LocalClass::name).toList();
+    return ring.policy().localClass(one(ring, "class", typed, known)).orElseThrow();
+  }
+
+  static String one(Ring ring, String what, String typed, Collection<String> known) {
+    if (!known.contains(typed)) {
+      throw mistake(
+          "ring %s has no %s '%s'; it has %s"
+              .formatted(ring.name(), what, Name.printable(typed), listed(known)));
+    }
+    return typed;
+  }
+
+  private static List<String> among(
+      Ring ring, String what, List<String> typed, List<String> known) {
+    typed.forEach(name -> one(ring, what, name.strip(), known));
+    return typed.stream().map(String::strip).distinct().toList();
+  }
+
+  static String listed(Collection<String> names) {
+    return names.isEmpty() ? "none" : String.join(", ", names);
+  }
+
+  static CommandFailure mistake(String message) {
+    return new CommandFailure(ExitCode.LOCAL, message);
+  }
+
+  static CommandFailure refused(String message) {
+    return new CommandFailure(ExitCode.REFUSED, message);
+  }
+}

@@ -1,0 +1,226 @@
+package io.countersign.deploy.cli.internal.policy;
+
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.SmallestSets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Who may do what in a ring, as text or JSON. It leaves out revoked members and deleted keys. */
+record Overview(
+    String ring,
+    long record,
+    List<ApproverRow> approvers,
+    List<AccessPolicy.Requester> requesters,
+    List<KeyRow> keys,
+    List<AccessPolicy.LocalClass> classes,
+    List<AccessPolicy.Manufacturer> manufacturers) {
+
+  /**
+   * An approver.
+   *
+   * @param keys by device
+   * @param byRules true for a machine that approves only what its rules allow
+   */
+  record ApproverRow(
+      String name,
+      String kind,
+      String title,
+      String localClass,
+      String node,
+      String expires,
+      Map<String, List<String>> keys,
+      boolean byRules,
+      List<MachineRule> rules) {}
+
+  /**
+   * A key.
+   *
+   * @param quorums approvals needed, by device
+   * @param smallestSets who could sign alone, as a sentence
+   */
+  record KeyRow(
+      String name,
+      int threshold,
+      Map<String, Integer> quorums,
+      boolean selfApproval,
+      boolean veto,
+      boolean chained,
+      boolean ownerConsent,
+      String smallestSets) {}
+
+  static Overview of(Ring ring) {
+    return new Overview(
+        ring.name(),
+        ring.sequence(),
+        ring.record().cards().keySet().stream().map(name -> approver(ring, name)).toList(),
+        ring.inForce(Role.REQUESTER).stream()
+            .map(party -> PolicyChanges.rightsOf(ring, party.name()))
+            .toList(),
+        ring.keys().stream().filter(key -> !key.deleted()).map(key -> key(ring, key)).toList(),
+        ring.policy().classes(),
+        ring.policy().manufacturers());
+  }
+
+  private static ApproverRow approver(Ring ring, String name) {
+    Ring.Agent agent = ring.agent(name).orElseThrow();
+    Optional<AccessPolicy.Person> person = ring.policy().person(name);
+    Optional<AccessPolicy.Machine> machine = ring.policy().machine(name);
+    Map<String, List<String>> keys = new LinkedHashMap<>();
+    ring.registrations(name)
+        .forEach(at -> keys.put(at.device(), Names.heldBy(ring, at.device(), at.keys())));
+    keys.values().removeIf(List::isEmpty);
+    return new ApproverRow(
+        name,
+        ring.policy().kind(name).label(),
+        person.map(AccessPolicy.Person::title).orElse(""),
+        person.map(AccessPolicy.Person::agentClass).orElse(""),
+        agent.node(),
+        Instant.ofEpochSecond(agent.notAfter()).toString(),
+        keys,
+        machine.isPresent(),
+        machine.map(AccessPolicy.Machine::rules).orElse(List.of()));
+  }
+
+  private static KeyRow key(Ring ring, Ring.KeySet key) {
+    AccessPolicy.Key settings = ring.settings(key.name());
+    Map<String, Integer> quorums = new TreeMap<>();
+    key.record()
+        .quorums()
+        .keySet()
+        .forEach(device -> quorums.put(device, ring.quorum(key, device)));
+    return new KeyRow(
+        key.name(),
+        key.record().threshold(),
+        quorums,
+        settings.selfApproval(),
+        settings.veto(),
+        settings.chained(),
+        settings.ownerConsent(),
+        SmallestSets.of(ring, key.name()).text());
+  }
+
+  /** Returns the part about one approver or requester. */
+  Overview only(String name) {
+    return new Overview(
+        ring,
+        record,
+        approvers.stream().filter(row -> row.name().equals(name)).toList(),
+        requesters.stream().filter(row -> row.name().equals(name)).toList(),
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  Overview onlyKey(String name) {
+    return new Overview(
+        ring,
+        record,
+        List.of(),
+        List.of(),
+        keys.stream().filter(row -> row.name().equals(name)).toList(),
+        List.of(),
+        List.of());
+  }
+
+  void print(boolean json) {
+    if (json) {
+      Console.json(this);
+    } else {
+      lines().forEach(line -> Console.print(SafeText.line(line)));
+    }
+  }
+
+  List<String> lines() {
+    List<String> lines = new ArrayList<>(List.of("ring %s, record %d".formatted(ring, record)));
+    approvers.forEach(row -> lines.addAll(lines(row)));
+    for (AccessPolicy.Requester row : requesters) {
+      lines.add(
+          "requester %s%s: keys %s"
+              .formatted(
+                  row.name(), part(", controlled by ", row.person()), Names.listed(row.keys())));
+    }
+    keys.forEach(row -> lines.addAll(lines(row)));
+    for (AccessPolicy.LocalClass row : classes) {
+      lines.add(
+          "class %s: managed by %d people of %s; keys %s"
+              .formatted(row.name(), row.quorum(), row.device(), Names.listed(row.keys())));
+    }
+    for (AccessPolicy.Manufacturer row : manufacturers) {
+      lines.add(
+          "manufacturer %s: cards %s; devices %s"
+              .formatted(row.name(), models(row.cards()), models(row.devices())));
+    }
+    return lines;
+  }
+
+  private static List<String> lines(ApproverRow row) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s %s%s%s%s, card until %s"
+            .formatted(
+                row.kind(),
+                row.name(),
+                part(", ", row.title()),
+                part(", class ", row.localClass()),
+                part(" on ", row.node()),
+                row.expires()));
+    row.keys().forEach((device, keys) -> lines.add("  at " + device + ": " + Names.listed(keys)));
+    if (!row.node().isEmpty() && row.rules().isEmpty()) {
+      lines.add(
+          row.byRules() ? "  approves nothing" : "  has no rules in the record: its node decides");
+    }
+    for (MachineRule rule : row.rules()) {
+      lines.add(
+          "  rule: requesters %s; keys %s; purposes %s; names %s%s"
+              .formatted(
+                  anyOr(rule.requesters()),
+                  rule.keys().isEmpty() ? "any but swa" : Names.listed(rule.keys()),
+                  anyOr(rule.purposes()),
+                  anyOr(rule.names()),
+                  rule.perHour() == 0 ? "" : "; " + rule.perHour() + " per hour"));
+    }
+    return lines;
+  }
+
+  private static List<String> lines(KeyRow row) {
+    List<String> quorums = new ArrayList<>();
+    row.quorums().forEach((device, quorum) -> quorums.add(quorum + " at " + device));
+    return List.of(
+        "key %s: %d of %d devices; approvals needed: %s"
+            .formatted(row.name(), row.threshold(), quorums.size(), Names.listed(quorums)),
+        "  self-approval %s, veto %s, chained %s, owner-consent %s"
+            .formatted(
+                onOff(row.selfApproval()),
+                onOff(row.veto()),
+                onOff(row.chained()),
+                onOff(row.ownerConsent())),
+        "  " + row.smallestSets());
+  }
+
+  private static String models(List<AccessPolicy.Model> models) {
+    return Names.listed(
+        models.stream().map(model -> model.name() + part(" to ", model.standard())).toList());
+  }
+
+  private static String part(String prefix, String value) {
+    return value.isEmpty() ? "" : prefix + value;
+  }
+
+  private static String anyOr(List<String> values) {
+    return values.isEmpty() ? "any" : Names.listed(values);
+  }
+
+  private static String onOff(boolean setting) {
+    return setting ? "on" : "off";
+  }
+}
