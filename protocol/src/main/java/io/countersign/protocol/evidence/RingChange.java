@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A builder for the ring's next configuration record (I3), starting from the current one. The admin
@@ -130,7 +131,7 @@ public final class RingChange {
    * @param holders its devices' signatures of {@link KeyRecord#receipt}, as in {@link
    *     RingRecord.KeyEntry}
    * @param entitled names of the agents who may approve for it
-   * @param asking identity key of the requesting party
+   * @param asking identity key of the requesting party, which gets the right to use the key
    * @throws EvidenceException {@code ring-record:change} if a key of that name exists
    */
   public RingChange addKey(
@@ -157,6 +158,7 @@ public final class RingChange {
               agent.node().isEmpty() && !record.quorums().containsKey(agent.device());
           return agent.entitled(record.name(), entitled.contains(agent.name()) && !elsewhere);
         });
+    grantToAsking(record.name(), asking.publicKey().serial());
     // A new admin key has its own quorums.
     policy
         .key(record.name())
@@ -166,6 +168,21 @@ public final class RingChange {
                     k.name(), Map.of(), k.selfApproval(), k.veto(), k.chained(), k.ownerConsent()))
         .ifPresent(settings -> policy = policy.with(settings));
     return this;
+  }
+
+  private void grantToAsking(String key, String serial) {
+    ring.parties().stream()
+        .filter(party -> party.serial().equals(serial))
+        .findFirst()
+        .flatMap(party -> policy.requester(party.name()))
+        .filter(rights -> !rights.keys().contains(key))
+        .map(
+            r ->
+                new AccessPolicy.Requester(
+                    r.name(),
+                    r.person(),
+                    Stream.concat(r.keys().stream(), Stream.of(key)).toList()))
+        .ifPresent(rights -> policy = policy.with(rights));
   }
 
   /**

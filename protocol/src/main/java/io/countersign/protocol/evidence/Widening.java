@@ -91,6 +91,20 @@ final class Widening {
           !person.isEmpty() && !person.equals(person(after, name)),
           person + " counts for the requests of " + name);
     }
+    // Without the right for the key, a requester can still ask its machines for their consent.
+    for (RingRecord.PartyEntry was : before.record().parties()) {
+      noteIf(
+          isNamedByRule(was.name())
+              && after.record().parties().stream()
+                  .noneMatch(is -> is.identity().equals(was.identity())),
+          "a new identity key or right lets " + was.name() + " submit requests");
+    }
+  }
+
+  private boolean isNamedByRule(String requester) {
+    return after.policy().machines().stream()
+        .flatMap(machine -> machine.rules().stream())
+        .anyMatch(rule -> rule.allowsKey(key) && rule.requesters().contains(requester));
   }
 
   private static String person(Configuration content, String requester) {

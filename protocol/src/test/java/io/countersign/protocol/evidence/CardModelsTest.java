@@ -1,0 +1,97 @@
+package io.countersign.protocol.evidence;
+
+import io.countersign.protocol.evidence.AccessPolicy.Manufacturer;
+import io.countersign.protocol.evidence.AccessPolicy.Model;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PublicKey;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that new cards must be of a model that the record approves. */
+class CardModelsTest extends PeopleRingFixture {
+  private static final String ACME = "O=Acme";
+  private static final String KEY5 = "CN=Key 5";
+
+  private KeyPair acme;
+
+  @BeforeEach
+  void approveOneModel() throws Exception {
+    handOver();
+    acme = pair();
+    take(
+        approving(
+            certificate(ACME, acme.getPublic(), ACME, acme), new Model("Key 5", "FIPS 140-3")));
+  }
+
+  private RingChange approving(String root, Model... cards) {
+    return policy(
+        p ->
+            p.withManufacturers(
+                List.of(new Manufacturer("acme", root, List.of(cards), List.of()))));
+  }
+
+  private static KeyPair pair() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(256);
+    return generator.generateKeyPair();
+  }
+
+  private String certificate(String subject, PublicKey key, String issuer, KeyPair signer)
+      throws IOException, OperatorCreationException {
+    return Octets.of(
+            new JcaX509v3CertificateBuilder(
+                    new X500Name(issuer),
+                    BigInteger.ONE,
+                    Date.from(now.minusSeconds(3600)),
+                    Date.from(now.plusSeconds(3600)),
+                    new X500Name(subject),
+                    key)
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer.getPrivate()))
+                .getEncoded())
+        .hex();
+  }
+
+  /** Adds a person whose key a unit certified, which a maker certified as a model. */
+  private RingChange add(String name, KeyPair unit, String model, KeyPair maker)
+      throws IOException, OperatorCreationException {
+    people.enrol(name);
+    List<String> chain =
+        List.of(
+            certificate("CN=slot", people.card(name).getPublic(), model, unit),
+            certificate(model, unit.getPublic(), ACME, maker));
+    return card(change(), name, enrolAgain(name, name, freshKey(), chain), "", DEVICES, BOTH);
+  }
+
+  @Test
+  void aNewCardNeedsTheChainOfAnApprovedModel() throws Exception {
+    KeyPair unit = pair();
+    refused("ring-record:manufacturer", people.add(change(), "dee", DEVICES));
+    refused("not by acme", add("dee", unit, KEY5, pair()));
+    refused("its model is 'Key 4'", add("dee", unit, "CN=Key 4", acme));
+
+    take(add("dee", unit, KEY5, acme));
+    refused("dee and eve present the same card", add("eve", unit, KEY5, acme));
+  }
+
+  @Test
+  void aManufacturerIsWellFormed() {
+    String root = ring.policy().manufacturers().get(0).certificate();
+    refused("not X.509", approving("00", new Model("Key 5", "")));
+    refused("no approved model", approving(root));
+    refused("no control characters", approving(root, new Model("Key 5", "a\nb")));
+  }
+}

@@ -1,0 +1,203 @@
+package io.countersign.protocol.evidence;
+
+import static io.countersign.protocol.evidence.RingRecord.SWA;
+import static io.countersign.protocol.testing.TestRing.MAIN;
+import static io.countersign.protocol.testing.TestRing.REQUESTER;
+import static io.countersign.protocol.testing.TestRing.VISITOR;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.protocol.evidence.AccessPolicy.LocalClass;
+import io.countersign.protocol.evidence.AccessPolicy.Requester;
+import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.testing.FurtherKey;
+import io.countersign.protocol.testing.TestPurposes;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Tests that access to a key with its own owners widens only with that key's signature. */
+class OwnerConsentTest extends PeopleRingFixture {
+  private static final Map<String, Integer> THREE = Map.of("device-1", 3);
+
+  private void own() {
+    take(
+        people
+            .handOver(ring, "ada", "bo", "cy")
+            .policy(
+                p ->
+                    p.with(new AccessPolicy.Key(MAIN, THREE, false, true, true, true))
+                        .with(new Requester(REQUESTER, "cy", BOTH))
+                        .with(new Requester(VISITOR, "", List.of(SWA)))));
+  }
+
+  private List<String> reasons(RingChange change) {
+    return OwnerConsent.needed(ring, change.configuration(now)).stream()
+        .flatMap(consent -> consent.reasons().stream())
+        .toList();
+  }
+
+  private void widens(String reason, RingChange change) {
+    assertThat(reasons(change)).anyMatch(one -> one.contains(reason));
+  }
+
+  private static Map<String, Octets> consent(OwnerConsent consent, String signer) {
+    return Map.of(
+        MAIN, TestPurposes.sign(MADE.dealing(signer), consent.algorithm(), consent.unsigned()));
+  }
+
+  @Test
+  void theDefaultIsFixedWhenAKeyEntersTheRing() {
+    List<String> owners =
+        List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2", "agent-3-1", "agent-3-2");
+    MADE.take(
+        ring,
+        FurtherKey.of(ring, "release", "document")
+            .addedTo(MADE, ring, owners, MADE.identity(REQUESTER)));
+    take(change().revoke("agent-1-3").revoke("agent-2-3").revoke("agent-3-3"));
+    take(person(change(), "ada", "", DEVICES, List.of(SWA)));
+
+    assertThat(ring.settings("release").ownerConsent()).isTrue();
+    assertThat(ring.settings(MAIN).ownerConsent()).isFalse();
+    widens("no longer needed", policy(p -> p.with(quorum("release", "device-1", 2))));
+  }
+
+  @Test
+  void everyWideningCounts() {
+    own();
+    take(person(change(), "dee", "", DEVICES, List.of(SWA)));
+
+    widens("lets eve approve", people.add(change(), "eve", DEVICES));
+    widens("lets ada approve", person(change(), "ada", "", DEVICES, BOTH));
+    widens("lets dee approve", change().put(rights("dee", "device-2", BOTH)));
+    widens("lets visitor submit", policy(p -> p.with(new Requester(VISITOR, "", BOTH))));
+    widens("lets operator submit", change().put(withIdentity(REQUESTER, freshKey())));
+    widens("cy counts", policy(p -> p.with(new Requester(REQUESTER, "", BOTH))));
+    widens(
+        "2 approvals instead of 3",
+        policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, true, true, true))));
+    widens(
+        "own requests",
+        policy(p -> p.with(new AccessPolicy.Key(MAIN, THREE, true, true, true, true))));
+    widens(
+        "veto", policy(p -> p.with(new AccessPolicy.Key(MAIN, THREE, false, false, true, true))));
+    widens(
+        "chained",
+        policy(p -> p.with(new AccessPolicy.Key(MAIN, THREE, false, true, false, true))));
+    widens(
+        "no longer needed",
+        policy(p -> p.with(new AccessPolicy.Key(MAIN, THREE, false, true, true, false))));
+    widens(
+        "class staff",
+        policy(p -> p.withClasses(List.of(new LocalClass("staff", "device-1", 2, List.of(MAIN))))));
+    assertThat(reasons(change().revoke("ada"))).isEmpty();
+    assertThat(reasons(change().extend("ada", now.plus(Duration.ofDays(900))))).isEmpty();
+    assertThat(reasons(change().put(withIdentity(VISITOR, freshKey())))).isEmpty();
+  }
+
+  @Test
+  void otherMachineRulesCountUnlessTheLastAreDropped() {
+    MachineRule limited = rule(BOTH, List.of(), 5);
+    MachineRule open = new MachineRule(List.of(VISITOR), BOTH, List.of(), List.of(), 0);
+    take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
+    take(
+        policy(
+            p ->
+                p.with(machine("agent-1-1", limited, open))
+                    .with(new Requester(VISITOR, "", List.of(SWA)))));
+
+    widens("other rules", policy(p -> p.with(machine("agent-1-1", open))));
+    widens("other rules", policy(p -> p.with(machine("agent-1-1", rule(BOTH, List.of(), 6)))));
+    widens("lets visitor submit", change().put(withIdentity(VISITOR, freshKey())));
+    assertThat(reasons(policy(p -> p.with(machine("agent-1-1", limited))))).isEmpty();
+    RingChange mute = change();
+    ring.record()
+        .cards()
+        .keySet()
+        .forEach(name -> mute.policy(p -> p.with(machine(name, limited))));
+    refused("could never consent", mute);
+  }
+
+  @Test
+  void aRecordNeedsTheKeysSignatureOfExactlyItsChange() {
+    own();
+    Configuration next = people.add(change(), "dee", DEVICES).configuration(now);
+    Configuration other = people.add(change(), "eve", DEVICES).configuration(now);
+    Configuration harmless = change().revoke(VISITOR).configuration(now);
+    OwnerConsent asked = OwnerConsent.needed(ring, next).get(0);
+    Map<String, Octets> given = consent(asked, MAIN);
+
+    for (String text :
+        List.of(
+            signed(next, Map.of()),
+            signed(next, consent(asked, SWA)),
+            signed(other, given),
+            signed(harmless, given))) {
+      assertThatThrownBy(() -> ring.next(text)).hasMessageContaining(OwnerConsent.CHECK);
+    }
+    ring.take(ring.next(signed(next, given)));
+    assertThat(ring.agent("dee")).isPresent();
+  }
+
+  @Test
+  void aConsentIsTheSameLaterAndEndsWithAnotherChange() {
+    own();
+    UnaryOperator<AccessPolicy> grant = p -> p.with(new Requester(VISITOR, "", BOTH));
+    OwnerConsent asked = OwnerConsent.needed(ring, policy(grant).configuration(now)).get(0);
+    assertThat(
+            OwnerConsent.needed(ring, policy(grant).configuration(now.plusSeconds(99)))
+                .get(0)
+                .unsigned())
+        .isEqualTo(asked.unsigned());
+    take(change().extend("ada", now.plus(Duration.ofDays(900))));
+
+    String replayed = signed(policy(grant).configuration(now), consent(asked, MAIN));
+    assertThatThrownBy(() -> ring.next(replayed)).hasMessageContaining(OwnerConsent.CHECK);
+    assertThatThrownBy(() -> OwnerConsent.read(asked.unsigned().octets(), ring))
+        .hasMessageContaining("not this ring's current one");
+  }
+
+  @Test
+  void aConsentLastsThroughThePartsOfItsChange() {
+    own();
+    Configuration next = people.add(change(), "dee", DEVICES).configuration(now);
+    Map<String, Octets> given = consent(OwnerConsent.needed(ring, next).get(0), MAIN);
+    int parts = RecordDraft.of(ring, next, given, 1, 4000).remaining() + 1;
+    assertThat(parts).isGreaterThan(1);
+
+    for (int number = 1; number <= parts; number++) {
+      Jws.Unsigned record = RecordDraft.of(ring, next, given, 1, 4000).unsigned();
+      AdminDocument.Part part = AdminDocument.part(record.octets(), ring).orElseThrow();
+      assertThat(part.number()).isEqualTo(number);
+      assertThat(part.isLast()).isEqualTo(number == parts);
+      ring.take(ring.next(people.signed(record)));
+    }
+    assertThat(ring.agent("dee")).isPresent();
+  }
+
+  @Test
+  void theKeySignsOnlyItsOwnCurrentConsentUnderItsTitle() {
+    own();
+    Configuration next = people.add(change(), "dee", DEVICES).configuration(now);
+    OwnerConsent asked = OwnerConsent.needed(ring, next).get(0);
+    byte[] document = asked.unsigned().octets();
+    Ring.KeySet key = ring.key(MAIN).orElseThrow();
+    SignedRequest good = TestPurposes.request(MADE, MAIN, "admin", asked.title(), document, now);
+    SignedRequest misnamed = TestPurposes.request(MADE, MAIN, "admin", "notes", document, now);
+
+    assertThat(OwnerConsent.read(document, ring).configuration().hasSameContent(next)).isTrue();
+    assertThat(SigningRule.check(key, good, Octets.of(document))).isEmpty();
+    assertThat(SigningRule.check(key, misnamed, Octets.of(document))).isPresent();
+    assertThatThrownBy(() -> OwnerConsent.requireRequest(ring.swa(), good.request(), document))
+        .hasMessageContaining("must be that of key swa");
+    ProposedRecord.check(good.request(), Octets.of(document), ring, now, true);
+    take(change().revoke(VISITOR));
+    assertThatThrownBy(
+            () -> ProposedRecord.check(good.request(), Octets.of(document), ring, now, true))
+        .hasMessageContaining(OwnerConsent.CHECK);
+  }
+}
