@@ -38,7 +38,13 @@ final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
     bySerial.put(peer.party().serial(), peer);
   }
 
-  Optional<P> named(String name) {
+  /** Like {@link #add}, but first removes a peer of the same name and erases its secret. */
+ void replace(P peer) {
+ P before = byName.remove(peer.party().name());
+ if (before != null) { bySerial.remove(before.party().serial()); before.pair().close(); }
+ add(peer); }
+
+ Optional<P> named(String name) {
     return Optional.ofNullable(byName.get(name));
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.protocol.guard;
 
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
@@ -46,8 +47,8 @@ public final class SatelliteBook {
     static final Standing NEW = new Standing(true, 0, Set.of());
   }
 
-  /** One operator's pending order for a device. */
-  record Vote(String device, String operator, boolean on, long number, long expires, Octets id) {}
+  /** One operator's pending order for a device, with the serial of the card that signed it. */
+  record Vote(String device, String operator, boolean on, long number, long expires, Octets id, String card) {}
 
   /** The switch positions and pending orders of all devices. Immutable. */
   public record State(Map<String, Standing> standings, Map<String, Vote> votes) {
@@ -155,7 +156,7 @@ public final class SatelliteBook {
     SatelliteOrder order = signed.order();
     Vote vote =
         new Vote(
-            order.device(), order.by(), order.on(), order.number(), order.expires(), signed.id());
+            order.device(), order.by(), order.on(), order.number(), order.expires(), signed.id(), signed.jws().keyId());
     State voted = with(state, vote);
     List<Vote> alike =
         voted.votes().values().stream()
@@ -219,10 +220,10 @@ public final class SatelliteBook {
     return new State(standings, votes);
   }
 
-  /** Returns true if the vote is from a current, unrevoked operator. */
+  /** Returns true if the vote is from a current, unrevoked operator and their current card. */
   private boolean counts(Vote vote) {
     return operators.names().contains(vote.operator())
-        && ring.agent(vote.operator()).filter(agent -> !ring.revokes(agent)).isPresent();
+        && ring.agent(vote.operator()).filter(agent -> !ring.revokes(agent) && agent.serial().equals(vote.card())).isPresent();
   }
 
   private static String key(SatelliteOrder order) {
@@ -270,8 +271,7 @@ public final class SatelliteBook {
               record.text("operator"),
               record.flag("on"),
               record.number("number"),
-              record.number("expires"),
-              id));
+              record.number("expires"), id, Jws.parse(record.text("order"), SatelliteOrder.TYPE, SignedSatelliteOrder.OCTETS).keyId()));
     }
     if (record.kind().equals(SWITCHED)) {
       Set<Octets> orders = new HashSet<>();

@@ -58,7 +58,7 @@ public final class EnvelopeOpener implements AutoCloseable {
 
   /** A verified opening and its session key. */
   private record Session(
-      Octets octets, Octets signature, Octets salt, Opening opening, SessionKey key) {}
+      Octets octets, Octets signature, Octets salt, Opening opening, SessionKey key, Ring.Party sender) {}
 
   /** A decrypted message and its authenticated sender. */
   public record Opened(String from, WireMessage message) {}
@@ -91,10 +91,11 @@ public final class EnvelopeOpener implements AutoCloseable {
   public Opened open(SealedEnvelope sealed) {
     requireSize(sealed);
     Session known = sessions.get(sealed.opening());
-    Opening opening = known == null ? verified(sealed) : sameSignature(known, sealed);
-    listed(opening);
+    Opening opening = known == null ? wellFormed(sealed) : sameSignature(known, sealed);
+ Ring.Party from = listed(opening);
+ if (known == null) { verify(opening, from, sealed); } else { requireSameKey(known, from); }
     requireFresh(opening, sealed);
-    byte[] body = known == null ? openFirst(opening, sealed) : decrypted(known, sealed);
+    byte[] body = known == null ? openFirst(opening, from, sealed) : decrypted(known, sealed);
     noteOpened(opening, sealed);
     try {
       Body message = Wire.decode("wire:payload", body, Body.class);
@@ -122,7 +123,7 @@ public final class EnvelopeOpener implements AutoCloseable {
     }
   }
 
-  private Opening verified(SealedEnvelope sealed) {
+  private Opening wellFormed(SealedEnvelope sealed) {
     Opening opening = Opening.claimedIn(sealed);
     if (opening.v() != Opening.VERSION) {
       throw new WireException(
@@ -133,16 +134,20 @@ public final class EnvelopeOpener implements AutoCloseable {
       throw new WireException(
           "envelope:to", "is for '" + Name.printable(opening.to()) + "', this is '" + self + "'");
     }
-    Ring.Party from = listed(opening);
-    if (opening.epoch() < 0) {
+    return opening; }
+
+ private static void verify(Opening opening, Ring.Party from, SealedEnvelope sealed) { if (opening.epoch() < 0) {
       throw new WireException("envelope:epoch", "sealed under record " + opening.epoch());
     }
     byte[] signed = SessionBinding.signed(sealed.opening());
     if (!from.verify(signed, sealed.signature().toByteArray())) {
-      throw new WireException("envelope:signature", "not signed by " + from.name());
-    }
-    return opening;
-  }
+      throw new WireException("envelope:signature", "not signed by " + from.name()); } }
+
+ /** Ends a session whose opening was signed with a key that a later record replaced. */
+ private static void requireSameKey(Session known, Ring.Party from) {
+ Ring.Party then = known.sender();
+ if (!then.equals(from) && !then.serial().equals(from.serial())) {
+ throw new WireException("envelope:signature", "signed with a former key of " + from.name()); } }
 
   /** Looks up the sender. Runs for every message, so a revocation also ends existing sessions. */
   private Ring.Party listed(Opening opening) {
@@ -224,10 +229,10 @@ public final class EnvelopeOpener implements AutoCloseable {
         : envelope.issued() > seen.issued();
   }
 
-  private byte[] openFirst(Opening opening, SealedEnvelope sealed) {
+  private byte[] openFirst(Opening opening, Ring.Party from, SealedEnvelope sealed) {
     Octets salt = SessionBinding.salt(sealed.opening());
-    SessionKey key = agree(opening, salt);
-    Session session = new Session(sealed.opening(), sealed.signature(), salt, opening, key);
+    SessionKey key = agree(opening, from, salt);
+    Session session = new Session(sealed.opening(), sealed.signature(), salt, opening, key, from);
     boolean kept = false;
     try {
       byte[] body = decrypted(session, sealed);
@@ -241,12 +246,12 @@ public final class EnvelopeOpener implements AutoCloseable {
     }
   }
 
-  private SessionKey agree(Opening opening, Octets salt) {
+  private SessionKey agree(Opening opening, Ring.Party from, Octets salt) {
     try {
       return SessionKey.fromSender(
           agreement,
           opening.key().toByteArray(),
-          ring.party(opening.from()).orElseThrow().agreement().toByteArray(),
+          from.agreement().toByteArray(),
           salt.toByteArray(),
           SessionBinding.info(opening));
     } catch (IllegalArgumentException noPoint) {

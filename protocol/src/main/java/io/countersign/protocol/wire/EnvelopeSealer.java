@@ -58,9 +58,9 @@ public final class EnvelopeSealer implements AutoCloseable {
     byte[] sign(byte[] octets);
   }
 
-  /** An opening and its session key. */
+  /** An opening, its session key, and the recipient's agreement key from which that was derived. */
   private record Session(
-      Octets opening, Octets signature, Octets salt, SessionKey key, long issued, long last) {}
+      Octets opening, Octets signature, Octets salt, SessionKey key, long issued, long last, Octets recipientKey) {}
 
   /** The sequence number and current session for one recipient. */
   private static final class Outbound {
@@ -142,7 +142,7 @@ public final class EnvelopeSealer implements AutoCloseable {
   private Session session(Outbound outbound, String to, long now) {
     Session present = outbound.session;
     if (present != null
-        && outbound.sequence < present.last()
+        && outbound.sequence < present.last() && ring.party(to).filter(party -> party.agreement().equals(present.recipientKey())).isPresent()
         && now >= present.issued()
         && now - present.issued() < KEY_LIFE.toMillis()) {
       return present;
@@ -180,7 +180,7 @@ public final class EnvelopeSealer implements AutoCloseable {
               recipient.agreement().toByteArray(),
               salt.toByteArray(),
               SessionBinding.info(opening));
-      return new Session(octets, signature, salt, key, now, last);
+      return new Session(octets, signature, salt, key, now, last, recipient.agreement());
     }
   }
 

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   same n, different hash, valid   fork-seen  proof: the node signed both
  *   lower n, valid signature        fork-seen  no proof: a replayed checkpoint looks the same
  *   same head, or this node's own   none
+ *   signed with a replaced key      none
  *   malformed or forged             none       reported to the caller; the rest are skipped
  * </pre>
  *
@@ -149,8 +150,8 @@ public final class HeadWitness {
               "a malformed log head, or one of an unknown node: '" + Name.printable(node) + "'";
           return new Taken(witness, findings, Optional.of(wrong));
         }
-        if (witness.isNews(statement, now, every, forkEvery)) {
-          if (!statement.saidBy(party.get())) {
+        witness = witness.withoutFormerLog(ring, party.get());
+ if (witness.isNews(statement, now, every, forkEvery) && !isOfFormerLog(statement, ring, party.get())) { if (!statement.saidBy(party.get())) {
             String wrong = "a head of " + node + " with a wrong signature";
             return new Taken(witness, findings, Optional.of(wrong));
           }
@@ -166,7 +167,17 @@ public final class HeadWitness {
     return nodes.values().stream().map(known -> known.last).toList();
   }
 
-  private static boolean keepsALog(Ring.Party party) {
+  /** Forgets a node's checkpoint once its identity key is replaced, because a new log starts at 1. */
+ private HeadWitness withoutFormerLog(Ring ring, Ring.Party node) {
+ if (!isOfFormerLog(known(node.name()).last, ring, node)) { return this; }
+ Map<String, Known> fewer = new HashMap<>(nodes);
+ fewer.remove(node.name());
+ return new HeadWitness(fewer); }
+
+ private static boolean isOfFormerLog(HeadStatement head, Ring ring, Ring.Party node) {
+ return ring.history(node.name()).stream().anyMatch(was -> !was.serial().equals(node.serial()) && head.saidBy(was)); }
+
+ private static boolean keepsALog(Ring.Party party) {
     return party.role() != Role.REQUESTER;
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor;
 
+import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.config.ConfigException;
@@ -41,6 +42,9 @@ final class NodeCheck {
   private final Clock clock;
   private final List<Diagnosis> parts = new ArrayList<>();
 
+/** The configuration with the addresses of the current record, once that is read. */
+ private Optional<NodeConfig> moved = Optional.empty();
+
   private NodeCheck(RingFolder.NodeFolder folder, Clock clock) {
     this.folder = folder;
     this.clock = clock;
@@ -57,7 +61,7 @@ final class NodeCheck {
     config.ifPresent(this::keys);
     boolean runs = process();
     if (config.isPresent() && !runs) {
-      parts.add(address(config.get()));
+      parts.add(address(moved.orElse(config.get())));
     }
   }
 
@@ -78,7 +82,7 @@ final class NodeCheck {
 
   private void keys(NodeConfig config) {
     try (NodeKeys keys = NodeKeys.open(config, clock)) {
-      Ring ring = keys.ring();
+      Ring ring = keys.ring(); moved = Optional.of(Moves.applied(config, ring));
       if (ring.revokes(config.node())) {
         parts.add(
             Diagnosis.wrong(

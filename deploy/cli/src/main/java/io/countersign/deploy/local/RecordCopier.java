@@ -45,7 +45,10 @@ final class RecordCopier {
     }
   }
 
-  private void begin() {
+  /** Makes the next poll look for nodes again, and copy all records that they lack. */
+ void reset() { from = List.of(); copied = 0; }
+
+ private void begin() {
     targets = records(Set.of(Role.HEARTBEAT, Role.SATELLITE));
     from = records(Set.of(Role.COORDINATOR)); // Copy from whichever coordinator has a record first.
   }

@@ -106,7 +106,7 @@ public final class LogAudit {
       return owner.unknown();
     }
     Ring.Party party = owner.party().get();
-    WitnessCheck check = new WitnessCheck(owner.folder().path(), party);
+    WitnessCheck check = new WitnessCheck(owner.folder().path(), party, otherKeys(party));
     List<WitnessLog> witnesses = new ArrayList<>();
     for (Path other : others) {
       witnesses.add(witness(other, party, check));
@@ -153,7 +153,7 @@ public final class LogAudit {
   private Owner owner(Path given, Optional<String> node) throws IOException {
     LogFolder folder = LogFolder.of(given);
     if (node.isPresent()) {
-      return new Owner(folder, node.get(), Optional.of(party(node.get())), Optional.empty());
+      return new Owner(folder, node.get(), Optional.of(writer(party(node.get()), folder)), Optional.empty());
     }
     if (folder.segments() == 0) {
       throw new IllegalArgumentException(
@@ -180,8 +180,17 @@ public final class LogAudit {
           "the log is of node " + name + ", and ring " + ring.name() + " has none of that name";
       return unowned(folder, name, new Damaged(first, 1, 1, NONE, reason));
     }
-    return new Owner(folder, name, party, Optional.empty());
-  }
+    return new Owner(folder, name, Optional.of(writer(party.get(), folder)), Optional.empty()); }
+
+ /** Returns the node's entry with the key that the log names, if a record replaced that key. */
+ private Ring.Party writer(Ring.Party node, LogFolder folder) throws IOException {
+ Optional<String> serial;
+ try { serial = LogVerification.claimed(folder.path()).map(NodeIdentity::serial); } catch (LogDamaged e) { return node; // Verification reports the damage.
+ }
+ return otherKeys(node).stream().filter(was -> serial.equals(Optional.of(was.serial()))).findFirst().orElse(node); }
+
+ private List<Ring.Party> otherKeys(Ring.Party node) {
+ return ring.history(node.name()).stream().filter(other -> !other.serial().equals(node.serial())).toList(); }
 
   private static Owner unowned(LogFolder folder, String claimed, Damaged why) {
     return new Owner(folder, claimed, Optional.empty(), Optional.of(why));

@@ -21,7 +21,7 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
   private @Nullable FrameFilter filter;
 
   /**
-   * @param peers by name; a concurrent map that all connections of the port share
+   * @param peers by name and address; a concurrent map that all connections of the port share
    */
   PeerInspector(SSLEngine engine, Ring ring, Map<String, Peer> peers) {
     this.engine = engine;
@@ -35,7 +35,7 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
       Ring.Party party = party();
       peer =
           peers.computeIfAbsent(
-              party.name(), unused -> new Peer(ring.name(), party, System.nanoTime()));
+              party.name() + "@" + party.address(), unused -> new Peer(ring.name(), party, System.nanoTime()));
       filter = new FrameFilter(peer);
     }
     try {

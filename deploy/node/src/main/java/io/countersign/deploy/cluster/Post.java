@@ -1,5 +1,7 @@
 package io.countersign.deploy.cluster;
 
+import java.util.function.Function;
+import io.countersign.protocol.evidence.Ring;
 import akka.actor.ActorIdentity;
 import akka.actor.Address;
 import akka.actor.Identify;
@@ -46,8 +48,8 @@ public final class Post {
   private final TimerScheduler<Message> timers;
   private final String name;
   private final Cluster cluster;
-  private final Map<String, Address> addresses;
-  private final Map<String, ActorRef<Parcel>> anyIncarnation = new HashMap<>();
+  private final Function<String, Optional<Address>> addresses;
+  private final Map<Address, ActorRef<Parcel>> anyIncarnation = new HashMap<>();
   private final Map<String, Incarnation> incarnations = new HashMap<>();
   private final Map<String, Batching> batches = new HashMap<>();
 
@@ -76,9 +78,7 @@ public final class Post {
   private Post(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      String name,
-      Map<String, Address> addresses) {
-    this.context = context;
+      String name, Function<String, Optional<Address>> addresses) { this.context = context;
     this.timers = timers;
     this.name = name;
     this.cluster = Cluster.get(context.getSystem());
@@ -92,11 +92,15 @@ public final class Post {
    * @param addresses cluster addresses by party name
    */
   public static Behavior<Message> create(String name, Map<String, Address> addresses) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new Post(context, timers, name, Map.copyOf(addresses)).open()));
-  }
+    Map<String, Address> fixed = Map.copyOf(addresses);
+ return routing(name, party -> Optional.ofNullable(fixed.get(party))); }
+
+ /** Creates a router that uses the addresses of the ring's current configuration record. */
+ public static Behavior<Message> create(String name, ClusterSettings settings, Ring ring) {
+ return Behaviors.setup(context -> routing(name, new AddressBook(settings, ring)::of)); }
+
+ private static Behavior<Message> routing(String name, Function<String, Optional<Address>> addresses) {
+ return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Post(context, timers, name, addresses).open())); }
 
   /** Returns an outbox that sends through the router. */
   public static Outbox outbox(ActorRef<Message> post) {
@@ -177,7 +181,7 @@ public final class Post {
 
   private void send(String to) {
     Parcel parcel = new Parcel(name, batchOf(to).take(System.nanoTime()));
-    Address address = addresses.get(to);
+    Address address = addresses.apply(to).orElse(null);
     if (address != null && !parcel.envelopes().isEmpty()) {
       recipient(to, address).ifPresent(party -> party.tell(parcel));
     }
@@ -189,8 +193,7 @@ public final class Post {
    */
   private Optional<ActorRef<Parcel>> recipient(String party, Address address) {
     ActorRef<Parcel> any =
-        anyIncarnation.computeIfAbsent(
-            party,
+        anyIncarnation.computeIfAbsent(address,
             unused ->
                 ActorRefResolver.get(context.getSystem())
                     .resolveActorRef(address + "/user/" + PARTY));

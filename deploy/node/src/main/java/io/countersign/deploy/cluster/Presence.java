@@ -1,5 +1,6 @@
 package io.countersign.deploy.cluster;
 
+import java.util.function.Supplier;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
@@ -49,8 +50,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
 
   private final Cluster cluster;
   private final RingSetup setup;
-  private final List<Address> coordinators;
-  private final List<Address> companions;
+  private final Supplier<Contacts> currentContacts;
+ private List<Address> coordinators = List.of();
+ private List<Address> companions = List.of();
   private final Runnable restart;
 
   private final RejoinPolicy policy = new RejoinPolicy();
@@ -73,7 +75,10 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   /** The monitor's message protocol. */
   public sealed interface Message permits Tick, Alive, Member, Silent {}
 
-  private record Tick() implements Message {}
+  /** The other coordinators, and the nodes through which this one may also join. */
+ private record Contacts(List<Address> coordinators, List<Address> companions) {}
+
+ private record Tick() implements Message {}
 
   private record Alive() implements Message {}
 
@@ -85,15 +90,12 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private Presence(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      List<Address> coordinators,
-      List<Address> companions,
-      Runnable restart,
+      Supplier<Contacts> currentContacts, Runnable restart,
       Duration every) {
     super(context);
     this.setup = RingSetup.of(context.getSystem());
     this.cluster = Cluster.get(context.getSystem());
-    this.coordinators = coordinators;
-    this.companions = companions;
+    this.currentContacts = currentContacts;
     this.restart = restart;
     timers.startTimerWithFixedDelay(new Tick(), every);
   }
@@ -122,12 +124,12 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       List<Endpoint> coordinators,
       Runnable restart,
       Duration every) {
-    List<Address> others = addresses(settings, coordinators);
-    List<Address> companions = addresses(settings, Seeds.companions(ring, self));
+    long first = ring.sequence();
+ Supplier<Contacts> contacts = () -> new Contacts(addresses(settings, ring.sequence() == first ? coordinators : Seeds.otherCoordinators(ring, self)), addresses(settings, Seeds.companions(ring, self)));
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Presence(context, timers, others, companions, restart, every)));
+                timers -> new Presence(context, timers, contacts, restart, every)));
   }
 
   private static List<Address> addresses(ClusterSettings settings, List<Endpoint> endpoints) {
@@ -145,7 +147,7 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   private Behavior<Message> round() {
-    setup.setConfirmers(confirmers);
+    Contacts contacts = currentContacts.get(); coordinators = contacts.coordinators(); companions = contacts.companions(); setup.setConfirmers(confirmers);
     Coordinators seen = Coordinators.seen(cluster, setup);
     if (seen.joined() && !joined) {
       joined = true;

@@ -54,7 +54,11 @@ public final class Seeds {
         .toList();
   }
 
-  private static void add(
+  /** Returns the addresses of the unrevoked coordinators, except the named party. */
+ static List<Endpoint> otherCoordinators(Ring ring, String self) {
+ return ring.inForce(Role.COORDINATOR).stream().filter(party -> !party.name().equals(self)).map(party -> Endpoint.parse(party.address())).toList(); }
+
+ private static void add(
       List<Endpoint> seeds,
       List<Ring.Party> nodes,
       java.util.function.Predicate<Ring.Party> wanted) {

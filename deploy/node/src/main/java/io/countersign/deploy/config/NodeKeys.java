@@ -85,7 +85,7 @@ public final class NodeKeys implements AutoCloseable {
     Problems problems = new Problems();
     Ring ring = record(Sources.of(config), problems);
     if (ring != null) {
-      ring.party(config.node()).ifPresent(party -> checkNode(config, party, problems));
+      ring.party(config.node()).ifPresent(party -> checkNode(config, ring, party, problems));
       checkShape(config, ring, problems);
     }
     return open(Sources.of(config), ring, problems, clock);
@@ -160,7 +160,10 @@ public final class NodeKeys implements AutoCloseable {
       ring.party(sources.party())
           .ifPresentOrElse(
               party -> {
-                checkKeys(party, identity, sources, problems);
+                if (identity != null && isReplaced(ring, party, identity)) {
+ problems.add("a configuration record replaced the keys of " + party.name() + ": run 'countersign node install' with the welcome file where the new keys were made");
+ return; }
+ checkKeys(party, identity, sources, problems);
                 checkTls(ring, party, tls, problems);
                 checkAgreement(party, agreement, sources, problems);
               },
@@ -225,7 +228,7 @@ public final class NodeKeys implements AutoCloseable {
             "the ring has "
                 + all
                 + " coordinators, which share a PostgreSQL database: give it in"
-                + " coordinator.database { url, user, password-file }, the same for all of them");
+                + " coordinator.database { url, user, password-file }, the same for all of them; 'countersign node configure' does that");
       }
       SchedulingNames.check(coordinator.scheduling(), ring, problems);
     }
@@ -250,12 +253,13 @@ public final class NodeKeys implements AutoCloseable {
     }
   }
 
-  private static void checkNode(NodeConfig config, Ring.Party party, Problems problems) {
+  private static void checkNode(NodeConfig config, Ring ring, Ring.Party party, Problems problems) {
     if (party.role() != config.role()) {
       problems.add(
           "role is " + config.role().label() + ", the record says " + party.role().label());
     }
-    if (!party.address().equals(config.listen().toString())) {
+    // A former address is accepted, because the node follows the record.
+if (ring.history(party.name()).stream().noneMatch(was -> was.address().equals(config.listen().toString()))) {
       problems.add(
           "listen is "
               + config.listen()
@@ -265,7 +269,11 @@ public final class NodeKeys implements AutoCloseable {
     }
   }
 
-  private static void checkKeys(
+  private static boolean isReplaced(Ring ring, Ring.Party party, IdentitySigner identity) {
+ String own = identity.publicKey().serial();
+ return !own.equals(party.serial()) && ring.history(party.name()).stream().anyMatch(was -> was.serial().equals(own)); }
+
+ private static void checkKeys(
       Ring.Party party, @Nullable IdentitySigner identity, Sources sources, Problems problems) {
     if (identity != null && !identity.publicKey().serial().equals(party.serial())) {
       problems.add(

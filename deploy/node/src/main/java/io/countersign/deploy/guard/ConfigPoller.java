@@ -1,5 +1,6 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -17,7 +18,9 @@ final class ConfigPoller {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigPoller.class);
   private static final Duration EVERY = Duration.ofMillis(200);
 
-  private final RecordFolder folder;
+  private final String self;
+private final OwnEntry own;
+private final RecordFolder folder;
   private final Ring ring;
   private final RecordFolder.Sink sink;
   private long lastPoll = System.nanoTime();
@@ -26,7 +29,7 @@ final class ConfigPoller {
   /**
    * @param sink called for each record before it takes effect
    */
-  ConfigPoller(RecordFolder folder, Ring ring, RecordFolder.Sink sink) {
+  ConfigPoller(String self, RecordFolder folder, Ring ring, RecordFolder.Sink sink) { this.self = self; this.own = new OwnEntry(ring, self);
     this.folder = folder;
     this.ring = ring;
     this.sink = sink;
@@ -45,7 +48,10 @@ final class ConfigPoller {
     return ring.revokes(party);
   }
 
-  /** Applies new records, unless the last poll was too recent. */
+  /** Returns true if the current configuration revokes, moves or replaces this node. */
+ boolean endsThisNode() { return ring.revokes(self) || own.change().isPresent(); }
+
+ /** Applies new records, unless the last poll was too recent. */
   void poll() {
     long now = System.nanoTime();
     if (now - lastPoll < EVERY.toNanos()) {

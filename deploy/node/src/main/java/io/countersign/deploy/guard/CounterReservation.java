@@ -22,7 +22,7 @@ final class CounterReservation {
   private static final String NAME = "counters";
 
   /** The size of each reservation, in milliseconds. */
-  private static final long AHEAD = Duration.ofMinutes(1).toMillis();
+  static final long AHEAD = Duration.ofMinutes(1).toMillis();
 
   private final Path file;
   private volatile long reserved;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.guard;
 
+import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
@@ -55,7 +56,7 @@ public final class HeartbeatSource implements AutoCloseable {
   private final Endpoint listen;
   private final NodeConfig.HeartbeatPart part;
   private final BeatSealer sealer;
-  private final String self;
+  private final Ring ring;
   private final ConfigPoller records;
   private final Clock clock;
   private final DnsCache addresses;
@@ -80,11 +81,11 @@ public final class HeartbeatSource implements AutoCloseable {
       DnsCache addresses,
       CounterReservation counters,
       NodeLog log) {
-    this.self = self;
+    this.ring = keys.ring();
     this.log = log;
     this.speaker = HeadSpeaker.of(self, keys.identity());
     this.records =
-        new ConfigPoller(
+        new ConfigPoller(self, 
             keys.records(),
             keys.ring(),
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
@@ -137,6 +138,9 @@ public final class HeartbeatSource implements AutoCloseable {
     try {
       CounterReservation counters = CounterReservation.beside(config.log());
       sealer.startAbove(counters.reserved());
+ if (counters.reserved() == 0 && keys.ring().history(config.node()).size() > 1) {
+ // The source that this one replaces may have counted ahead of the clock.
+ sealer.startAbove(clock.millis() + 2 * CounterReservation.AHEAD); }
       NodeLog log = begin(config, keys, clock);
       opened = true;
       return new HeartbeatSource(
@@ -183,7 +187,7 @@ public final class HeartbeatSource implements AutoCloseable {
   }
 
   /**
-   * Sends heartbeats until the thread is interrupted or this source is revoked. A revoked device
+   * Sends heartbeats until the thread is interrupted, or this source is revoked, moved or replaced. A revoked device
    * gets none, so its guard disarms it, and erases it if so configured.
    */
   public void run() throws IOException {
@@ -194,8 +198,7 @@ public final class HeartbeatSource implements AutoCloseable {
     try (DatagramChannel channel = DatagramChannel.open()) {
       BeatPort.bind(channel, listen);
       long next = System.nanoTime();
-      while (!Thread.currentThread().isInterrupted() && !records.revokes(self)) {
-        records.poll();
+      while (!Thread.currentThread().isInterrupted() && !records.endsThisNode()) { records.poll();
         counters.reserve(Math.max(sealer.highest(), clock.millis()));
         part.targets().stream()
             .filter(target -> !records.revokes(target.device()))
@@ -212,8 +215,7 @@ public final class HeartbeatSource implements AutoCloseable {
   /** Waits until the next heartbeat is due, polling for configuration records meanwhile. */
   private void awaitWatching(long next) {
     long pause = next - System.nanoTime();
-    while (pause > 0 && !Thread.currentThread().isInterrupted() && !records.revokes(self)) {
-      LockSupport.parkNanos(Math.min(pause, POLL_INTERVAL.toNanos()));
+    while (pause > 0 && !Thread.currentThread().isInterrupted() && !records.endsThisNode()) { LockSupport.parkNanos(Math.min(pause, POLL_INTERVAL.toNanos()));
       records.poll();
       pause = next - System.nanoTime();
     }
@@ -221,7 +223,7 @@ public final class HeartbeatSource implements AutoCloseable {
 
   /** Sends to one target. An error does not affect other targets, and is logged when it changes. */
   private void send(DatagramChannel channel, NodeConfig.Target target) {
-    Optional<InetSocketAddress> address = addresses.of(target.address());
+    Optional<InetSocketAddress> address = addresses.of(Moves.port(ring, target.device(), target.address()));
     if (address.isEmpty()) {
       return;
     }

@@ -77,7 +77,7 @@ public final class SatelliteNode implements AutoCloseable {
     this.config = config;
     this.keys = keys;
     this.records =
-        new ConfigPoller(
+        new ConfigPoller(config.node(), 
             keys.records(),
             keys.ring(),
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
@@ -90,7 +90,7 @@ public final class SatelliteNode implements AutoCloseable {
   }
 
   /**
-   * Serves until the thread is interrupted or this satellite is revoked.
+   * Serves until the thread is interrupted, or this satellite is revoked, moved or replaced.
    *
    * @throws IOException if the address cannot be bound or the log cannot be written
    */
@@ -102,7 +102,7 @@ public final class SatelliteNode implements AutoCloseable {
       channel.register(selector, SelectionKey.OP_READ);
       LOG.info("satellite {} answers at {}", config.node(), config.bind().listen());
       ByteBuffer buffer = ByteBuffer.allocate(LONGEST);
-      while (!Thread.currentThread().isInterrupted() && !isRevoked()) {
+      while (!Thread.currentThread().isInterrupted() && !mustEnd()) {
         buffer.clear();
         SocketAddress from = channel.receive(buffer);
         if (from == null) {
@@ -123,10 +123,10 @@ public final class SatelliteNode implements AutoCloseable {
     }
   }
 
-  /** Polls for new configuration records, then returns true if this satellite is revoked. */
-  private boolean isRevoked() {
+  /** Polls for new configuration records, then returns true if this satellite must end. */
+ private boolean mustEnd() {
     records.poll();
-    return records.revokes(config.node());
+    return records.endsThisNode();
   }
 
   private void bind(DatagramChannel channel) throws IOException {

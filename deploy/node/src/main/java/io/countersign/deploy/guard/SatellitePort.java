@@ -1,5 +1,7 @@
 package io.countersign.deploy.guard;
 
+import java.util.function.Function;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.device.SatelliteLink;
 import java.io.Closeable;
@@ -29,7 +31,7 @@ public final class SatellitePort implements SatelliteLink {
 
   private static final int MOST_WAITING = 64;
 
-  private final Map<String, Endpoint> satellites;
+  private final Function<String, Optional<Endpoint>> satellites;
   private final DnsCache addresses = DnsCache.ofThisMachine();
 
   /** Sends in the background, because sending may block and the guard must not. */
@@ -52,8 +54,11 @@ public final class SatellitePort implements SatelliteLink {
    * @param satellites UDP addresses by satellite
    */
   public SatellitePort(Map<String, Endpoint> satellites) {
-    this.satellites = Map.copyOf(satellites);
-  }
+    Map<String, Endpoint> fixed = Map.copyOf(satellites);
+ this.satellites = name -> Optional.ofNullable(fixed.get(name)); }
+
+ /** Creates a port that sends to each satellite's address in the current configuration record. */
+ public SatellitePort(Ring ring) { this.satellites = name -> ring.party(name).map(party -> Endpoint.parse(party.address())); }
 
   @Override
   public Closeable listen(Consumer<byte[]> sink) throws IOException {
@@ -78,7 +83,7 @@ public final class SatellitePort implements SatelliteLink {
 
   private void sendNow(String satellite, byte[] question) {
     DatagramChannel open = channel;
-    Endpoint endpoint = satellites.get(satellite);
+    Endpoint endpoint = satellites.apply(satellite).orElse(null);
     if (open == null || endpoint == null) {
       throw new IllegalStateException("no port, or no address of " + satellite);
     }

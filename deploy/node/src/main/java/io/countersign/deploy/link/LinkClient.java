@@ -1,5 +1,6 @@
 package io.countersign.deploy.link;
 
+import java.util.function.Supplier;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
@@ -35,7 +36,7 @@ public final class LinkClient implements DeviceLink {
 
   private final ActorSystem<?> system;
   private final RingTls tls;
-  private final Endpoint device;
+  private final Supplier<Endpoint> address;
   private Optional<SourceQueueWithComplete<ByteString>> connection = Optional.empty();
   private boolean closed;
 
@@ -43,17 +44,14 @@ public final class LinkClient implements DeviceLink {
    * @param tls must trust only the device
    * @param device the device's address
    */
-  public LinkClient(ActorSystem<?> system, RingTls tls, Endpoint device) {
-    this.system = system;
-    this.tls = tls;
-    this.device = device;
-  }
+  public LinkClient(ActorSystem<?> system, RingTls tls, Endpoint device) { this(system, tls, () -> device); }
+
+ /** Creates a client that looks up the device's address for each connection. */
+ public LinkClient(ActorSystem<?> system, RingTls tls, Supplier<Endpoint> address) { this.system = system; this.tls = tls; this.address = address; }
 
   @Override
   public synchronized void open(Listener listener) {
-    if (closed) {
-      return;
-    }
+    if (closed) { return; } Endpoint device = address.get();
     CompletableFuture<SourceQueueWithComplete<ByteString>> own = new CompletableFuture<>();
     Pair<SourceQueueWithComplete<ByteString>, CompletionStage<Done>> streams =
         Tcp.get(system)
@@ -102,7 +100,7 @@ public final class LinkClient implements DeviceLink {
       connection = Optional.empty();
     }
     if (failure != null) {
-      LOG.debug("no connection with {}: {}", device, failure.getMessage());
+      LOG.debug("no connection with {}: {}", address.get(), failure.getMessage());
     }
     listener.linked(false);
     system

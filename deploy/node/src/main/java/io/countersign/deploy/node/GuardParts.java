@@ -93,7 +93,7 @@ final class GuardParts {
   private static Optional<SatelliteSetup> satellites(
       NodeConfig config, NodeKeys keys, BeatOpener opener) {
     try {
-      return SatelliteParts.setup(config, keys);
+      return Optional.of(SatelliteParts.setup(config, keys));
     } catch (IllegalArgumentException | IllegalStateException failed) {
       opener.close();
       throw failed;
@@ -110,9 +110,7 @@ final class GuardParts {
         new BeatOpener(
             config.node(), name -> ring.party(name).filter(Ring.Party::revoked).isPresent());
     try {
-      for (Ring.Party source : ring.parties(Role.HEARTBEAT)) {
-        opener.add(source, PairSecret.of(ring.name(), keys.agreement(), source.agreement()));
-      }
+      opener.follow(ring, keys.agreement());
       return opener;
     } catch (IllegalArgumentException | IllegalStateException failed) {
       opener.close();

@@ -1,5 +1,7 @@
 package io.countersign.deploy.node;
 
+import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.membership.internal.OwnEntry;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -47,11 +49,12 @@ public final class NodeMain {
   private final NodeConfig config;
   private final Clock clock;
   private final NodeParts parts;
+private final OwnEntry own;
 
   /** The exit code. An actor system that stops without setting it has left its cluster. */
   private volatile NodeExit exit = NodeExit.REJOIN;
 
-  private NodeMain(NodeConfig config, Clock clock, NodeParts parts) {
+  private NodeMain(NodeConfig config, NodeKeys keys, Clock clock, NodeParts parts) { this.own = new OwnEntry(keys.ring(), config.node());
     this.config = config;
     this.clock = clock;
     this.parts = parts;
@@ -71,7 +74,10 @@ public final class NodeMain {
 
     FastPrimitives.install();
     try {
-      return new NodeMain(NodeConfigReader.read(conf), clock, parts).run().code();
+      NodeConfig config = NodeConfigReader.read(conf);
+ if (hasActors(config)) { readAhead(config); }
+ try (NodeKeys keys = NodeKeys.open(config, clock)) {
+ return new NodeMain(Moves.applied(config, keys.ring()), keys, clock, parts).run(keys).code(); }
     } catch (ConfigException e) {
       LOG.error("{}", e.getMessage());
       if (e.erased().isPresent()) {
@@ -100,23 +106,19 @@ public final class NodeMain {
    * Preloads Akka's defaults and the software hash in the background, to start faster. Errors
    * surface later, where the value is used.
    */
-  private void readAhead() {
+  private static void readAhead(NodeConfig config) {
     boolean guarded =
         config.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent();
     CompletableFuture<Void> settings = CompletableFuture.runAsync(ClusterSettings::readDefaults);
     CompletableFuture<Void> unused = guarded ? settings.thenRun(SoftwareHash::readAhead) : settings;
   }
 
-  private boolean hasActors() {
+  private static boolean hasActors(NodeConfig config) {
     return !(config.part() instanceof NodeConfig.HeartbeatPart)
         && !(config.part() instanceof NodeConfig.SatellitePart);
   }
 
-  private NodeExit run() {
-    if (hasActors()) {
-      readAhead();
-    }
-    try (NodeKeys keys = NodeKeys.open(config, clock)) {
+  private NodeExit run(NodeKeys keys) {
       if (isRevoked(keys)) {
         return ended(keys);
       }
@@ -135,11 +137,7 @@ public final class NodeMain {
         ActorSystem<Void> system = start(part, keys, settings);
         system.getWhenTerminated().toCompletableFuture().join();
       } finally {
-        part.ended();
-      }
-      return exit;
-    }
-  }
+        part.ended(); } return exit; }
 
   /** Runs a heartbeat source, which only sends datagrams and does not join the cluster. */
   private NodeExit runHeartbeatSource(NodeConfig.HeartbeatPart part, NodeKeys keys) {
@@ -164,9 +162,7 @@ public final class NodeMain {
 
   private NodeExit ended(NodeKeys keys) {
     if (isRevoked(keys)) {
-      ending(NodeExit.REVOKED, "the ring's configuration revokes this node");
-    }
-    return exit;
+      ending(NodeExit.REVOKED, "the ring's configuration revokes this node"); } else { own.change().ifPresent(why -> ending(NodeExit.REJOIN, why)); } return exit;
   }
 
   private NodeTransport transport(NodeKeys keys, ClusterSettings settings) {
@@ -206,7 +202,7 @@ public final class NodeMain {
     try {
       return ActorSystem.create(
           NodeGuardian.create(
-              config.node(), part, transport(keys, settings), () -> isRevoked(keys), this::ending),
+              config.node(), part, transport(keys, settings), () -> isRevoked(keys), own, this::ending),
           config.ring(),
           setup);
     } catch (akka.remote.RemoteTransportException | CompletionException e) {

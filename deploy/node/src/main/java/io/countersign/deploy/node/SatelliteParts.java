@@ -42,17 +42,13 @@ final class SatelliteParts {
   private SatelliteParts() {}
 
   /**
-   * Creates a device's satellite client. It covers all the ring's satellites, because a later
-   * configuration record may change which are queried. The guard closes its secrets.
+   * Creates a device's satellite client. It exists even in a ring without satellites, because a later record may add one. The guard closes its secrets.
    *
-   * @return empty if the ring has no satellites
    * @throws IllegalArgumentException if a satellite's address is invalid
    */
-  static Optional<SatelliteSetup> setup(NodeConfig config, NodeKeys keys) {
+  static SatelliteSetup setup(NodeConfig config, NodeKeys keys) {
     Ring ring = keys.ring();
-    if (ring.parties(Role.SATELLITE).isEmpty()) {
-      return Optional.empty();
-    }
+    
     SecureRandom random = new SecureRandom();
     SatelliteAsker asker =
         new SatelliteAsker(
@@ -60,26 +56,22 @@ final class SatelliteParts {
             ring.party(config.node()).orElseThrow().serial(),
             ring.genesis(),
             ring::revokes);
-    Map<String, Endpoint> addresses = new LinkedHashMap<>();
+    
     try {
-      for (Ring.Party party : ring.parties(Role.SATELLITE)) {
-        addresses.put(party.name(), Endpoint.parse(party.address()));
-        asker.add(party, PairSecret.of(ring.name(), keys.agreement(), party.agreement()));
-      }
+      ring.parties(Role.SATELLITE).forEach(party -> Endpoint.parse(party.address()));
+asker.follow(ring, keys.agreement());
     } catch (IllegalArgumentException | IllegalStateException failed) {
       asker.close();
       throw failed;
     }
-    return Optional.of(
-        new SatelliteSetup(
+    return new SatelliteSetup(
             ring.guard(config.node()).flatMap(GuardPolicy::asked),
             asker,
-            new SatellitePort(addresses),
+            new SatellitePort(ring),
             () -> {
               byte[] nonce = new byte[NONCE];
               random.nextBytes(nonce);
-              return Octets.of(nonce);
-            }));
+              return Octets.of(nonce); });
   }
 
   /**

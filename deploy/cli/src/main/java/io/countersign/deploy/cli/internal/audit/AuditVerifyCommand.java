@@ -1,5 +1,8 @@
 package io.countersign.deploy.cli.internal.audit;
 
+import io.countersign.protocol.evidence.Ring;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
@@ -57,15 +60,13 @@ final class AuditVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    LogAudit audit = new LogAudit(record.ring(options));
+    Ring ring = record.ring(options); LogAudit audit = new LogAudit(ring);
     LogAudit.Finding finding =
         audit.audit(folder, node.isEmpty() ? Optional.empty() : Optional.of(node), witnesses);
     ExitCode exit = finding.isSound() ? ExitCode.DONE : ExitCode.INTEGRITY;
-    if (options.json()) {
-      Console.json(AuditText.json(finding, exit));
-    } else {
-      AuditText.lines(finding).forEach(Console::print);
-    }
+    boolean formerKey = ring.party(finding.node()).filter(party -> !party.serial().equals(finding.serial())).isPresent();
+ if (options.json()) { Map<String, Object> result = new LinkedHashMap<>(AuditText.json(finding, exit)); result.put("formerKey", formerKey); Console.json(result); } else { AuditText.lines(finding).forEach(Console::print);
+ if (formerKey) { Console.print("This is not the current log of " + finding.node() + ": a record has replaced the key that sealed it."); } }
     return exit.code();
   }
 }
