@@ -37,6 +37,6 @@ public final class Moves {
  * host that the node has left, it is on the node's present host now.
  */
  public static Endpoint port(Ring ring, String node, Endpoint configured) {
- List<String> hosts = ring.history(node).stream().map(party -> Endpoint.parse(party.address()).host()).toList();
+ List<Ring.Party> history = ring.history(node); if (history.size() < 2) { return configured; } List<String> hosts = history.stream().map(party -> Endpoint.parse(party.address()).host()).toList();
  return hosts.contains(configured.host()) ? new Endpoint(hosts.get(hosts.size() - 1), configured.port()) : configured; }
 }

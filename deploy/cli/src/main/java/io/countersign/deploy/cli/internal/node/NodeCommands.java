@@ -1,5 +1,9 @@
 package io.countersign.deploy.cli.internal.node;
 
+import io.countersign.deploy.cli.internal.member.NewNodeCommand;
+import io.countersign.deploy.cli.internal.notify.NotifyCommand;
+import io.countersign.deploy.cli.internal.member.InstallCommand;
+import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -26,8 +30,8 @@ import picocli.CommandLine.Parameters;
 /** {@code countersign node}: operator commands for a single node. */
 @Command(
     name = "node",
-    description = "Run, stop and repair a single node.",
-    subcommands = AcceptRollbackCommand.class,
+    description = "Add, run, stop and repair a single node.",
+    subcommands = {NewNodeCommand.class, InstallCommand.class, ConfigureCommand.class, AcceptRollbackCommand.class, NotifyCommand.class},
     mixinStandardHelpOptions = true)
 public final class NodeCommands {
   @Command(
