@@ -1,10 +1,9 @@
 package io.countersign.protocol.guard;
 
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.engine.AgreementKey;
-import java.util.List;
 import io.countersign.protocol.engine.DerivedKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.HeadStatement;
 import java.nio.ByteBuffer;
@@ -12,6 +11,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -29,7 +29,7 @@ public final class BeatOpener implements AutoCloseable {
   private final String device;
   private final Predicate<String> revoked;
   private final Map<String, SourceState> bySerial = new HashMap<>();
- private Optional<PeerUpdates> updates = Optional.empty();
+  private Optional<PeerUpdates> updates = Optional.empty();
 
   /**
    * @param device name of this device
@@ -53,21 +53,31 @@ public final class BeatOpener implements AutoCloseable {
    * @param pair the pairwise secret of source and device; this object takes ownership
    */
   public void add(Ring.Party source, DerivedKey pair) {
-    List<SourceState> before = bySerial.values().stream().filter(peer -> peer.party.name().equals(source.name()) || peer.party.serial().equals(source.serial())).toList();
- bySerial.values().removeAll(before);
- before.forEach(SourceState::close);
- bySerial.put(source.serial(), new SourceState(source, pair)); }
+    List<SourceState> before =
+        bySerial.values().stream()
+            .filter(
+                peer ->
+                    peer.party.name().equals(source.name())
+                        || peer.party.serial().equals(source.serial()))
+            .toList();
+    bySerial.values().removeAll(before);
+    before.forEach(SourceState::close);
+    bySerial.put(source.serial(), new SourceState(source, pair));
+  }
 
- /**
- * Registers all of a ring's sources, and from now on those that later records add or replace.
- *
- * @param own the device's agreement key, which must stay open until this object is closed
- */
- public void follow(Ring ring, AgreementKey own) {
- updates = Optional.of(new PeerUpdates(ring, Role.HEARTBEAT, own));
- update(); }
+  /**
+   * Registers all of a ring's sources, and from now on those that later records add or replace.
+   *
+   * @param own the device's agreement key, which must stay open until this object is closed
+   */
+  public void follow(Ring ring, AgreementKey own) {
+    updates = Optional.of(new PeerUpdates(ring, Role.HEARTBEAT, own));
+    update();
+  }
 
- private void update() { updates.ifPresent(peers -> peers.deliver(this::add)); }
+  private void update() {
+    updates.ifPresent(peers -> peers.deliver(this::add));
+  }
 
   /**
    * Notes which heartbeats were accepted. Call it with the saved {@link Mark} and after each
@@ -131,7 +141,8 @@ public final class BeatOpener implements AutoCloseable {
           "beat:form", datagram.length + " bytes that are not a version 1 heartbeat");
     }
     String serial = HexFormat.of().formatHex(datagram, 2, 2 + HeartbeatFormat.SERIAL);
-    update(); SourceState peer = bySerial.get(serial);
+    update();
+    SourceState peer = bySerial.get(serial);
     if (peer == null) {
       throw new BeatRefused("beat:source", "serial " + serial);
     }
@@ -262,7 +273,8 @@ public final class BeatOpener implements AutoCloseable {
 
   /** Erases the secrets. Idempotent. */
   @Override
-  public void close() { updates = Optional.empty();
+  public void close() {
+    updates = Optional.empty();
     bySerial.values().forEach(SourceState::close);
     bySerial.clear();
   }

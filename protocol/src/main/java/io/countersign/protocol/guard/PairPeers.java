@@ -39,12 +39,16 @@ final class PairPeers<P extends PairPeers.Peer> implements AutoCloseable {
   }
 
   /** Like {@link #add}, but first removes a peer of the same name and erases its secret. */
- void replace(P peer) {
- P before = byName.remove(peer.party().name());
- if (before != null) { bySerial.remove(before.party().serial()); before.pair().close(); }
- add(peer); }
+  void replace(P peer) {
+    P before = byName.remove(peer.party().name());
+    if (before != null) {
+      bySerial.remove(before.party().serial());
+      before.pair().close();
+    }
+    add(peer);
+  }
 
- Optional<P> named(String name) {
+  Optional<P> named(String name) {
     return Optional.ofNullable(byName.get(name));
   }
 

@@ -1,9 +1,9 @@
 package io.countersign.protocol.guard;
 
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.DerivedKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ public final class SatelliteAsker implements AutoCloseable {
   private final Octets record;
   private final Predicate<String> revoked;
   private final PairPeers<Peer> peers = new PairPeers<>();
- private Optional<PeerUpdates> updates = Optional.empty();
+  private Optional<PeerUpdates> updates = Optional.empty();
 
   private record Peer(Ring.Party party, DerivedKey pair) implements PairPeers.Peer {}
 
@@ -56,18 +56,22 @@ public final class SatelliteAsker implements AutoCloseable {
    * @throws IllegalArgumentException if the satellite is already registered
    */
   public void add(Ring.Party satellite, DerivedKey pair) {
-    peers.add(new Peer(satellite, pair)); }
+    peers.add(new Peer(satellite, pair));
+  }
 
- /**
- * Registers all of a ring's satellites, and from now on those that later records add or replace.
- *
- * @param own the device's agreement key, which must stay open until this object is closed
- */
- public void follow(Ring ring, AgreementKey own) {
- updates = Optional.of(new PeerUpdates(ring, Role.SATELLITE, own));
- update(); }
+  /**
+   * Registers all of a ring's satellites, and from now on those that later records add or replace.
+   *
+   * @param own the device's agreement key, which must stay open until this object is closed
+   */
+  public void follow(Ring ring, AgreementKey own) {
+    updates = Optional.of(new PeerUpdates(ring, Role.SATELLITE, own));
+    update();
+  }
 
- private void update() { updates.ifPresent(all -> all.deliver((party, pair) -> peers.replace(new Peer(party, pair)))); }
+  private void update() {
+    updates.ifPresent(all -> all.deliver((party, pair) -> peers.replace(new Peer(party, pair))));
+  }
 
   /** Returns true if a datagram claims to be a satellite's answer rather than a heartbeat. */
   public static boolean isAnswer(byte[] datagram) {
@@ -85,7 +89,10 @@ public final class SatelliteAsker implements AutoCloseable {
     if (nonce.length() != SatelliteFormat.NONCE) {
       throw new IllegalArgumentException("a nonce of " + nonce.length() + " bytes");
     }
-    update(); Peer peer = peers.named(satellite)
+    update();
+    Peer peer =
+        peers
+            .named(satellite)
             .orElseThrow(() -> new IllegalArgumentException("no satellite '" + satellite + "'"));
     byte[] header = SatelliteFormat.header(SatelliteFormat.QUESTION_KIND, serial, nonce);
     try (DerivedKey key =
@@ -108,7 +115,8 @@ public final class SatelliteAsker implements AutoCloseable {
       throw new BeatRefused(
           "satellite:form", datagram.length + " bytes that are not a version 2 answer");
     }
-    update(); Peer peer = peers.ofSerial(SatelliteFormat.serial(datagram));
+    update();
+    Peer peer = peers.ofSerial(SatelliteFormat.serial(datagram));
     String satellite = peer.party().name();
     if (revoked.test(satellite)) {
       throw new BeatRefused("satellite:revoked", satellite + " is revoked");
@@ -150,7 +158,8 @@ public final class SatelliteAsker implements AutoCloseable {
 
   /** Erases the secrets. Idempotent. */
   @Override
-  public void close() { updates = Optional.empty();
+  public void close() {
+    updates = Optional.empty();
     peers.close();
   }
 

@@ -48,7 +48,14 @@ public final class SatelliteBook {
   }
 
   /** One operator's pending order for a device, with the serial of the card that signed it. */
-  record Vote(String device, String operator, boolean on, long number, long expires, Octets id, String card) {}
+  record Vote(
+      String device,
+      String operator,
+      boolean on,
+      long number,
+      long expires,
+      Octets id,
+      String card) {}
 
   /** The switch positions and pending orders of all devices. Immutable. */
   public record State(Map<String, Standing> standings, Map<String, Vote> votes) {
@@ -156,7 +163,13 @@ public final class SatelliteBook {
     SatelliteOrder order = signed.order();
     Vote vote =
         new Vote(
-            order.device(), order.by(), order.on(), order.number(), order.expires(), signed.id(), signed.jws().keyId());
+            order.device(),
+            order.by(),
+            order.on(),
+            order.number(),
+            order.expires(),
+            signed.id(),
+            signed.jws().keyId());
     State voted = with(state, vote);
     List<Vote> alike =
         voted.votes().values().stream()
@@ -223,7 +236,9 @@ public final class SatelliteBook {
   /** Returns true if the vote is from a current, unrevoked operator and their current card. */
   private boolean counts(Vote vote) {
     return operators.names().contains(vote.operator())
-        && ring.agent(vote.operator()).filter(agent -> !ring.revokes(agent) && agent.serial().equals(vote.card())).isPresent();
+        && ring.agent(vote.operator())
+            .filter(agent -> !ring.revokes(agent) && agent.serial().equals(vote.card()))
+            .isPresent();
   }
 
   private static String key(SatelliteOrder order) {
@@ -271,7 +286,10 @@ public final class SatelliteBook {
               record.text("operator"),
               record.flag("on"),
               record.number("number"),
-              record.number("expires"), id, Jws.parse(record.text("order"), SatelliteOrder.TYPE, SignedSatelliteOrder.OCTETS).keyId()));
+              record.number("expires"),
+              id,
+              Jws.parse(record.text("order"), SatelliteOrder.TYPE, SignedSatelliteOrder.OCTETS)
+                  .keyId()));
     }
     if (record.kind().equals(SWITCHED)) {
       Set<Octets> orders = new HashSet<>();

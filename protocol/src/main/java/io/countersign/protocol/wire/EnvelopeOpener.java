@@ -58,7 +58,12 @@ public final class EnvelopeOpener implements AutoCloseable {
 
   /** A verified opening and its session key. */
   private record Session(
-      Octets octets, Octets signature, Octets salt, Opening opening, SessionKey key, Ring.Party sender) {}
+      Octets octets,
+      Octets signature,
+      Octets salt,
+      Opening opening,
+      SessionKey key,
+      Ring.Party sender) {}
 
   /** A decrypted message and its authenticated sender. */
   public record Opened(String from, WireMessage message) {}
@@ -92,8 +97,12 @@ public final class EnvelopeOpener implements AutoCloseable {
     requireSize(sealed);
     Session known = sessions.get(sealed.opening());
     Opening opening = known == null ? wellFormed(sealed) : sameSignature(known, sealed);
- Ring.Party from = listed(opening);
- if (known == null) { verify(opening, from, sealed); } else { requireSameKey(known, from); }
+    Ring.Party from = listed(opening);
+    if (known == null) {
+      verify(opening, from, sealed);
+    } else {
+      requireSameKey(known, from);
+    }
     requireFresh(opening, sealed);
     byte[] body = known == null ? openFirst(opening, from, sealed) : decrypted(known, sealed);
     noteOpened(opening, sealed);
@@ -134,20 +143,26 @@ public final class EnvelopeOpener implements AutoCloseable {
       throw new WireException(
           "envelope:to", "is for '" + Name.printable(opening.to()) + "', this is '" + self + "'");
     }
-    return opening; }
+    return opening;
+  }
 
- private static void verify(Opening opening, Ring.Party from, SealedEnvelope sealed) { if (opening.epoch() < 0) {
+  private static void verify(Opening opening, Ring.Party from, SealedEnvelope sealed) {
+    if (opening.epoch() < 0) {
       throw new WireException("envelope:epoch", "sealed under record " + opening.epoch());
     }
     byte[] signed = SessionBinding.signed(sealed.opening());
     if (!from.verify(signed, sealed.signature().toByteArray())) {
-      throw new WireException("envelope:signature", "not signed by " + from.name()); } }
+      throw new WireException("envelope:signature", "not signed by " + from.name());
+    }
+  }
 
- /** Ends a session whose opening was signed with a key that a later record replaced. */
- private static void requireSameKey(Session known, Ring.Party from) {
- Ring.Party then = known.sender();
- if (!then.equals(from) && !then.serial().equals(from.serial())) {
- throw new WireException("envelope:signature", "signed with a former key of " + from.name()); } }
+  /** Ends a session whose opening was signed with a key that a later record replaced. */
+  private static void requireSameKey(Session known, Ring.Party from) {
+    Ring.Party then = known.sender();
+    if (!then.equals(from) && !then.serial().equals(from.serial())) {
+      throw new WireException("envelope:signature", "signed with a former key of " + from.name());
+    }
+  }
 
   /** Looks up the sender. Runs for every message, so a revocation also ends existing sessions. */
   private Ring.Party listed(Opening opening) {

@@ -60,7 +60,13 @@ public final class EnvelopeSealer implements AutoCloseable {
 
   /** An opening, its session key, and the recipient's agreement key from which that was derived. */
   private record Session(
-      Octets opening, Octets signature, Octets salt, SessionKey key, long issued, long last, Octets recipientKey) {}
+      Octets opening,
+      Octets signature,
+      Octets salt,
+      SessionKey key,
+      long issued,
+      long last,
+      Octets recipientKey) {}
 
   /** The sequence number and current session for one recipient. */
   private static final class Outbound {
@@ -142,7 +148,10 @@ public final class EnvelopeSealer implements AutoCloseable {
   private Session session(Outbound outbound, String to, long now) {
     Session present = outbound.session;
     if (present != null
-        && outbound.sequence < present.last() && ring.party(to).filter(party -> party.agreement().equals(present.recipientKey())).isPresent()
+        && outbound.sequence < present.last()
+        && ring.party(to)
+            .filter(party -> party.agreement().equals(present.recipientKey()))
+            .isPresent()
         && now >= present.issued()
         && now - present.issued() < KEY_LIFE.toMillis()) {
       return present;

@@ -151,7 +151,9 @@ public final class HeadWitness {
           return new Taken(witness, findings, Optional.of(wrong));
         }
         witness = witness.withoutFormerLog(ring, party.get());
- if (witness.isNews(statement, now, every, forkEvery) && !isOfFormerLog(statement, ring, party.get())) { if (!statement.saidBy(party.get())) {
+        if (witness.isNews(statement, now, every, forkEvery)
+            && !isOfFormerLog(statement, ring, party.get())) {
+          if (!statement.saidBy(party.get())) {
             String wrong = "a head of " + node + " with a wrong signature";
             return new Taken(witness, findings, Optional.of(wrong));
           }
@@ -167,17 +169,24 @@ public final class HeadWitness {
     return nodes.values().stream().map(known -> known.last).toList();
   }
 
-  /** Forgets a node's checkpoint once its identity key is replaced, because a new log starts at 1. */
- private HeadWitness withoutFormerLog(Ring ring, Ring.Party node) {
- if (!isOfFormerLog(known(node.name()).last, ring, node)) { return this; }
- Map<String, Known> fewer = new HashMap<>(nodes);
- fewer.remove(node.name());
- return new HeadWitness(fewer); }
+  /**
+   * Forgets a node's checkpoint once its identity key is replaced, because a new log starts at 1.
+   */
+  private HeadWitness withoutFormerLog(Ring ring, Ring.Party node) {
+    if (!isOfFormerLog(known(node.name()).last, ring, node)) {
+      return this;
+    }
+    Map<String, Known> fewer = new HashMap<>(nodes);
+    fewer.remove(node.name());
+    return new HeadWitness(fewer);
+  }
 
- private static boolean isOfFormerLog(HeadStatement head, Ring ring, Ring.Party node) {
- return ring.history(node.name()).stream().anyMatch(was -> !was.serial().equals(node.serial()) && head.saidBy(was)); }
+  private static boolean isOfFormerLog(HeadStatement head, Ring ring, Ring.Party node) {
+    return ring.history(node.name()).stream()
+        .anyMatch(was -> !was.serial().equals(node.serial()) && head.saidBy(was));
+  }
 
- private static boolean keepsALog(Ring.Party party) {
+  private static boolean keepsALog(Ring.Party party) {
     return party.role() != Role.REQUESTER;
   }
 

@@ -1,6 +1,5 @@
 package io.countersign.deploy.doctor;
 
-import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.coordinator.shared.NotOurDatabase;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.config.ConfigException;
@@ -13,6 +12,7 @@ import io.countersign.deploy.doctor.internal.ExpiryWarnings;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
+import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.evidence.Ring;
@@ -42,8 +42,8 @@ final class NodeCheck {
   private final Clock clock;
   private final List<Diagnosis> parts = new ArrayList<>();
 
-/** The configuration with the addresses of the current record, once that is read. */
- private Optional<NodeConfig> moved = Optional.empty();
+  /** The configuration with the addresses of the current record, once that is read. */
+  private Optional<NodeConfig> moved = Optional.empty();
 
   private NodeCheck(RingFolder.NodeFolder folder, Clock clock) {
     this.folder = folder;
@@ -82,7 +82,8 @@ final class NodeCheck {
 
   private void keys(NodeConfig config) {
     try (NodeKeys keys = NodeKeys.open(config, clock)) {
-      Ring ring = keys.ring(); moved = Optional.of(Moves.applied(config, ring));
+      Ring ring = keys.ring();
+      moved = Optional.of(Moves.applied(config, ring));
       if (ring.revokes(config.node())) {
         parts.add(
             Diagnosis.wrong(

@@ -1,68 +1,90 @@
 package io.countersign.deploy.local;
 
-import java.io.IOException;
-import java.util.Map;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Objects;
-import java.util.function.Supplier;
-import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.deploy.tls.SelfSigned;
-import io.countersign.deploy.tls.Secrets;
-import java.time.Instant;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.tls.Secrets;
+import io.countersign.deploy.tls.SelfSigned;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
-import java.util.Optional;
 import io.countersign.protocol.internal.io.DurableFiles;
-import java.time.Duration;
-import java.util.List;
-import java.util.Arrays;
-import java.security.SecureRandom;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /** The keys and the configuration file of a party that joins an existing ring. */
 public final class PartyFiles {
- private PartyFiles() {}
+  private PartyFiles() {}
 
- /**
- * Generates a party's keys. The TLS certificate carries the identity key's proof of possession.
- *
- * @param hosts additional names for the TLS certificate
- */
- public static void createKeys(String name, List<String> hosts, Path keys, Instant now, Duration validity) throws IOException {
- PartyKeys.create(name, hosts, keys, now, validity, new SecureRandom());
- char[] passphrase = Secrets.chars(keys.resolve("tls.passphrase"));
- try (IdentitySigner identity = identity(keys)) {
- SelfSigned tls = SelfSigned.create(name, passphrase, now.minusSeconds(60), validity, hosts, Optional.of(identity));
- DurableFiles.replace(keys.resolve("tls.p12"), tls.keystore().toByteArray());
- } finally { Arrays.fill(passphrase, '\0'); } }
+  /**
+   * Generates a party's keys. The TLS certificate carries the identity key's proof of possession.
+   *
+   * @param hosts additional names for the TLS certificate
+   */
+  public static void createKeys(
+      String name, List<String> hosts, Path keys, Instant now, Duration validity)
+      throws IOException {
+    PartyKeys.create(name, hosts, keys, now, validity, new SecureRandom());
+    char[] passphrase = Secrets.chars(keys.resolve("tls.passphrase"));
+    try (IdentitySigner identity = identity(keys)) {
+      SelfSigned tls =
+          SelfSigned.create(
+              name, passphrase, now.minusSeconds(60), validity, hosts, Optional.of(identity));
+      DurableFiles.replace(keys.resolve("tls.p12"), tls.keystore().toByteArray());
+    } finally {
+      Arrays.fill(passphrase, '\0');
+    }
+  }
 
- /** Opens the identity key in a directory of keys. The caller closes it. */
- public static IdentitySigner identity(Path keys) throws IOException { return PartyKeys.readIdentity(keys.resolve("identity.pem")); }
+  /** Opens the identity key in a directory of keys. The caller closes it. */
+  public static IdentitySigner identity(Path keys) throws IOException {
+    return PartyKeys.readIdentity(keys.resolve("identity.pem"));
+  }
 
- /**
- * Returns the text of a party's {@code node.conf} or {@code client.conf}, with empty lists of cards,
- * heartbeat targets and operators.
- *
- * @param apis API addresses by coordinator
- * @throws IllegalArgumentException for a device, which only a ceremony creates
- */
- public static String config(Ring ring, Ring.Party party, Map<String, Endpoint> apis) {
- String name = party.name();
- Octets pin = ring.genesis();
- Supplier<Endpoint> listen = () -> Endpoint.parse(party.address());
- return switch (party.role()) {
- case REQUESTER -> ConfigText.client(ring.name(), name, pin, apis);
- case AGENTS -> ConfigText.agents(ring.name(), name, pin, listen.get(), List.of());
- case COORDINATOR -> ConfigText.coordinator(ring.name(), name, pin, listen.get(), Objects.requireNonNull(apis.get(name)));
- case MESSAGE_SERVER -> ConfigText.messageServer(ring.name(), name, pin, listen.get());
- case SATELLITE -> ConfigText.satellite(ring.name(), name, pin, listen.get(), List.of());
- case HEARTBEAT -> ConfigText.heartbeat(ring.name(), name, pin, listen.get(), period(ring), List.of());
- case DEVICE -> throw new IllegalArgumentException("only a ceremony creates a device"); }; }
+  /**
+   * Returns the text of a party's {@code node.conf} or {@code client.conf}, with empty lists of
+   * cards, heartbeat targets and operators.
+   *
+   * @param apis API addresses by coordinator
+   * @throws IllegalArgumentException for a device, which only a ceremony creates
+   */
+  public static String config(Ring ring, Ring.Party party, Map<String, Endpoint> apis) {
+    String name = party.name();
+    Octets pin = ring.genesis();
+    Supplier<Endpoint> listen = () -> Endpoint.parse(party.address());
+    return switch (party.role()) {
+      case REQUESTER -> ConfigText.client(ring.name(), name, pin, apis);
+      case AGENTS -> ConfigText.agents(ring.name(), name, pin, listen.get(), List.of());
+      case COORDINATOR ->
+          ConfigText.coordinator(
+              ring.name(), name, pin, listen.get(), Objects.requireNonNull(apis.get(name)));
+      case MESSAGE_SERVER -> ConfigText.messageServer(ring.name(), name, pin, listen.get());
+      case SATELLITE -> ConfigText.satellite(ring.name(), name, pin, listen.get(), List.of());
+      case HEARTBEAT ->
+          ConfigText.heartbeat(ring.name(), name, pin, listen.get(), period(ring), List.of());
+      case DEVICE -> throw new IllegalArgumentException("only a ceremony creates a device");
+    };
+  }
 
- /** Returns a period at which the strictest device gets five heartbeats within its limit. */
- private static Duration period(Ring ring) {
- return Duration.ofMillis(ring.record().guards().stream().mapToLong(guard -> guard.disarmAfterMillis() / 5).reduce(1000, Math::min)); }
+  /** Returns a period at which the strictest device gets five heartbeats within its limit. */
+  private static Duration period(Ring ring) {
+    return Duration.ofMillis(
+        ring.record().guards().stream()
+            .mapToLong(guard -> guard.disarmAfterMillis() / 5)
+            .reduce(1000, Math::min));
+  }
 
- /** Returns free loopback addresses, for a node of a local ring. */
- public static List<Endpoint> freeAddresses(int count) throws IOException {
- return Ports.free(count, new SecureRandom()).stream().map(port -> new Endpoint("127.0.0.1", port)).toList(); }
+  /** Returns free loopback addresses, for a node of a local ring. */
+  public static List<Endpoint> freeAddresses(int count) throws IOException {
+    return Ports.free(count, new SecureRandom()).stream()
+        .map(port -> new Endpoint("127.0.0.1", port))
+        .toList();
+  }
 }

@@ -46,9 +46,12 @@ final class RecordCopier {
   }
 
   /** Makes the next poll look for nodes again, and copy all records that they lack. */
- void reset() { from = List.of(); copied = 0; }
+  void reset() {
+    from = List.of();
+    copied = 0;
+  }
 
- private void begin() {
+  private void begin() {
     targets = records(Set.of(Role.HEARTBEAT, Role.SATELLITE));
     from = records(Set.of(Role.COORDINATOR)); // Copy from whichever coordinator has a record first.
   }

@@ -45,7 +45,7 @@ public final class Supervisor implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 
   private final RingFolder ring;
-private final NodeCommand command;
+  private final NodeCommand command;
   private final Consumer<String> events;
   private final Map<String, Watched> nodes = new LinkedHashMap<>();
   private final RecordCopier copier;
@@ -84,13 +84,18 @@ private final NodeCommand command;
   public Supervisor(RingFolder ring, NodeCommand command, Consumer<String> events) {
     this.command = command;
     this.events = events;
-    this.ring = ring; this.copier = new RecordCopier(ring); watchNewNodes(); }
+    this.ring = ring;
+    this.copier = new RecordCopier(ring);
+    watchNewNodes();
+  }
 
- /** Starts to watch the nodes that were installed since the last call. */
- private void watchNewNodes() {
- List<String> names = new ArrayList<>(ring.nodeNames());
- names.removeAll(nodes.keySet());
- if (!names.isEmpty()) { copier.reset(); }
+  /** Starts to watch the nodes that were installed since the last call. */
+  private void watchNewNodes() {
+    List<String> names = new ArrayList<>(ring.nodeNames());
+    names.removeAll(nodes.keySet());
+    if (!names.isEmpty()) {
+      copier.reset();
+    }
     names.sort(Comparator.comparing(name -> startOrder(ring.node(name))));
     for (String name : names) {
       // A heartbeat source has no connections.
@@ -158,7 +163,15 @@ private final NodeCommand command;
   }
 
   private void poll() {
-    if (stopping) { return; } try { watchNewNodes(); } catch (UncheckedIOException e) { events.accept("cannot look for new nodes: " + e.getMessage()); } for (Watched watched : nodes.values()) {
+    if (stopping) {
+      return;
+    }
+    try {
+      watchNewNodes();
+    } catch (UncheckedIOException e) {
+      events.accept("cannot look for new nodes: " + e.getMessage());
+    }
+    for (Watched watched : nodes.values()) {
       try {
         poll(watched);
       } catch (IOException e) {

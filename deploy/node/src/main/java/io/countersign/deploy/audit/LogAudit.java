@@ -153,7 +153,8 @@ public final class LogAudit {
   private Owner owner(Path given, Optional<String> node) throws IOException {
     LogFolder folder = LogFolder.of(given);
     if (node.isPresent()) {
-      return new Owner(folder, node.get(), Optional.of(writer(party(node.get()), folder)), Optional.empty());
+      return new Owner(
+          folder, node.get(), Optional.of(writer(party(node.get()), folder)), Optional.empty());
     }
     if (folder.segments() == 0) {
       throw new IllegalArgumentException(
@@ -180,17 +181,28 @@ public final class LogAudit {
           "the log is of node " + name + ", and ring " + ring.name() + " has none of that name";
       return unowned(folder, name, new Damaged(first, 1, 1, NONE, reason));
     }
-    return new Owner(folder, name, Optional.of(writer(party.get(), folder)), Optional.empty()); }
+    return new Owner(folder, name, Optional.of(writer(party.get(), folder)), Optional.empty());
+  }
 
- /** Returns the node's entry with the key that the log names, if a record replaced that key. */
- private Ring.Party writer(Ring.Party node, LogFolder folder) throws IOException {
- Optional<String> serial;
- try { serial = LogVerification.claimed(folder.path()).map(NodeIdentity::serial); } catch (LogDamaged e) { return node; // Verification reports the damage.
- }
- return otherKeys(node).stream().filter(was -> serial.equals(Optional.of(was.serial()))).findFirst().orElse(node); }
+  /** Returns the node's entry with the key that the log names, if a record replaced that key. */
+  private Ring.Party writer(Ring.Party node, LogFolder folder) throws IOException {
+    Optional<String> serial;
+    try {
+      serial = LogVerification.claimed(folder.path()).map(NodeIdentity::serial);
+    } catch (LogDamaged e) {
+      return node; // Verification reports the damage.
+    }
+    return otherKeys(node).stream()
+        .filter(was -> serial.equals(Optional.of(was.serial())))
+        .findFirst()
+        .orElse(node);
+  }
 
- private List<Ring.Party> otherKeys(Ring.Party node) {
- return ring.history(node.name()).stream().filter(other -> !other.serial().equals(node.serial())).toList(); }
+  private List<Ring.Party> otherKeys(Ring.Party node) {
+    return ring.history(node.name()).stream()
+        .filter(other -> !other.serial().equals(node.serial()))
+        .toList();
+  }
 
   private static Owner unowned(LogFolder folder, String claimed, Damaged why) {
     return new Owner(folder, claimed, Optional.empty(), Optional.of(why));

@@ -35,15 +35,20 @@ final class WitnessCheck {
   private final Path folder;
   private final Ring.Party party;
   private final List<Ring.Party> otherKeys;
-private final int batch;
+  private final int batch;
   private final Map<LogHead, Contradiction> missing = new HashMap<>();
   private final List<Contradiction> shown = new ArrayList<>();
   private long count;
 
-  /** @param otherKeys the node's entries with earlier or later identity keys, which sign other logs */
- WitnessCheck(Path folder, Ring.Party party, List<Ring.Party> otherKeys) { this(folder, party, otherKeys, BATCH); }
+  /**
+   * @param otherKeys the node's entries with earlier or later identity keys, which sign other logs
+   */
+  WitnessCheck(Path folder, Ring.Party party, List<Ring.Party> otherKeys) {
+    this(folder, party, otherKeys, BATCH);
+  }
 
-  WitnessCheck(Path folder, Ring.Party party, List<Ring.Party> otherKeys, int batch) { this.otherKeys = otherKeys;
+  WitnessCheck(Path folder, Ring.Party party, List<Ring.Party> otherKeys, int batch) {
+    this.otherKeys = otherKeys;
     this.folder = folder;
     this.party = party;
     this.batch = batch;
@@ -63,7 +68,8 @@ private final int batch;
     @Override
     public void record(LogRecord record) {
       for (HeadStatement statement : HeadWitness.statements(record)) {
-        if (statement.node().equals(party.name()) && otherKeys.stream().noneMatch(statement::saidBy)) {
+        if (statement.node().equals(party.name())
+            && otherKeys.stream().noneMatch(statement::saidBy)) {
           collect(record.n(), statement);
         }
       }

@@ -82,7 +82,8 @@ final class DowningActor extends AbstractActorWithTimers {
     } else {
       lost.due(now()).forEach(this::probe);
     }
-    ring.ifPresent(this::removeRevoked); ring.ifPresent(this::removeMoved);
+    ring.ifPresent(this::removeRevoked);
+    ring.ifPresent(this::removeMoved);
   }
 
   private Set<Member> suspects() {
@@ -110,12 +111,17 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /** Downs what is left of moved nodes at their former addresses, where it would block joins. */
- private void removeMoved(RingSetup setup) {
- for (Member member : cluster.state().getMembers()) {
- if (member.status() != MemberStatus.down() && !member.address().equals(cluster.selfAddress()) && setup.isVacated(member.address())) {
- down(member, "has another address now"); } } }
+  private void removeMoved(RingSetup setup) {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.status() != MemberStatus.down()
+          && !member.address().equals(cluster.selfAddress())
+          && setup.isVacated(member.address())) {
+        down(member, "has another address now");
+      }
+    }
+  }
 
- private void probe(Member member) {
+  private void probe(Member member) {
     CompletionStage<Probed> answer =
         getContext()
             .actorSelection(member.address() + ClusterSettings.PRESENCE_PATH)

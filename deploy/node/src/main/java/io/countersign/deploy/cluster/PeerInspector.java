@@ -35,7 +35,8 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
       Ring.Party party = party();
       peer =
           peers.computeIfAbsent(
-              party.name() + "@" + party.address(), unused -> new Peer(ring.name(), party, System.nanoTime()));
+              party.name() + "@" + party.address(),
+              unused -> new Peer(ring.name(), party, System.nanoTime()));
       filter = new FrameFilter(peer);
     }
     try {

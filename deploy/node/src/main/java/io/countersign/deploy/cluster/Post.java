@@ -1,7 +1,5 @@
 package io.countersign.deploy.cluster;
 
-import java.util.function.Function;
-import io.countersign.protocol.evidence.Ring;
 import akka.actor.ActorIdentity;
 import akka.actor.Address;
 import akka.actor.Identify;
@@ -19,6 +17,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.pattern.Patterns;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -28,6 +27,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import scala.Option;
 
 /**
@@ -78,7 +78,9 @@ public final class Post {
   private Post(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      String name, Function<String, Optional<Address>> addresses) { this.context = context;
+      String name,
+      Function<String, Optional<Address>> addresses) {
+    this.context = context;
     this.timers = timers;
     this.name = name;
     this.cluster = Cluster.get(context.getSystem());
@@ -93,14 +95,20 @@ public final class Post {
    */
   public static Behavior<Message> create(String name, Map<String, Address> addresses) {
     Map<String, Address> fixed = Map.copyOf(addresses);
- return routing(name, party -> Optional.ofNullable(fixed.get(party))); }
+    return routing(name, party -> Optional.ofNullable(fixed.get(party)));
+  }
 
- /** Creates a router that uses the addresses of the ring's current configuration record. */
- public static Behavior<Message> create(String name, ClusterSettings settings, Ring ring) {
- return Behaviors.setup(context -> routing(name, new AddressBook(settings, ring)::of)); }
+  /** Creates a router that uses the addresses of the ring's current configuration record. */
+  public static Behavior<Message> create(String name, ClusterSettings settings, Ring ring) {
+    return Behaviors.setup(context -> routing(name, new AddressBook(settings, ring)::of));
+  }
 
- private static Behavior<Message> routing(String name, Function<String, Optional<Address>> addresses) {
- return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Post(context, timers, name, addresses).open())); }
+  private static Behavior<Message> routing(
+      String name, Function<String, Optional<Address>> addresses) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new Post(context, timers, name, addresses).open()));
+  }
 
   /** Returns an outbox that sends through the router. */
   public static Outbox outbox(ActorRef<Message> post) {
@@ -193,7 +201,8 @@ public final class Post {
    */
   private Optional<ActorRef<Parcel>> recipient(String party, Address address) {
     ActorRef<Parcel> any =
-        anyIncarnation.computeIfAbsent(address,
+        anyIncarnation.computeIfAbsent(
+            address,
             unused ->
                 ActorRefResolver.get(context.getSystem())
                     .resolveActorRef(address + "/user/" + PARTY));

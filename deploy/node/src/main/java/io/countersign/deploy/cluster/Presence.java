@@ -1,6 +1,5 @@
 package io.countersign.deploy.cluster;
 
-import java.util.function.Supplier;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.actor.Address;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -51,8 +51,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private final Cluster cluster;
   private final RingSetup setup;
   private final Supplier<Contacts> currentContacts;
- private List<Address> coordinators = List.of();
- private List<Address> companions = List.of();
+  private List<Address> coordinators = List.of();
+  private List<Address> companions = List.of();
   private final Runnable restart;
 
   private final RejoinPolicy policy = new RejoinPolicy();
@@ -76,9 +76,9 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   public sealed interface Message permits Tick, Alive, Member, Silent {}
 
   /** The other coordinators, and the nodes through which this one may also join. */
- private record Contacts(List<Address> coordinators, List<Address> companions) {}
+  private record Contacts(List<Address> coordinators, List<Address> companions) {}
 
- private record Tick() implements Message {}
+  private record Tick() implements Message {}
 
   private record Alive() implements Message {}
 
@@ -90,7 +90,8 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   private Presence(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      Supplier<Contacts> currentContacts, Runnable restart,
+      Supplier<Contacts> currentContacts,
+      Runnable restart,
       Duration every) {
     super(context);
     this.setup = RingSetup.of(context.getSystem());
@@ -125,7 +126,13 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
       Runnable restart,
       Duration every) {
     long first = ring.sequence();
- Supplier<Contacts> contacts = () -> new Contacts(addresses(settings, ring.sequence() == first ? coordinators : Seeds.otherCoordinators(ring, self)), addresses(settings, Seeds.companions(ring, self)));
+    Supplier<Contacts> contacts =
+        () ->
+            new Contacts(
+                addresses(
+                    settings,
+                    ring.sequence() == first ? coordinators : Seeds.otherCoordinators(ring, self)),
+                addresses(settings, Seeds.companions(ring, self)));
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -147,7 +154,10 @@ public final class Presence extends AbstractBehavior<Presence.Message> {
   }
 
   private Behavior<Message> round() {
-    Contacts contacts = currentContacts.get(); coordinators = contacts.coordinators(); companions = contacts.companions(); setup.setConfirmers(confirmers);
+    Contacts contacts = currentContacts.get();
+    coordinators = contacts.coordinators();
+    companions = contacts.companions();
+    setup.setConfirmers(confirmers);
     Coordinators seen = Coordinators.seen(cluster, setup);
     if (seen.joined() && !joined) {
       joined = true;

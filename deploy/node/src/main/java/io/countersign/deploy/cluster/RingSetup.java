@@ -1,11 +1,11 @@
 package io.countersign.deploy.cluster;
 
-import java.util.List;
 import akka.actor.Address;
 import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -61,14 +61,18 @@ public final class RingSetup extends Setup {
   }
 
   /** Returns true if a record moved a node away from the address, and no other node has it now. */
- boolean isVacated(Address address) {
- String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
- Ring now = ring.snapshot();
- List<Ring.Party> nodes = now.parties().stream().filter(p -> CLUSTERED.contains(p.role())).toList();
- return nodes.stream().noneMatch(p -> p.address().equals(there))
- && nodes.stream().flatMap(p -> now.history(p.name()).stream()).anyMatch(p -> p.address().equals(there)); }
+  boolean isVacated(Address address) {
+    String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
+    Ring now = ring.snapshot();
+    List<Ring.Party> nodes =
+        now.parties().stream().filter(p -> CLUSTERED.contains(p.role())).toList();
+    return nodes.stream().noneMatch(p -> p.address().equals(there))
+        && nodes.stream()
+            .flatMap(p -> now.history(p.name()).stream())
+            .anyMatch(p -> p.address().equals(there));
+  }
 
- /** Returns true if the address belongs to a revoked party. */
+  /** Returns true if the address belongs to a revoked party. */
   boolean isRevoked(Address address) {
     String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
     return ring.parties().stream()

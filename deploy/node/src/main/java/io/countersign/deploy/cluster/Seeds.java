@@ -55,10 +55,14 @@ public final class Seeds {
   }
 
   /** Returns the addresses of the unrevoked coordinators, except the named party. */
- static List<Endpoint> otherCoordinators(Ring ring, String self) {
- return ring.inForce(Role.COORDINATOR).stream().filter(party -> !party.name().equals(self)).map(party -> Endpoint.parse(party.address())).toList(); }
+  static List<Endpoint> otherCoordinators(Ring ring, String self) {
+    return ring.inForce(Role.COORDINATOR).stream()
+        .filter(party -> !party.name().equals(self))
+        .map(party -> Endpoint.parse(party.address()))
+        .toList();
+  }
 
- private static void add(
+  private static void add(
       List<Endpoint> seeds,
       List<Ring.Party> nodes,
       java.util.function.Predicate<Ring.Party> wanted) {

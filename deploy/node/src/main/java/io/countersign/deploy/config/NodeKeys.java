@@ -161,9 +161,14 @@ public final class NodeKeys implements AutoCloseable {
           .ifPresentOrElse(
               party -> {
                 if (identity != null && isReplaced(ring, party, identity)) {
- problems.add("a configuration record replaced the keys of " + party.name() + ": run 'countersign node install' with the welcome file where the new keys were made");
- return; }
- checkKeys(party, identity, sources, problems);
+                  problems.add(
+                      "a configuration record replaced the keys of "
+                          + party.name()
+                          + ": run 'countersign node install' with the welcome file where the new"
+                          + " keys were made");
+                  return;
+                }
+                checkKeys(party, identity, sources, problems);
                 checkTls(ring, party, tls, problems);
                 checkAgreement(party, agreement, sources, problems);
               },
@@ -228,7 +233,8 @@ public final class NodeKeys implements AutoCloseable {
             "the ring has "
                 + all
                 + " coordinators, which share a PostgreSQL database: give it in"
-                + " coordinator.database { url, user, password-file }, the same for all of them; 'countersign node configure' does that");
+                + " coordinator.database { url, user, password-file }, the same for all of them;"
+                + " 'countersign node configure' does that");
       }
       SchedulingNames.check(coordinator.scheduling(), ring, problems);
     }
@@ -259,7 +265,8 @@ public final class NodeKeys implements AutoCloseable {
           "role is " + config.role().label() + ", the record says " + party.role().label());
     }
     // A former address is accepted, because the node follows the record.
-if (ring.history(party.name()).stream().noneMatch(was -> was.address().equals(config.listen().toString()))) {
+    if (ring.history(party.name()).stream()
+        .noneMatch(was -> was.address().equals(config.listen().toString()))) {
       problems.add(
           "listen is "
               + config.listen()
@@ -270,10 +277,12 @@ if (ring.history(party.name()).stream().noneMatch(was -> was.address().equals(co
   }
 
   private static boolean isReplaced(Ring ring, Ring.Party party, IdentitySigner identity) {
- String own = identity.publicKey().serial();
- return !own.equals(party.serial()) && ring.history(party.name()).stream().anyMatch(was -> was.serial().equals(own)); }
+    String own = identity.publicKey().serial();
+    return !own.equals(party.serial())
+        && ring.history(party.name()).stream().anyMatch(was -> was.serial().equals(own));
+  }
 
- private static void checkKeys(
+  private static void checkKeys(
       Ring.Party party, @Nullable IdentitySigner identity, Sources sources, Problems problems) {
     if (identity != null && !identity.publicKey().serial().equals(party.serial())) {
       problems.add(

@@ -1,7 +1,7 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
@@ -19,8 +19,8 @@ final class ConfigPoller {
   private static final Duration EVERY = Duration.ofMillis(200);
 
   private final String self;
-private final OwnEntry own;
-private final RecordFolder folder;
+  private final OwnEntry own;
+  private final RecordFolder folder;
   private final Ring ring;
   private final RecordFolder.Sink sink;
   private long lastPoll = System.nanoTime();
@@ -29,7 +29,9 @@ private final RecordFolder folder;
   /**
    * @param sink called for each record before it takes effect
    */
-  ConfigPoller(String self, RecordFolder folder, Ring ring, RecordFolder.Sink sink) { this.self = self; this.own = new OwnEntry(ring, self);
+  ConfigPoller(String self, RecordFolder folder, Ring ring, RecordFolder.Sink sink) {
+    this.self = self;
+    this.own = new OwnEntry(ring, self);
     this.folder = folder;
     this.ring = ring;
     this.sink = sink;
@@ -49,9 +51,11 @@ private final RecordFolder folder;
   }
 
   /** Returns true if the current configuration revokes, moves or replaces this node. */
- boolean endsThisNode() { return ring.revokes(self) || own.change().isPresent(); }
+  boolean endsThisNode() {
+    return ring.revokes(self) || own.change().isPresent();
+  }
 
- /** Applies new records, unless the last poll was too recent. */
+  /** Applies new records, unless the last poll was too recent. */
   void poll() {
     long now = System.nanoTime();
     if (now - lastPoll < EVERY.toNanos()) {

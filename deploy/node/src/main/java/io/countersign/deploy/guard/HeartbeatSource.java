@@ -1,10 +1,10 @@
 package io.countersign.deploy.guard;
 
-import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Beat;
@@ -85,7 +85,8 @@ public final class HeartbeatSource implements AutoCloseable {
     this.log = log;
     this.speaker = HeadSpeaker.of(self, keys.identity());
     this.records =
-        new ConfigPoller(self, 
+        new ConfigPoller(
+            self,
             keys.records(),
             keys.ring(),
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
@@ -138,9 +139,10 @@ public final class HeartbeatSource implements AutoCloseable {
     try {
       CounterReservation counters = CounterReservation.beside(config.log());
       sealer.startAbove(counters.reserved());
- if (counters.reserved() == 0 && keys.ring().history(config.node()).size() > 1) {
- // The source that this one replaces may have counted ahead of the clock.
- sealer.startAbove(clock.millis() + 2 * CounterReservation.AHEAD); }
+      if (counters.reserved() == 0 && keys.ring().history(config.node()).size() > 1) {
+        // The source that this one replaces may have counted ahead of the clock.
+        sealer.startAbove(clock.millis() + 2 * CounterReservation.AHEAD);
+      }
       NodeLog log = begin(config, keys, clock);
       opened = true;
       return new HeartbeatSource(
@@ -187,8 +189,8 @@ public final class HeartbeatSource implements AutoCloseable {
   }
 
   /**
-   * Sends heartbeats until the thread is interrupted, or this source is revoked, moved or replaced. A revoked device
-   * gets none, so its guard disarms it, and erases it if so configured.
+   * Sends heartbeats until the thread is interrupted, or this source is revoked, moved or replaced.
+   * A revoked device gets none, so its guard disarms it, and erases it if so configured.
    */
   public void run() throws IOException {
     LOG.info(
@@ -198,7 +200,8 @@ public final class HeartbeatSource implements AutoCloseable {
     try (DatagramChannel channel = DatagramChannel.open()) {
       BeatPort.bind(channel, listen);
       long next = System.nanoTime();
-      while (!Thread.currentThread().isInterrupted() && !records.endsThisNode()) { records.poll();
+      while (!Thread.currentThread().isInterrupted() && !records.endsThisNode()) {
+        records.poll();
         counters.reserve(Math.max(sealer.highest(), clock.millis()));
         part.targets().stream()
             .filter(target -> !records.revokes(target.device()))
@@ -215,7 +218,8 @@ public final class HeartbeatSource implements AutoCloseable {
   /** Waits until the next heartbeat is due, polling for configuration records meanwhile. */
   private void awaitWatching(long next) {
     long pause = next - System.nanoTime();
-    while (pause > 0 && !Thread.currentThread().isInterrupted() && !records.endsThisNode()) { LockSupport.parkNanos(Math.min(pause, POLL_INTERVAL.toNanos()));
+    while (pause > 0 && !Thread.currentThread().isInterrupted() && !records.endsThisNode()) {
+      LockSupport.parkNanos(Math.min(pause, POLL_INTERVAL.toNanos()));
       records.poll();
       pause = next - System.nanoTime();
     }
@@ -223,7 +227,8 @@ public final class HeartbeatSource implements AutoCloseable {
 
   /** Sends to one target. An error does not affect other targets, and is logged when it changes. */
   private void send(DatagramChannel channel, NodeConfig.Target target) {
-    Optional<InetSocketAddress> address = addresses.of(Moves.port(ring, target.device(), target.address()));
+    Optional<InetSocketAddress> address =
+        addresses.of(Moves.port(ring, target.device(), target.address()));
     if (address.isEmpty()) {
       return;
     }

@@ -77,7 +77,8 @@ public final class SatelliteNode implements AutoCloseable {
     this.config = config;
     this.keys = keys;
     this.records =
-        new ConfigPoller(config.node(), 
+        new ConfigPoller(
+            config.node(),
             keys.records(),
             keys.ring(),
             next -> log.commit(List.of(RecordTaker.entry(next.sequence(), next.hash()))));
@@ -124,7 +125,7 @@ public final class SatelliteNode implements AutoCloseable {
   }
 
   /** Polls for new configuration records, then returns true if this satellite must end. */
- private boolean mustEnd() {
+  private boolean mustEnd() {
     records.poll();
     return records.endsThisNode();
   }

@@ -1,9 +1,8 @@
 package io.countersign.deploy.guard;
 
-import java.util.function.Function;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.device.SatelliteLink;
+import io.countersign.protocol.evidence.Ring;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,10 +55,13 @@ public final class SatellitePort implements SatelliteLink {
    */
   public SatellitePort(Map<String, Endpoint> satellites) {
     Map<String, Endpoint> fixed = Map.copyOf(satellites);
- this.satellites = name -> Optional.ofNullable(fixed.get(name)); }
+    this.satellites = name -> Optional.ofNullable(fixed.get(name));
+  }
 
- /** Creates a port that sends to each satellite's address in the current configuration record. */
- public SatellitePort(Ring ring) { this.satellites = name -> ring.party(name).map(party -> Endpoint.parse(party.address())); }
+  /** Creates a port that sends to each satellite's address in the current configuration record. */
+  public SatellitePort(Ring ring) {
+    this.satellites = name -> ring.party(name).map(party -> Endpoint.parse(party.address()));
+  }
 
   @Override
   public Closeable listen(Consumer<byte[]> sink) throws IOException {

@@ -1,6 +1,5 @@
 package io.countersign.deploy.link;
 
-import java.util.function.Supplier;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,14 +44,23 @@ public final class LinkClient implements DeviceLink {
    * @param tls must trust only the device
    * @param device the device's address
    */
-  public LinkClient(ActorSystem<?> system, RingTls tls, Endpoint device) { this(system, tls, () -> device); }
+  public LinkClient(ActorSystem<?> system, RingTls tls, Endpoint device) {
+    this(system, tls, () -> device);
+  }
 
- /** Creates a client that looks up the device's address for each connection. */
- public LinkClient(ActorSystem<?> system, RingTls tls, Supplier<Endpoint> address) { this.system = system; this.tls = tls; this.address = address; }
+  /** Creates a client that looks up the device's address for each connection. */
+  public LinkClient(ActorSystem<?> system, RingTls tls, Supplier<Endpoint> address) {
+    this.system = system;
+    this.tls = tls;
+    this.address = address;
+  }
 
   @Override
   public synchronized void open(Listener listener) {
-    if (closed) { return; } Endpoint device = address.get();
+    if (closed) {
+      return;
+    }
+    Endpoint device = address.get();
     CompletableFuture<SourceQueueWithComplete<ByteString>> own = new CompletableFuture<>();
     Pair<SourceQueueWithComplete<ByteString>, CompletionStage<Done>> streams =
         Tcp.get(system)

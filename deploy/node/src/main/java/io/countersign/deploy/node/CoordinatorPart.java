@@ -124,7 +124,9 @@ final class CoordinatorPart implements NodePart {
   /** Returns true on the first start of the ring's only coordinator: no cluster can exist yet. */
   @Override
   public boolean foundsCluster() {
-    return keys.ring().parties(Role.COORDINATOR).size() == 1 && keys.ring().history(name).size() == 1 && log.isFirstLife();
+    return keys.ring().parties(Role.COORDINATOR).size() == 1
+        && keys.ring().history(name).size() == 1
+        && log.isFirstLife();
   }
 
   private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}

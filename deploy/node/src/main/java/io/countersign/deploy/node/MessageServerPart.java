@@ -103,7 +103,10 @@ final class MessageServerPart implements NodePart {
                     keys.identity(),
                     keys.agreement(),
                     log,
-                    new LinkClient(context.getSystem(), tls, () -> Endpoint.parse(ring.party(device.name()).orElseThrow().address())),
+                    new LinkClient(
+                        context.getSystem(),
+                        tls,
+                        () -> Endpoint.parse(ring.party(device.name()).orElseThrow().address())),
                     outbox,
                     clock,
                     new SecureRandom(),

@@ -1,12 +1,12 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.membership.internal.OwnEntry;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.ActorSystem;
+import io.countersign.deploy.membership.internal.OwnEntry;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -14,16 +14,18 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The root actor of a node. It starts the role's actor and its transport, and stops the process if
- * either fails, or a record revokes, moves or replaces the node. Restarting is left to the process supervisor.
+ * either fails, or a record revokes, moves or replaces the node. Restarting is left to the process
+ * supervisor.
  */
 final class NodeGuardian {
   private static final Duration REVOCATION_POLL = Duration.ofMillis(500);
 
-  
- /** How long a moved or replaced node goes on, so that a coordinator can still spread the record. */
- private static final Duration LINGER = Duration.ofSeconds(2);
+  /**
+   * How long a moved or replaced node goes on, so that a coordinator can still spread the record.
+   */
+  private static final Duration LINGER = Duration.ofSeconds(2);
 
- private final BiConsumer<NodeExit, String> stop;
+  private final BiConsumer<NodeExit, String> stop;
 
   private NodeGuardian(BiConsumer<NodeExit, String> stop) {
     this.stop = stop;
@@ -37,7 +39,9 @@ final class NodeGuardian {
       String name,
       NodePart part,
       NodeTransport transport,
-      BooleanSupplier revoked, OwnEntry own, BiConsumer<NodeExit, String> ending) {
+      BooleanSupplier revoked,
+      OwnEntry own,
+      BiConsumer<NodeExit, String> ending) {
     return Behaviors.setup(
         context -> {
           context
@@ -59,7 +63,8 @@ final class NodeGuardian {
                     ending.accept(how, why);
                     context.getSystem().terminate();
                   });
-          guardian.start(context, name, part, transport); guardian.restartOnChange(context, own);
+          guardian.start(context, name, part, transport);
+          guardian.restartOnChange(context, own);
           return guardian.watching(context);
         });
   }
@@ -76,13 +81,28 @@ final class NodeGuardian {
   }
 
   private void restartOnChange(ActorContext<Void> context, OwnEntry own) {
- ActorSystem<Void> system = context.getSystem();
- AtomicBoolean seen = new AtomicBoolean();
- system.scheduler().scheduleWithFixedDelay(REVOCATION_POLL, REVOCATION_POLL,
- () -> own.change().filter(why -> !seen.getAndSet(true)).ifPresent(why -> system.scheduler().scheduleOnce(LINGER, () -> stop.accept(NodeExit.REJOIN, why), system.executionContext())),
- system.executionContext()); }
+    ActorSystem<Void> system = context.getSystem();
+    AtomicBoolean seen = new AtomicBoolean();
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            REVOCATION_POLL,
+            REVOCATION_POLL,
+            () ->
+                own.change()
+                    .filter(why -> !seen.getAndSet(true))
+                    .ifPresent(
+                        why ->
+                            system
+                                .scheduler()
+                                .scheduleOnce(
+                                    LINGER,
+                                    () -> stop.accept(NodeExit.REJOIN, why),
+                                    system.executionContext())),
+            system.executionContext());
+  }
 
- private Behavior<Void> watching(ActorContext<Void> context) {
+  private Behavior<Void> watching(ActorContext<Void> context) {
     return Behaviors.receive(Void.class)
         .onSignal(
             ChildFailed.class,

@@ -1,7 +1,5 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.membership.internal.Moves;
-import io.countersign.deploy.membership.internal.OwnEntry;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -23,6 +21,8 @@ import io.countersign.deploy.guard.HeartbeatSource;
 import io.countersign.deploy.guard.SatelliteNode;
 import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.link.LinkServer;
+import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsException;
@@ -49,12 +49,13 @@ public final class NodeMain {
   private final NodeConfig config;
   private final Clock clock;
   private final NodeParts parts;
-private final OwnEntry own;
+  private final OwnEntry own;
 
   /** The exit code. An actor system that stops without setting it has left its cluster. */
   private volatile NodeExit exit = NodeExit.REJOIN;
 
-  private NodeMain(NodeConfig config, NodeKeys keys, Clock clock, NodeParts parts) { this.own = new OwnEntry(keys.ring(), config.node());
+  private NodeMain(NodeConfig config, NodeKeys keys, Clock clock, NodeParts parts) {
+    this.own = new OwnEntry(keys.ring(), config.node());
     this.config = config;
     this.clock = clock;
     this.parts = parts;
@@ -75,9 +76,14 @@ private final OwnEntry own;
     FastPrimitives.install();
     try {
       NodeConfig config = NodeConfigReader.read(conf);
- if (hasActors(config)) { readAhead(config); }
- try (NodeKeys keys = NodeKeys.open(config, clock)) {
- return new NodeMain(Moves.applied(config, keys.ring()), keys, clock, parts).run(keys).code(); }
+      if (hasActors(config)) {
+        readAhead(config);
+      }
+      try (NodeKeys keys = NodeKeys.open(config, clock)) {
+        return new NodeMain(Moves.applied(config, keys.ring()), keys, clock, parts)
+            .run(keys)
+            .code();
+      }
     } catch (ConfigException e) {
       LOG.error("{}", e.getMessage());
       if (e.erased().isPresent()) {
@@ -119,25 +125,28 @@ private final OwnEntry own;
   }
 
   private NodeExit run(NodeKeys keys) {
-      if (isRevoked(keys)) {
-        return ended(keys);
-      }
-      if (config.part() instanceof NodeConfig.HeartbeatPart part) {
-        return runHeartbeatSource(part, keys);
-      }
-      if (config.part() instanceof NodeConfig.SatellitePart part) {
-        return runSatellite(part, keys);
-      }
-      NodePart part = part(keys);
-      List<Endpoint> seeds =
-          part.foundsCluster() ? List.of(config.listen()) : Seeds.of(keys.ring(), config.node());
-      ClusterSettings settings =
-          new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
-      try {
-        ActorSystem<Void> system = start(part, keys, settings);
-        system.getWhenTerminated().toCompletableFuture().join();
-      } finally {
-        part.ended(); } return exit; }
+    if (isRevoked(keys)) {
+      return ended(keys);
+    }
+    if (config.part() instanceof NodeConfig.HeartbeatPart part) {
+      return runHeartbeatSource(part, keys);
+    }
+    if (config.part() instanceof NodeConfig.SatellitePart part) {
+      return runSatellite(part, keys);
+    }
+    NodePart part = part(keys);
+    List<Endpoint> seeds =
+        part.foundsCluster() ? List.of(config.listen()) : Seeds.of(keys.ring(), config.node());
+    ClusterSettings settings =
+        new ClusterSettings(config.ring(), config.listen(), config.role(), seeds);
+    try {
+      ActorSystem<Void> system = start(part, keys, settings);
+      system.getWhenTerminated().toCompletableFuture().join();
+    } finally {
+      part.ended();
+    }
+    return exit;
+  }
 
   /** Runs a heartbeat source, which only sends datagrams and does not join the cluster. */
   private NodeExit runHeartbeatSource(NodeConfig.HeartbeatPart part, NodeKeys keys) {
@@ -162,7 +171,11 @@ private final OwnEntry own;
 
   private NodeExit ended(NodeKeys keys) {
     if (isRevoked(keys)) {
-      ending(NodeExit.REVOKED, "the ring's configuration revokes this node"); } else { own.change().ifPresent(why -> ending(NodeExit.REJOIN, why)); } return exit;
+      ending(NodeExit.REVOKED, "the ring's configuration revokes this node");
+    } else {
+      own.change().ifPresent(why -> ending(NodeExit.REJOIN, why));
+    }
+    return exit;
   }
 
   private NodeTransport transport(NodeKeys keys, ClusterSettings settings) {
@@ -202,7 +215,12 @@ private final OwnEntry own;
     try {
       return ActorSystem.create(
           NodeGuardian.create(
-              config.node(), part, transport(keys, settings), () -> isRevoked(keys), own, this::ending),
+              config.node(),
+              part,
+              transport(keys, settings),
+              () -> isRevoked(keys),
+              own,
+              this::ending),
           config.ring(),
           setup);
     } catch (akka.remote.RemoteTransportException | CompletionException e) {

@@ -29,8 +29,7 @@ interface NodeTransport {
   static NodeTransport cluster(
       String name, ClusterSettings settings, Ring ring, List<Endpoint> coordinators) {
     return (guardian, part, rejoin) -> {
-      ActorRef<Post.Message> post =
-          guardian.spawn(Post.create(name, settings, ring), "post");
+      ActorRef<Post.Message> post = guardian.spawn(Post.create(name, settings, ring), "post");
       guardian.watch(post);
       ActorRef<Parcel> party =
           guardian.spawn(Post.addressee(post, part.party(Post.outbox(post))), Post.PARTY);

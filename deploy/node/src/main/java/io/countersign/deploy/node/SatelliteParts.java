@@ -20,9 +20,6 @@ import io.countersign.protocol.wire.RecordMark;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
 
 /** Assembles a satellite node, and the device-side components that query satellites. */
 final class SatelliteParts {
@@ -42,13 +39,14 @@ final class SatelliteParts {
   private SatelliteParts() {}
 
   /**
-   * Creates a device's satellite client. It exists even in a ring without satellites, because a later record may add one. The guard closes its secrets.
+   * Creates a device's satellite client. It exists even in a ring without satellites, because a
+   * later record may add one. The guard closes its secrets.
    *
    * @throws IllegalArgumentException if a satellite's address is invalid
    */
   static SatelliteSetup setup(NodeConfig config, NodeKeys keys) {
     Ring ring = keys.ring();
-    
+
     SecureRandom random = new SecureRandom();
     SatelliteAsker asker =
         new SatelliteAsker(
@@ -56,22 +54,23 @@ final class SatelliteParts {
             ring.party(config.node()).orElseThrow().serial(),
             ring.genesis(),
             ring::revokes);
-    
+
     try {
       ring.parties(Role.SATELLITE).forEach(party -> Endpoint.parse(party.address()));
-asker.follow(ring, keys.agreement());
+      asker.follow(ring, keys.agreement());
     } catch (IllegalArgumentException | IllegalStateException failed) {
       asker.close();
       throw failed;
     }
     return new SatelliteSetup(
-            ring.guard(config.node()).flatMap(GuardPolicy::asked),
-            asker,
-            new SatellitePort(ring),
-            () -> {
-              byte[] nonce = new byte[NONCE];
-              random.nextBytes(nonce);
-              return Octets.of(nonce); });
+        ring.guard(config.node()).flatMap(GuardPolicy::asked),
+        asker,
+        new SatellitePort(ring),
+        () -> {
+          byte[] nonce = new byte[NONCE];
+          random.nextBytes(nonce);
+          return Octets.of(nonce);
+        });
   }
 
   /**

@@ -1,42 +1,88 @@
 package io.countersign.deploy.membership.internal;
 
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.protocol.evidence.Ring;
 import java.util.List;
 import java.util.function.UnaryOperator;
+
 /**
  * Applies the moves in a ring's records to the addresses in a {@code node.conf}, so that nobody has
  * to edit it. An address that the records never listed is the operator's choice, and stays.
  */
 public final class Moves {
- private Moves() {}
+  private Moves() {}
 
- /** Returns a node's configuration with its own addresses as of the current record. */
- public static NodeConfig applied(NodeConfig config, Ring ring) {
- List<Ring.Party> history = ring.history(config.node());
- if (history.size() < 2) { return config; }
- Endpoint was = config.listen();
- Endpoint is = Endpoint.parse(history.get(history.size() - 1).address());
- UnaryOperator<Endpoint> host = at -> at.host().equals(was.host()) ? new Endpoint(is.host(), at.port()) : at;
- Endpoint bind = host.apply(config.bind().listen());
- return new NodeConfig(config.ring(), config.node(), config.recordFile(), config.recordPin(), is,
- config.identity(), config.agreement(), config.tls(), config.log(), part(config.part(), host),
- new NodeConfig.Bind(bind.port() == was.port() ? new Endpoint(bind.host(), is.port()) : bind, config.bind().api().map(host))); }
+  /** Returns a node's configuration with its own addresses as of the current record. */
+  public static NodeConfig applied(NodeConfig config, Ring ring) {
+    List<Ring.Party> history = ring.history(config.node());
+    if (history.size() < 2) {
+      return config;
+    }
+    Endpoint was = config.listen();
+    Endpoint is = Endpoint.parse(history.get(history.size() - 1).address());
+    UnaryOperator<Endpoint> host =
+        at -> at.host().equals(was.host()) ? new Endpoint(is.host(), at.port()) : at;
+    Endpoint bind = host.apply(config.bind().listen());
+    return new NodeConfig(
+        config.ring(),
+        config.node(),
+        config.recordFile(),
+        config.recordPin(),
+        is,
+        config.identity(),
+        config.agreement(),
+        config.tls(),
+        config.log(),
+        part(config.part(), host),
+        new NodeConfig.Bind(
+            bind.port() == was.port() ? new Endpoint(bind.host(), is.port()) : bind,
+            config.bind().api().map(host)));
+  }
 
- private static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host) {
- if (part instanceof NodeConfig.DevicePart device) {
- return new NodeConfig.DevicePart(device.shares(), device.passphraseFile(), device.engine(), device.split(), device.lockOut(),
- device.guard().map(guard -> new NodeConfig.GuardPart(host.apply(guard.listen()), guard.folder(), guard.threats(), guard.webhook()))); }
- if (part instanceof NodeConfig.CoordinatorPart coordinator) {
- return new NodeConfig.CoordinatorPart(host.apply(coordinator.api()), coordinator.journal(), coordinator.voteDeadline(), coordinator.database(), coordinator.scheduling(), coordinator.tokens()); }
- return part; }
+  private static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host) {
+    if (part instanceof NodeConfig.DevicePart device) {
+      return new NodeConfig.DevicePart(
+          device.shares(),
+          device.passphraseFile(),
+          device.engine(),
+          device.split(),
+          device.lockOut(),
+          device
+              .guard()
+              .map(
+                  guard ->
+                      new NodeConfig.GuardPart(
+                          host.apply(guard.listen()),
+                          guard.folder(),
+                          guard.threats(),
+                          guard.webhook())));
+    }
+    if (part instanceof NodeConfig.CoordinatorPart coordinator) {
+      return new NodeConfig.CoordinatorPart(
+          host.apply(coordinator.api()),
+          coordinator.journal(),
+          coordinator.voteDeadline(),
+          coordinator.database(),
+          coordinator.scheduling(),
+          coordinator.tokens());
+    }
+    return part;
+  }
 
- /**
- * Returns the current address of a node's other port, such as a guard's or the API. If it is on a
- * host that the node has left, it is on the node's present host now.
- */
- public static Endpoint port(Ring ring, String node, Endpoint configured) {
- List<Ring.Party> history = ring.history(node); if (history.size() < 2) { return configured; } List<String> hosts = history.stream().map(party -> Endpoint.parse(party.address()).host()).toList();
- return hosts.contains(configured.host()) ? new Endpoint(hosts.get(hosts.size() - 1), configured.port()) : configured; }
+  /**
+   * Returns the current address of a node's other port, such as a guard's or the API. If it is on a
+   * host that the node has left, it is on the node's present host now.
+   */
+  public static Endpoint port(Ring ring, String node, Endpoint configured) {
+    List<Ring.Party> history = ring.history(node);
+    if (history.size() < 2) {
+      return configured;
+    }
+    List<String> hosts =
+        history.stream().map(party -> Endpoint.parse(party.address()).host()).toList();
+    return hosts.contains(configured.host())
+        ? new Endpoint(hosts.get(hosts.size() - 1), configured.port())
+        : configured;
+  }
 }

@@ -1,16 +1,16 @@
 package io.countersign.deploy.cli.internal.audit;
 
-import io.countersign.protocol.evidence.Ring;
-import java.util.Map;
-import java.util.LinkedHashMap;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -60,13 +60,28 @@ final class AuditVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Ring ring = record.ring(options); LogAudit audit = new LogAudit(ring);
+    Ring ring = record.ring(options);
+    LogAudit audit = new LogAudit(ring);
     LogAudit.Finding finding =
         audit.audit(folder, node.isEmpty() ? Optional.empty() : Optional.of(node), witnesses);
     ExitCode exit = finding.isSound() ? ExitCode.DONE : ExitCode.INTEGRITY;
-    boolean formerKey = ring.party(finding.node()).filter(party -> !party.serial().equals(finding.serial())).isPresent();
- if (options.json()) { Map<String, Object> result = new LinkedHashMap<>(AuditText.json(finding, exit)); result.put("formerKey", formerKey); Console.json(result); } else { AuditText.lines(finding).forEach(Console::print);
- if (formerKey) { Console.print("This is not the current log of " + finding.node() + ": a record has replaced the key that sealed it."); } }
+    boolean formerKey =
+        ring.party(finding.node())
+            .filter(party -> !party.serial().equals(finding.serial()))
+            .isPresent();
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>(AuditText.json(finding, exit));
+      result.put("formerKey", formerKey);
+      Console.json(result);
+    } else {
+      AuditText.lines(finding).forEach(Console::print);
+      if (formerKey) {
+        Console.print(
+            "This is not the current log of "
+                + finding.node()
+                + ": a record has replaced the key that sealed it.");
+      }
+    }
     return exit.code();
   }
 }

@@ -1,83 +1,182 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.util.stream.Stream;
-import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import java.io.IOException;
-import picocli.CommandLine.Option;
-import io.countersign.protocol.evidence.Role;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import java.util.stream.Collectors;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.protocol.evidence.GuardPolicy;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import picocli.CommandLine.Parameters;
 import io.countersign.protocol.evidence.Ring;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code countersign admin add-node}: adds nodes that hold no shares. */
-@Command(name = "add-node", description = {"Add coordinators, agents' nodes, heartbeat sources or satellites.",
- "Their join requests come from 'countersign node new'. Running nodes accept them without a restart. The options for a node's own settings apply with --local.",
- "Example: countersign admin add-node beat-4.join", "Example: countersign admin add-node beat-4 --local --role heartbeat", ChangeOptions.EXITS}, mixinStandardHelpOptions = true)
+@Command(
+    name = "add-node",
+    description = {
+      "Add coordinators, agents' nodes, heartbeat sources or satellites.",
+      "Their join requests come from 'countersign node new'. Running nodes accept them without a"
+          + " restart. The options for a node's own settings apply with --local.",
+      "Example: countersign admin add-node beat-4.join",
+      "Example: countersign admin add-node beat-4 --local --role heartbeat",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
 public final class AddNodeCommand implements Callable<Integer> {
- @Mixin private RingOptions options = new RingOptions();
+  @Mixin private RingOptions options = new RingOptions();
 
- @Mixin private ChangeOptions change = new ChangeOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
 
- @Mixin private Handover handover = new Handover();
+  @Mixin private Handover handover = new Handover();
 
- @Mixin private NodeSettings settings = new NodeSettings();
+  @Mixin private NodeSettings settings = new NodeSettings();
 
- @Parameters(paramLabel = "FILE", arity = "1..*", description = "The join requests, or with --local the names.") private List<String> files = List.of();
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "1..*",
+      description = "The join requests, or with --local the names.")
+  private List<String> files = List.of();
 
- @Option(names = "--role", paramLabel = "ROLE", description = "With --local: coordinator, agents, heartbeat or satellite.") private String role = "";
+  @Option(
+      names = "--role",
+      paramLabel = "ROLE",
+      description = "With --local: coordinator, agents, heartbeat or satellite.")
+  private String role = "";
 
- @Option(names = "--device", split = ",", paramLabel = "DEVICE", description = "The devices whose guards use a new source or satellite (default: all guarded ones).") private List<String> devices = List.of();
+  @Option(
+      names = "--device",
+      split = ",",
+      paramLabel = "DEVICE",
+      description =
+          "The devices whose guards use a new source or satellite (default: all guarded ones).")
+  private List<String> devices = List.of();
 
- @Option(names = "--no-guards", description = "Change no guard. Use 'admin guard' once the node runs.") private boolean noGuards;
+  @Option(
+      names = "--no-guards",
+      description = "Change no guard. Use 'admin guard' once the node runs.")
+  private boolean noGuards;
 
- @Option(names = "--has-database", description = "State that the only coordinator, on another machine, already uses the shared database.") private boolean hasDatabase;
+  @Option(
+      names = "--has-database",
+      description =
+          "State that the only coordinator, on another machine, already uses the shared database.")
+  private boolean hasDatabase;
 
- @Override public Integer call() throws IOException, InterruptedException {
- if (handover.isLocal() == role.isEmpty()) { throw new CommandFailure(ExitCode.LOCAL, "--local and --role go together: a join request names its own role"); }
- try (RingUpdater updater = RingUpdater.open(options, change)) {
- Ring now = updater.ring();
- List<JoinRequest> requests = handover.isLocal() ? localRequests(updater) : handover.read(files);
- List<String> guarded = noGuards ? List.of() : !devices.isEmpty() ? devices : now.record().guards().stream().map(GuardPolicy::device).filter(device -> !now.revokes(device)).toList();
- List<String> warnings = new ArrayList<>(handover.comparisons(requests));
- if (has(requests, Role.COORDINATOR)) {
- requireDatabase(updater);
- if (Stream.concat(now.inForce(Role.COORDINATOR).stream().map(Ring.Party::name), requests.stream().filter(request -> request.role() == Role.COORDINATOR).map(JoinRequest::name)).distinct().count() == 2) {
- throw new CommandFailure(ExitCode.REFUSED, "of two coordinators, losing either would stop the ring: add two at once, to have three"); }
- warnings.add("The ring serves only while more than half of its coordinators run, counting the new ones: start them at once."); }
- if (has(requests, Role.SATELLITE) && guarded.stream().anyMatch(device -> now.guard(device).filter(guard -> guard.satellites().isEmpty()).isPresent())) {
- warnings.add("A device that gets its first satellite signs nothing, and no further record, until that satellite answers. To start the satellite first, use --no-guards and then 'admin guard --satellites'."); }
- handover.prepare(updater, options, requests, files, options.home(), settings);
- return updater.apply(ring -> PartyChanges.addNodes(ring, requests, guarded), warnings, "the ring has " + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", "))); } }
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (handover.isLocal() == role.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--local and --role go together: a join request names its own role");
+    }
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Ring now = updater.ring();
+      List<JoinRequest> requests =
+          handover.isLocal() ? localRequests(updater) : handover.read(files);
+      List<String> guarded =
+          noGuards
+              ? List.of()
+              : !devices.isEmpty()
+                  ? devices
+                  : now.record().guards().stream()
+                      .map(GuardPolicy::device)
+                      .filter(device -> !now.revokes(device))
+                      .toList();
+      List<String> warnings = new ArrayList<>(handover.comparisons(requests));
+      if (has(requests, Role.COORDINATOR)) {
+        requireDatabase(updater);
+        if (Stream.concat(
+                    now.inForce(Role.COORDINATOR).stream().map(Ring.Party::name),
+                    requests.stream()
+                        .filter(request -> request.role() == Role.COORDINATOR)
+                        .map(JoinRequest::name))
+                .distinct()
+                .count()
+            == 2) {
+          throw new CommandFailure(
+              ExitCode.REFUSED,
+              "of two coordinators, losing either would stop the ring: add two at once, to have"
+                  + " three");
+        }
+        warnings.add(
+            "The ring serves only while more than half of its coordinators run, counting the new"
+                + " ones: start them at once.");
+      }
+      if (has(requests, Role.SATELLITE)
+          && guarded.stream()
+              .anyMatch(
+                  device ->
+                      now.guard(device)
+                          .filter(guard -> guard.satellites().isEmpty())
+                          .isPresent())) {
+        warnings.add(
+            "A device that gets its first satellite signs nothing, and no further record, until"
+                + " that satellite answers. To start the satellite first, use --no-guards and then"
+                + " 'admin guard --satellites'.");
+      }
+      handover.prepare(updater, options, requests, files, options.home(), settings);
+      return updater.apply(
+          ring -> PartyChanges.addNodes(ring, requests, guarded),
+          warnings,
+          "the ring has "
+              + requests.stream().map(JoinRequest::name).collect(Collectors.joining(", ")));
+    }
+  }
 
- private static boolean has(List<JoinRequest> requests, Role role) { return requests.stream().anyMatch(request -> request.role() == role); }
+  private static boolean has(List<JoinRequest> requests, Role role) {
+    return requests.stream().anyMatch(request -> request.role() == role);
+  }
 
- private List<JoinRequest> localRequests(RingUpdater updater) throws IOException {
- Role wanted = NewNodeCommand.role(role);
- if (wanted == Role.COORDINATOR) { requireDatabase(updater); }
- coordinators(updater).stream().flatMap(part -> part.database().stream()).findFirst().ifPresent(settings::defaultTo);
- settings.check(updater.ring());
- settings.requireComplete(wanted, updater.ring().inForce(Role.COORDINATOR).size() + files.size());
- List<JoinRequest> requests = new ArrayList<>();
- for (String name : files) { requests.add(Handover.localRequest(updater.ring(), options.home(), name, wanted)); }
- return requests; }
+  private List<JoinRequest> localRequests(RingUpdater updater) throws IOException {
+    Role wanted = NewNodeCommand.role(role);
+    if (wanted == Role.COORDINATOR) {
+      requireDatabase(updater);
+    }
+    coordinators(updater).stream()
+        .flatMap(part -> part.database().stream())
+        .findFirst()
+        .ifPresent(settings::defaultTo);
+    settings.check(updater.ring());
+    settings.requireComplete(
+        wanted, updater.ring().inForce(Role.COORDINATOR).size() + files.size());
+    List<JoinRequest> requests = new ArrayList<>();
+    for (String name : files) {
+      requests.add(Handover.localRequest(updater.ring(), options.home(), name, wanted));
+    }
+    return requests;
+  }
 
- private static List<NodeConfig.CoordinatorPart> coordinators(RingUpdater updater) {
- return Installer.nodes(updater.folder()).stream().filter(node -> !updater.ring().revokes(node.node())).map(NodeConfig::part).filter(NodeConfig.CoordinatorPart.class::isInstance).map(NodeConfig.CoordinatorPart.class::cast).toList(); }
+  private static List<NodeConfig.CoordinatorPart> coordinators(RingUpdater updater) {
+    return Installer.nodes(updater.folder()).stream()
+        .filter(node -> !updater.ring().revokes(node.node()))
+        .map(NodeConfig::part)
+        .filter(NodeConfig.CoordinatorPart.class::isInstance)
+        .map(NodeConfig.CoordinatorPart.class::cast)
+        .toList();
+  }
 
- private void requireDatabase(RingUpdater updater) {
- List<Ring.Party> all = updater.ring().inForce(Role.COORDINATOR);
- List<NodeConfig.CoordinatorPart> here = coordinators(updater);
- if (all.size() == 1 && (here.isEmpty() ? !hasDatabase : here.get(0).database().isEmpty())) {
- String name = all.get(0).name();
- throw new CommandFailure(ExitCode.CANNOT_SUCCEED, "nothing was changed: several coordinators share a PostgreSQL database, and %s %s its embedded journal. On its machine, run 'countersign node configure %s --database-url URL --database-password-file FILE' and restart it; then repeat this command%s".formatted(name, here.isEmpty() ? "may still use" : "uses", name, here.isEmpty() ? " with --has-database" : "")); } }
+  private void requireDatabase(RingUpdater updater) {
+    List<Ring.Party> all = updater.ring().inForce(Role.COORDINATOR);
+    List<NodeConfig.CoordinatorPart> here = coordinators(updater);
+    if (all.size() == 1 && (here.isEmpty() ? !hasDatabase : here.get(0).database().isEmpty())) {
+      String name = all.get(0).name();
+      throw new CommandFailure(
+          ExitCode.CANNOT_SUCCEED,
+          "nothing was changed: several coordinators share a PostgreSQL database, and %s %s its embedded journal. On its machine, run 'countersign node configure %s --database-url URL --database-password-file FILE' and restart it; then repeat this command%s"
+              .formatted(
+                  name,
+                  here.isEmpty() ? "may still use" : "uses",
+                  name,
+                  here.isEmpty() ? " with --has-database" : ""));
+    }
+  }
 }

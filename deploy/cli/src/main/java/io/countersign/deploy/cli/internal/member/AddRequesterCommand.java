@@ -1,49 +1,90 @@
 package io.countersign.deploy.cli.internal.member;
 
-import org.jspecify.annotations.Nullable;
-import io.countersign.deploy.cli.internal.change.ChangeOptions;
-import java.io.IOException;
-import picocli.CommandLine.Option;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
-import picocli.CommandLine.Parameters;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.protocol.evidence.Ring;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
-import java.util.List;
-import picocli.CommandLine.Mixin;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code countersign admin add-requester}: lets a new requester submit requests for some keys. */
-@Command(name = "add-requester", description = {"Add a requester.",
- "Its join request comes from 'countersign node new'. It needs the key swa in order to run admin commands.",
- "Example: countersign admin add-requester ci.join --key main", ChangeOptions.EXITS}, mixinStandardHelpOptions = true)
+@Command(
+    name = "add-requester",
+    description = {
+      "Add a requester.",
+      "Its join request comes from 'countersign node new'. It needs the key swa in order to run"
+          + " admin commands.",
+      "Example: countersign admin add-requester ci.join --key main",
+      ChangeOptions.EXITS
+    },
+    mixinStandardHelpOptions = true)
 public final class AddRequesterCommand implements Callable<Integer> {
- @Mixin private RingOptions options = new RingOptions();
+  @Mixin private RingOptions options = new RingOptions();
 
- @Mixin private ChangeOptions change = new ChangeOptions();
+  @Mixin private ChangeOptions change = new ChangeOptions();
 
- @Mixin private Handover handover = new Handover();
+  @Mixin private Handover handover = new Handover();
 
- @Parameters(paramLabel = "FILE", description = "The join request, or with --local the name.") private String file = "";
+  @Parameters(paramLabel = "FILE", description = "The join request, or with --local the name.")
+  private String file = "";
 
- @Option(names = "--key", required = true, split = ",", paramLabel = "KEY", description = "The keys for which it may submit requests.") private List<String> keys = List.of();
+  @Option(
+      names = "--key",
+      required = true,
+      split = ",",
+      paramLabel = "KEY",
+      description = "The keys for which it may submit requests.")
+  private List<String> keys = List.of();
 
- @Option(names = "--person", paramLabel = "NAME", description = "The approver who controls it, and so does not count for its requests.") private String person = "";
+  @Option(
+      names = "--person",
+      paramLabel = "NAME",
+      description = "The approver who controls it, and so does not count for its requests.")
+  private String person = "";
 
- @Option(names = "--into", paramLabel = "DIR", description = "With --local: the requester's own home directory, for its --home.") private @Nullable Path into;
+  @Option(
+      names = "--into",
+      paramLabel = "DIR",
+      description = "With --local: the requester's own home directory, for its --home.")
+  private @Nullable Path into;
 
- @Override public Integer call() throws IOException, InterruptedException {
- if (handover.isLocal() == (into == null)) { throw new CommandFailure(ExitCode.LOCAL, "--local and --into DIR go together: each requester has its own home directory"); }
- Path home = into == null ? options.home() : RingOptions.home(into);
- try (RingUpdater updater = RingUpdater.open(options, change)) {
- Ring now = updater.ring();
- if (new Installer(home, Welcome.of(updater.session(), updater.folder()), now).knownFingerprint().filter(pin -> !pin.equals(now.genesis())).isPresent()) {
- throw new CommandFailure(ExitCode.LOCAL, home + " holds another ring of this name: choose another directory"); }
- List<JoinRequest> requests = handover.isLocal() ? List.of(Handover.localRequest(now, home, file, Role.REQUESTER)) : handover.read(List.of(file));
- JoinRequest request = requests.get(0);
- handover.prepare(updater, options, requests, List.of(file), home, new NodeSettings());
- return updater.apply(ring -> PartyChanges.addRequester(ring, request, person, keys), handover.comparisons(requests), "requester " + request.name() + " is added"); } }
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (handover.isLocal() == (into == null)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--local and --into DIR go together: each requester has its own home directory");
+    }
+    Path home = into == null ? options.home() : RingOptions.home(into);
+    try (RingUpdater updater = RingUpdater.open(options, change)) {
+      Ring now = updater.ring();
+      if (new Installer(home, Welcome.of(updater.session(), updater.folder()), now)
+          .knownFingerprint()
+          .filter(pin -> !pin.equals(now.genesis()))
+          .isPresent()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, home + " holds another ring of this name: choose another directory");
+      }
+      List<JoinRequest> requests =
+          handover.isLocal()
+              ? List.of(Handover.localRequest(now, home, file, Role.REQUESTER))
+              : handover.read(List.of(file));
+      JoinRequest request = requests.get(0);
+      handover.prepare(updater, options, requests, List.of(file), home, new NodeSettings());
+      return updater.apply(
+          ring -> PartyChanges.addRequester(ring, request, person, keys),
+          handover.comparisons(requests),
+          "requester " + request.name() + " is added");
+    }
+  }
 }

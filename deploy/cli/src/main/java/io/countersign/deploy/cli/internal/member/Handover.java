@@ -1,109 +1,204 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.io.IOException;
-import java.util.Map;
-import io.countersign.protocol.thresholdrsa.Octets;
-import picocli.CommandLine.Option;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.RingOptions;
-import java.util.stream.Stream;
-import java.time.Clock;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.cli.internal.file.OutputFile;
-import io.countersign.deploy.cli.internal.change.RingUpdater;
-import io.countersign.deploy.local.PartyFiles;
 import io.countersign.coordinator.StatusView;
-import io.countersign.protocol.evidence.Ring;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.List;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.local.PartyFiles;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
 /**
- * The options and steps that the commands for join requests share: showing the requests' words before
- * the change, and delivering the records to the new parties after it.
+ * The options and steps that the commands for join requests share: showing the requests' words
+ * before the change, and delivering the records to the new parties after it.
  */
 final class Handover {
- @Option(names = "--local", description = "Generate the keys and install the party on this machine, for a local ring. Give its NAME instead of a file.") private boolean local;
+  @Option(
+      names = "--local",
+      description =
+          "Generate the keys and install the party on this machine, for a local ring. Give its NAME"
+              + " instead of a file.")
+  private boolean local;
 
- @Option(names = {"-o", "--output"}, paramLabel = "FILE", description = "The welcome file for the party (default: NAME.welcome).") private String output = "";
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "The welcome file for the party (default: NAME.welcome).")
+  private String output = "";
 
- @Option(names = "--words", paramLabel = "WORDS", split = ",", description = "The words that each join request must have, for scripts.") private List<String> words = List.of();
+  @Option(
+      names = "--words",
+      paramLabel = "WORDS",
+      split = ",",
+      description = "The words that each join request must have, for scripts.")
+  private List<String> words = List.of();
 
- boolean isLocal() { return local; }
+  boolean isLocal() {
+    return local;
+  }
 
- /** Reads join requests, and compares their words with those given. */
- List<JoinRequest> read(List<String> files) throws IOException {
- List<JoinRequest> requests = new ArrayList<>();
- for (String file : files) { requests.add(JoinRequest.read(Path.of(file))); }
- if (!words.isEmpty() && !words.equals(requests.stream().map(JoinRequest::words).toList())) {
- throw new CommandFailure(ExitCode.INTEGRITY, "the join request has other words than --words, so nothing was changed: get the file again from its maker"); }
- return requests; }
+  /** Reads join requests, and compares their words with those given. */
+  List<JoinRequest> read(List<String> files) throws IOException {
+    List<JoinRequest> requests = new ArrayList<>();
+    for (String file : files) {
+      requests.add(JoinRequest.read(Path.of(file)));
+    }
+    if (!words.isEmpty() && !words.equals(requests.stream().map(JoinRequest::words).toList())) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY,
+          "the join request has other words than --words, so nothing was changed: get the file"
+              + " again from its maker");
+    }
+    return requests;
+  }
 
- /**
- * Returns the join request of a party that is added on this machine. A repeated command gets the same
- * request, also once the party is installed.
- */
- static JoinRequest localRequest(Ring ring, Path home, String name, Role role) throws IOException {
- Newcomer newcomer = Newcomer.of(home, name);
- if (!newcomer.exists() && ring.party(name).isPresent()) {
- RingRecord.PartyEntry entry = PartyChanges.existing(ring, name);
- if (!entry.role().equals(role.label())) { throw new CommandFailure(ExitCode.REFUSED, "the ring has a party " + name + " already: choose another name"); }
- return new JoinRequest(JoinRequest.VERSION, entry, ""); }
- if (!newcomer.exists() || newcomer.request().role() != role) {
- List<Endpoint> free = PartyFiles.freeAddresses(2);
- newcomer.create(role, role == Role.REQUESTER ? "" : free.get(0).toString(), role == Role.COORDINATOR ? free.get(1).toString() : "", Clock.systemUTC().instant()); }
- return newcomer.request(); }
+  /**
+   * Returns the join request of a party that is added on this machine. A repeated command gets the
+   * same request, also once the party is installed.
+   */
+  static JoinRequest localRequest(Ring ring, Path home, String name, Role role) throws IOException {
+    Newcomer newcomer = Newcomer.of(home, name);
+    if (!newcomer.exists() && ring.party(name).isPresent()) {
+      RingRecord.PartyEntry entry = PartyChanges.existing(ring, name);
+      if (!entry.role().equals(role.label())) {
+        throw new CommandFailure(
+            ExitCode.REFUSED, "the ring has a party " + name + " already: choose another name");
+      }
+      return new JoinRequest(JoinRequest.VERSION, entry, "");
+    }
+    if (!newcomer.exists() || newcomer.request().role() != role) {
+      List<Endpoint> free = PartyFiles.freeAddresses(2);
+      newcomer.create(
+          role,
+          role == Role.REQUESTER ? "" : free.get(0).toString(),
+          role == Role.COORDINATOR ? free.get(1).toString() : "",
+          Clock.systemUTC().instant());
+    }
+    return newcomer.request();
+  }
 
- /** Returns the lines that ask to compare the words. */
- List<String> comparisons(List<JoinRequest> requests) {
- return local ? List.of() : requests.stream().map(request -> "Go on only if the maker of %s reads these words to you: %s".formatted(request.name(), request.words())).toList(); }
+  /** Returns the lines that ask to compare the words. */
+  List<String> comparisons(List<JoinRequest> requests) {
+    return local
+        ? List.of()
+        : requests.stream()
+            .map(
+                request ->
+                    "Go on only if the maker of %s reads these words to you: %s"
+                        .formatted(request.name(), request.words()))
+            .toList();
+  }
 
- /**
- * Arranges what happens once the record is signed.
- *
- * @param files the command's arguments, which the welcome file must not overwrite
- * @param into the home directory in which a local party is installed
- */
- void prepare(RingUpdater updater, RingOptions options, List<JoinRequest> requests, List<String> files, Path into, NodeSettings settings) {
- Optional<OutputFile> file = local && output.isEmpty() ? Optional.empty() : Optional.of(output(output, requests.get(0).name(), files, options));
- Map<String, String> apis = new LinkedHashMap<>();
- requests.stream().filter(request -> !request.api().isEmpty()).forEach(request -> apis.put(request.name(), request.api()));
- updater.whenSigned(() -> {
- Welcome welcome = Welcome.of(updater.session(), updater.folder()).withApis(apis);
- if (file.isPresent()) { write(welcome, file.get(), updater.ring()).forEach(updater::report); }
- if (local) { updater.report("installed", new Installer(into, welcome, updater.ring()).installNewcomers(settings)); }
- new Installer(options.home(), welcome, updater.ring()).updateParties(apis); }); }
+  /**
+   * Arranges what happens once the record is signed.
+   *
+   * @param files the command's arguments, which the welcome file must not overwrite
+   * @param into the home directory in which a local party is installed
+   */
+  void prepare(
+      RingUpdater updater,
+      RingOptions options,
+      List<JoinRequest> requests,
+      List<String> files,
+      Path into,
+      NodeSettings settings) {
+    Optional<OutputFile> file =
+        local && output.isEmpty()
+            ? Optional.empty()
+            : Optional.of(output(output, requests.get(0).name(), files, options));
+    Map<String, String> apis = new LinkedHashMap<>();
+    requests.stream()
+        .filter(request -> !request.api().isEmpty())
+        .forEach(request -> apis.put(request.name(), request.api()));
+    updater.whenSigned(
+        () -> {
+          Welcome welcome = Welcome.of(updater.session(), updater.folder()).withApis(apis);
+          if (file.isPresent()) {
+            write(welcome, file.get(), updater.ring()).forEach(updater::report);
+          }
+          if (local) {
+            updater.report(
+                "installed",
+                new Installer(into, welcome, updater.ring()).installNewcomers(settings));
+          }
+          new Installer(options.home(), welcome, updater.ring()).updateParties(apis);
+        });
+  }
 
- /** Checks the destination of a welcome file. It may replace only another welcome file. */
- static OutputFile output(String given, String stem, List<String> inputs, RingOptions options) {
- OutputFile file = OutputFile.of(given.isEmpty() ? OutputFile.derived(stem + ".welcome") : given, OutputFile.Existing.KEEP, inputs.stream().map(Path::of).toList()).apartFromJson(options.json());
- file.requireReplaceable(Handover::isWelcome);
- return file; }
+  /** Checks the destination of a welcome file. It may replace only another welcome file. */
+  static OutputFile output(String given, String stem, List<String> inputs, RingOptions options) {
+    OutputFile file =
+        OutputFile.of(
+                given.isEmpty() ? OutputFile.derived(stem + ".welcome") : given,
+                OutputFile.Existing.KEEP,
+                inputs.stream().map(Path::of).toList())
+            .apartFromJson(options.json());
+    file.requireReplaceable(Handover::isWelcome);
+    return file;
+  }
 
- private static boolean isWelcome(Octets start) { return new String(start.toByteArray(), StandardCharsets.US_ASCII).contains("\"" + Welcome.TYPE + "\""); }
+  private static boolean isWelcome(Octets start) {
+    return new String(start.toByteArray(), StandardCharsets.US_ASCII)
+        .contains("\"" + Welcome.TYPE + "\"");
+  }
 
- /** Writes a welcome file, says how to use it, and returns the fields of the JSON result. */
- static Map<String, Object> write(Welcome welcome, OutputFile file, Ring ring) throws InterruptedException { String fingerprint = ring.genesis().hex();
- file.write(welcome.encoded(), Handover::isWelcome);
- 
- Console.say("%s is public. On the other machine, run: countersign node install %s --fingerprint %s".formatted(file, file, fingerprint)); return Map.of("welcome", file.toString(), "fingerprint", fingerprint); }
+  /** Writes a welcome file, says how to use it, and returns the fields of the JSON result. */
+  static Map<String, Object> write(Welcome welcome, OutputFile file, Ring ring)
+      throws InterruptedException {
+    String fingerprint = ring.genesis().hex();
+    file.write(welcome.encoded(), Handover::isWelcome);
 
- /**
- * Refuses to change the only coordinator while a node is down. That node would never learn of the
- * change, because only a coordinator could tell it.
- */
- static void requireAllReachable(RingUpdater updater, String name) throws InterruptedException {
- if (!updater.ring().inForce(Role.COORDINATOR).stream().map(Ring.Party::name).toList().equals(List.of(name))) { return; }
- StatusView status = updater.session().api().status();
- List<String> down = Stream.concat(
- status.devices().stream().filter(one -> one.state().equals("down") || one.state().equals("record-differs")).map(StatusView.DeviceView::name),
- status.agents().stream().filter(one -> one.state().equals("down") && !one.node().isEmpty()).map(StatusView.AgentView::node)).distinct().toList();
- if (!down.isEmpty()) {
- throw new CommandFailure(ExitCode.CANNOT_SUCCEED, "nothing was changed: %s is the only coordinator, and these nodes would miss the change: %s. Start them; or add --force, and bring them the welcome file later".formatted(name, String.join(", ", down))); } }
+    Console.say(
+        "%s is public. On the other machine, run: countersign node install %s --fingerprint %s"
+            .formatted(file, file, fingerprint));
+    return Map.of("welcome", file.toString(), "fingerprint", fingerprint);
+  }
+
+  /**
+   * Refuses to change the only coordinator while a node is down. That node would never learn of the
+   * change, because only a coordinator could tell it.
+   */
+  static void requireAllReachable(RingUpdater updater, String name) throws InterruptedException {
+    if (!updater.ring().inForce(Role.COORDINATOR).stream()
+        .map(Ring.Party::name)
+        .toList()
+        .equals(List.of(name))) {
+      return;
+    }
+    StatusView status = updater.session().api().status();
+    List<String> down =
+        Stream.concat(
+                status.devices().stream()
+                    .filter(
+                        one -> one.state().equals("down") || one.state().equals("record-differs"))
+                    .map(StatusView.DeviceView::name),
+                status.agents().stream()
+                    .filter(one -> one.state().equals("down") && !one.node().isEmpty())
+                    .map(StatusView.AgentView::node))
+            .distinct()
+            .toList();
+    if (!down.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.CANNOT_SUCCEED,
+          "nothing was changed: %s is the only coordinator, and these nodes would miss the change: %s. Start them; or add --force, and bring them the welcome file later"
+              .formatted(name, String.join(", ", down)));
+    }
+  }
 }

@@ -1,68 +1,131 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.io.IOException;
-import java.util.Map;
-import io.countersign.protocol.thresholdrsa.Octets;
-import picocli.CommandLine.Option;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
-import picocli.CommandLine.Parameters;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import java.util.Optional;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
-import java.util.List;
-import java.util.LinkedHashMap;
-import picocli.CommandLine.Mixin;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code countersign node install}: applies a welcome file on a party's machine. */
-@Command(name = "install", description = {"Install a new party, or update the parties here, from a welcome file.",
- "It completes the directory of each party from 'node new' that the ring now lists. Parties that are already here get the records that they lack, and requesters the coordinators' addresses.",
- "Example: countersign node install beat-4.welcome --fingerprint HEX",
- "Exit codes: 0 done; 1 usage or local error; 6 the file is damaged or of another ring."}, mixinStandardHelpOptions = true)
+@Command(
+    name = "install",
+    description = {
+      "Install a new party, or update the parties here, from a welcome file.",
+      "It completes the directory of each party from 'node new' that the ring now lists. Parties"
+          + " that are already here get the records that they lack, and requesters the"
+          + " coordinators' addresses.",
+      "Example: countersign node install beat-4.welcome --fingerprint HEX",
+      "Exit codes: 0 done; 1 usage or local error; 6 the file is damaged or of another ring."
+    },
+    mixinStandardHelpOptions = true)
 public final class InstallCommand implements Callable<Integer> {
- @Mixin private HomeOptions options = new HomeOptions();
+  @Mixin private HomeOptions options = new HomeOptions();
 
- @Mixin private NodeSettings settings = new NodeSettings();
+  @Mixin private NodeSettings settings = new NodeSettings();
 
- @Parameters(paramLabel = "FILE", description = "The welcome file.") private Path file = Path.of("");
+  @Parameters(paramLabel = "FILE", description = "The welcome file.")
+  private Path file = Path.of("");
 
- @Option(names = "--fingerprint", paramLabel = "HEX", description = "The ring's fingerprint, from a source that you trust. Needed unless the ring is already on this machine.") private String fingerprint = "";
+  @Option(
+      names = "--fingerprint",
+      paramLabel = "HEX",
+      description =
+          "The ring's fingerprint, from a source that you trust. Needed unless the ring is already"
+              + " on this machine.")
+  private String fingerprint = "";
 
- @Option(names = "--api", paramLabel = "COORDINATOR=HOST:PORT", description = "Where the requesters here reach a coordinator. May be repeated.") private Map<String, String> apis = new LinkedHashMap<>();
+  @Option(
+      names = "--api",
+      paramLabel = "COORDINATOR=HOST:PORT",
+      description = "Where the requesters here reach a coordinator. May be repeated.")
+  private Map<String, String> apis = new LinkedHashMap<>();
 
- @Option(names = "--non-interactive", description = "Never prompt. This command never does.")
- @SuppressWarnings("unused") private boolean nonInteractive;
+  @Option(names = "--non-interactive", description = "Never prompt. This command never does.")
+  @SuppressWarnings("unused")
+  private boolean nonInteractive;
 
- @Override public Integer call() throws IOException {
- Welcome welcome = Welcome.read(file).withApis(apis);
- Ring ring = welcome.ring();
- Installer installer = new Installer(Installer.requireOwn(options.home()), welcome, ring);
- Optional<Octets> known = installer.knownFingerprint();
- requireTrusted(ring, known);
- settings.check(ring);
- apis.forEach((name, address) -> {
- JoinRequest.endpoint(address);
- if (ring.party(name).filter(party -> party.role() == Role.COORDINATOR).isEmpty()) { throw new CommandFailure(ExitCode.LOCAL, "--api: the ring has no coordinator '" + Name.printable(name) + "'"); } });
- Map<String, String> installed = installer.installNewcomers(settings);
- if (installed.isEmpty() && known.isEmpty()) {
- throw new CommandFailure(ExitCode.LOCAL, "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new', with a welcome file from after the party was added".formatted(ring.sequence(), ring.name(), options.home())); }
- List<String> updated = installer.updateParties(apis);
- installed.forEach((name, place) -> Console.say(ring.party(name).orElseThrow().role() == Role.REQUESTER
- ? "try it: countersign status --ring " + ring.name()
- : "start it: systemctl enable --now countersign@%s, or countersign node run --conf %s/node.conf".formatted(name, place)));
- if (!updated.isEmpty()) { Console.say("updated to record %s: %s. Restart the nodes among them, except heartbeat sources and satellites".formatted(ring.sequence(), String.join(", ", updated))); }
- else if (installed.isEmpty()) { Console.say("nothing was changed: the parties here already have record " + ring.sequence()); }
- if (options.json()) { Console.json(Map.of("ring", ring.name(), "record", ring.sequence(), "installed", installed, "updated", updated)); }
- return ExitCode.DONE.code(); }
+  @Override
+  public Integer call() throws IOException {
+    Welcome welcome = Welcome.read(file).withApis(apis);
+    Ring ring = welcome.ring();
+    Installer installer = new Installer(Installer.requireOwn(options.home()), welcome, ring);
+    Optional<Octets> known = installer.knownFingerprint();
+    requireTrusted(ring, known);
+    settings.check(ring);
+    apis.forEach(
+        (name, address) -> {
+          JoinRequest.endpoint(address);
+          if (ring.party(name).filter(party -> party.role() == Role.COORDINATOR).isEmpty()) {
+            throw new CommandFailure(
+                ExitCode.LOCAL,
+                "--api: the ring has no coordinator '" + Name.printable(name) + "'");
+          }
+        });
+    Map<String, String> installed = installer.installNewcomers(settings);
+    if (installed.isEmpty() && known.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "record %s of ring %s lists no party whose keys are in %s: run this where you ran 'countersign node new', with a welcome file from after the party was added"
+              .formatted(ring.sequence(), ring.name(), options.home()));
+    }
+    List<String> updated = installer.updateParties(apis);
+    installed.forEach(
+        (name, place) ->
+            Console.say(
+                ring.party(name).orElseThrow().role() == Role.REQUESTER
+                    ? "try it: countersign status --ring " + ring.name()
+                    : "start it: systemctl enable --now countersign@%s, or countersign node run --conf %s/node.conf"
+                        .formatted(name, place)));
+    if (!updated.isEmpty()) {
+      Console.say(
+          "updated to record %s: %s. Restart the nodes among them, except heartbeat sources and satellites"
+              .formatted(ring.sequence(), String.join(", ", updated)));
+    } else if (installed.isEmpty()) {
+      Console.say("nothing was changed: the parties here already have record " + ring.sequence());
+    }
+    if (options.json()) {
+      Console.json(
+          Map.of(
+              "ring",
+              ring.name(),
+              "record",
+              ring.sequence(),
+              "installed",
+              installed,
+              "updated",
+              updated));
+    }
+    return ExitCode.DONE.code();
+  }
 
- private void requireTrusted(Ring ring, Optional<Octets> known) {
- if (fingerprint.isEmpty() ? known.isEmpty() : !fingerprint.matches("[0-9a-fA-F]{64}")) {
- throw new CommandFailure(ExitCode.LOCAL, "add --fingerprint with the ring's 64 hex digits: ask the administrator for them, and not in the way by which the file came"); }
- if (known.filter(pin -> !pin.equals(ring.genesis())).isPresent() || !fingerprint.isEmpty() && !fingerprint.equalsIgnoreCase(ring.genesis().hex())) {
- throw new CommandFailure(ExitCode.INTEGRITY, file + " is of another ring than the one that you trust, so nothing was changed: ask the administrator for the right file"); } }
+  private void requireTrusted(Ring ring, Optional<Octets> known) {
+    if (fingerprint.isEmpty() ? known.isEmpty() : !fingerprint.matches("[0-9a-fA-F]{64}")) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "add --fingerprint with the ring's 64 hex digits: ask the administrator for them, and not"
+              + " in the way by which the file came");
+    }
+    if (known.filter(pin -> !pin.equals(ring.genesis())).isPresent()
+        || !fingerprint.isEmpty() && !fingerprint.equalsIgnoreCase(ring.genesis().hex())) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY,
+          file
+              + " is of another ring than the one that you trust, so nothing was changed: ask the"
+              + " administrator for the right file");
+    }
+  }
 }

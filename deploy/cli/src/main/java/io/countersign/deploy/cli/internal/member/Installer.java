@@ -1,165 +1,254 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.protocol.log.NodeLog;
-import java.nio.file.Files;
-import io.countersign.deploy.local.PrivateFiles;
-import io.countersign.deploy.config.NodeConfigReader;
-import java.io.IOException;
-import java.util.Map;
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.deploy.config.ConfigException;
-import java.time.Clock;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.coordinator.journal.JournalFile;
-import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.node.LogOwners;
-import io.countersign.deploy.config.RecordFolder;
-import io.countersign.deploy.local.PartyFiles;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import java.util.Optional;
-import io.countersign.deploy.membership.internal.Moves;
-import io.countersign.protocol.evidence.Jws;
-import io.countersign.deploy.config.NodeKeys;
-import java.util.ArrayList;
-import io.countersign.deploy.config.internal.TextFile;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.nio.file.Path;
 import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.local.PartyFiles;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.membership.internal.Moves;
+import io.countersign.deploy.node.LogOwners;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
- * Applies a trusted {@link Welcome} to one home directory. It gives the parties there the records that
- * they lack, and installs each {@link Newcomer} that the ring now lists. An interrupted run can be
- * repeated.
+ * Applies a trusted {@link Welcome} to one home directory. It gives the parties there the records
+ * that they lack, and installs each {@link Newcomer} that the ring now lists. An interrupted run
+ * can be repeated.
  */
 final class Installer {
- private final Path home;
- private final Welcome welcome;
- private final Ring ring;
- private final RingFolder folder;
- private final Clock clock = Clock.systemUTC();
+  private final Path home;
+  private final Welcome welcome;
+  private final Ring ring;
+  private final RingFolder folder;
+  private final Clock clock = Clock.systemUTC();
 
- /** @param ring the welcome file's ring, whose fingerprint the caller has checked */
- Installer(Path home, Welcome welcome, Ring ring) {
- this.home = home; this.welcome = welcome; this.ring = ring; this.folder = RingFolder.of(home, ring.name()); }
+  /**
+   * @param ring the welcome file's ring, whose fingerprint the caller has checked
+   */
+  Installer(Path home, Welcome welcome, Ring ring) {
+    this.home = home;
+    this.welcome = welcome;
+    this.ring = ring;
+    this.folder = RingFolder.of(home, ring.name());
+  }
 
- /**
- * Returns a home directory, unless root would write into another user's. That user's node could not
- * read the files, and could redirect the writes with links.
- */
- static Path requireOwn(Path home) throws IOException {
- String owner = Files.exists(home) ? Files.getOwner(home).getName() : "root";
- if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
- throw new CommandFailure(ExitCode.LOCAL, home + " belongs to " + owner + ": run this command with sudo -u " + owner); }
- return home; }
+  /**
+   * Returns a home directory, unless root would write into another user's. That user's node could
+   * not read the files, and could redirect the writes with links.
+   */
+  static Path requireOwn(Path home) throws IOException {
+    String owner = Files.exists(home) ? Files.getOwner(home).getName() : "root";
+    if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          home + " belongs to " + owner + ": run this command with sudo -u " + owner);
+    }
+    return home;
+  }
 
- /** Returns the configurations of the nodes that could start. */
- static List<NodeConfig> nodes(RingFolder folder) {
- List<NodeConfig> all = new ArrayList<>();
- for (String name : folder.nodeNames()) {
- try { all.add(NodeConfigReader.read(folder.node(name).config())); }
- catch (ConfigException e) { Console.say(name + " is left out, because it cannot start: see 'countersign doctor'"); } }
- return all; }
+  /** Returns the configurations of the nodes that could start. */
+  static List<NodeConfig> nodes(RingFolder folder) {
+    List<NodeConfig> all = new ArrayList<>();
+    for (String name : folder.nodeNames()) {
+      try {
+        all.add(NodeConfigReader.read(folder.node(name).config()));
+      } catch (ConfigException e) {
+        Console.say(name + " is left out, because it cannot start: see 'countersign doctor'");
+      }
+    }
+    return all;
+  }
 
- /** Returns the fingerprint of the ring of this name that is already in the home directory. */
- Optional<Octets> knownFingerprint() throws IOException {
- if (folder.hasRequester()) { return Optional.of(NodeConfigReader.readClient(folder.clientConfig()).recordPin()); }
- if (folder.exists()) { return Optional.of(Jws.parse(TextFile.line(folder.record(), Jws.MAX_CHARS), RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256()); }
- return nodes(folder).stream().map(NodeConfig::recordPin).findFirst(); }
+  /** Returns the fingerprint of the ring of this name that is already in the home directory. */
+  Optional<Octets> knownFingerprint() throws IOException {
+    if (folder.hasRequester()) {
+      return Optional.of(NodeConfigReader.readClient(folder.clientConfig()).recordPin());
+    }
+    if (folder.exists()) {
+      return Optional.of(
+          Jws.parse(TextFile.line(folder.record(), Jws.MAX_CHARS), RingRecord.TYPE, Jws.MAX_CHARS)
+              .payloadSha256());
+    }
+    return nodes(folder).stream().map(NodeConfig::recordPin).findFirst();
+  }
 
- /**
- * Installs the newcomers that the ring lists.
- *
- * @return their directories, by name
- */
- Map<String, String> installNewcomers(NodeSettings settings) throws IOException {
- Map<String, String> installed = new LinkedHashMap<>();
- for (Ring.Party party : ring.parties()) {
- Newcomer newcomer = Newcomer.of(home, party.name());
- if (newcomer.isIn(ring)) {
- Path place = place(party);
- if (Files.exists(place)) { new KeySwap(ring, party, welcome, newcomer, clock).in(place, settings); } else { create(party, newcomer, settings, place); }
- if (party.role() != Role.REQUESTER) { expose(party.name()); }
- installed.put(party.name(), place.toString());
- Console.say(party.name() + " is installed in " + place); } }
- return installed; }
+  /**
+   * Installs the newcomers that the ring lists.
+   *
+   * @return their directories, by name
+   */
+  Map<String, String> installNewcomers(NodeSettings settings) throws IOException {
+    Map<String, String> installed = new LinkedHashMap<>();
+    for (Ring.Party party : ring.parties()) {
+      Newcomer newcomer = Newcomer.of(home, party.name());
+      if (newcomer.isIn(ring)) {
+        Path place = place(party);
+        if (Files.exists(place)) {
+          new KeySwap(ring, party, welcome, newcomer, clock).in(place, settings);
+        } else {
+          create(party, newcomer, settings, place);
+        }
+        if (party.role() != Role.REQUESTER) {
+          expose(party.name());
+        }
+        installed.put(party.name(), place.toString());
+        Console.say(party.name() + " is installed in " + place);
+      }
+    }
+    return installed;
+  }
 
- private void expose(String node) throws IOException {
- Path link = home.resolve(node); if (home.equals(Path.of("/var/lib/countersign")) && !Files.isSymbolicLink(link)) { Files.createSymbolicLink(link, home.relativize(folder.node(node).path())); } }
+  private void expose(String node) throws IOException {
+    Path link = home.resolve(node);
+    if (home.equals(Path.of("/var/lib/countersign")) && !Files.isSymbolicLink(link)) {
+      Files.createSymbolicLink(link, home.relativize(folder.node(node).path()));
+    }
+  }
 
- private Path place(Ring.Party party) {
- if (party.role() != Role.REQUESTER) { return folder.node(party.name()).path(); }
- boolean first = !folder.hasRequester() || Files.exists(folder.client()) && NodeConfigReader.readClient(folder.clientConfig()).requester().equals(party.name());
- return first ? folder.client() : folder.path().resolve("client-" + party.name()); }
+  private Path place(Ring.Party party) {
+    if (party.role() != Role.REQUESTER) {
+      return folder.node(party.name()).path();
+    }
+    boolean first =
+        !folder.hasRequester()
+            || Files.exists(folder.client())
+                && NodeConfigReader.readClient(folder.clientConfig())
+                    .requester()
+                    .equals(party.name());
+    return first ? folder.client() : folder.path().resolve("client-" + party.name());
+  }
 
- /** Completes the newcomer's directory, checks it as the party would, and moves it into place. */
- private void create(Ring.Party party, Newcomer newcomer, NodeSettings settings, Path place) throws IOException {
- Role role = party.role();
- settings.requireComplete(role, ring.inForce(Role.COORDINATOR).size());
- if (role == Role.HEARTBEAT) { settings.completeTargets(ring, party.name(), welcome.guards()); }
- Path making = newcomer.path();
- for (String leftover : List.of("records", "log", "journal")) { PrivateFiles.deleteTree(making.resolve(leftover)); }
- PrivateFiles.replace(making.resolve("ring.jws"), welcome.records().get(0));
- welcome.copyTo(making.resolve("ring.jws"));
- Path conf = making.resolve(role == Role.REQUESTER ? "client.conf" : "node.conf");
- Map<String, Endpoint> apis = role == Role.COORDINATOR ? Map.of(party.name(), Endpoint.parse(newcomer.request().api())) : apis(ring, welcome.apis());
- PrivateFiles.replace(conf, PartyFiles.config(ring, party, apis));
- if (role == Role.REQUESTER) {
- NodeKeys.open(NodeConfigReader.readClient(conf).sources(), clock).close();
- } else {
- ConfigFile config = new ConfigFile(conf);
- settings.applyTo(config, role);
- config.save();
- try (IdentitySigner identity = PartyFiles.identity(newcomer.keys())) { NodeLog.create(making.resolve("log"), LogOwners.of(party.name(), identity), clock).close(); }
- if (role == Role.COORDINATOR) { JournalFile.open(PrivateFiles.folder(making.resolve("journal")), clock).close(); }
- NodeKeys.open(NodeConfigReader.read(conf), clock).close(); }
- PrivateFiles.folder(place.resolveSibling(""));
- if (!folder.exists()) { PrivateFiles.create(folder.record(), welcome.records().get(0)); }
- PrivateFiles.move(making, place);
- Files.delete(place.resolve(Newcomer.REQUEST)); }
+  /** Completes the newcomer's directory, checks it as the party would, and moves it into place. */
+  private void create(Ring.Party party, Newcomer newcomer, NodeSettings settings, Path place)
+      throws IOException {
+    Role role = party.role();
+    settings.requireComplete(role, ring.inForce(Role.COORDINATOR).size());
+    if (role == Role.HEARTBEAT) {
+      settings.completeTargets(ring, party.name(), welcome.guards());
+    }
+    Path making = newcomer.path();
+    for (String leftover : List.of("records", "log", "journal")) {
+      PrivateFiles.deleteTree(making.resolve(leftover));
+    }
+    PrivateFiles.replace(making.resolve("ring.jws"), welcome.records().get(0));
+    welcome.copyTo(making.resolve("ring.jws"));
+    Path conf = making.resolve(role == Role.REQUESTER ? "client.conf" : "node.conf");
+    Map<String, Endpoint> apis =
+        role == Role.COORDINATOR
+            ? Map.of(party.name(), Endpoint.parse(newcomer.request().api()))
+            : apis(ring, welcome.apis());
+    PrivateFiles.replace(conf, PartyFiles.config(ring, party, apis));
+    if (role == Role.REQUESTER) {
+      NodeKeys.open(NodeConfigReader.readClient(conf).sources(), clock).close();
+    } else {
+      ConfigFile config = new ConfigFile(conf);
+      settings.applyTo(config, role);
+      config.save();
+      try (IdentitySigner identity = PartyFiles.identity(newcomer.keys())) {
+        NodeLog.create(making.resolve("log"), LogOwners.of(party.name(), identity), clock).close();
+      }
+      if (role == Role.COORDINATOR) {
+        JournalFile.open(PrivateFiles.folder(making.resolve("journal")), clock).close();
+      }
+      NodeKeys.open(NodeConfigReader.read(conf), clock).close();
+    }
+    PrivateFiles.folder(place.resolveSibling(""));
+    if (!folder.exists()) {
+      PrivateFiles.create(folder.record(), welcome.records().get(0));
+    }
+    PrivateFiles.move(making, place);
+    Files.delete(place.resolve(Newcomer.REQUEST));
+  }
 
- /**
- * Gives the parties in this home the records that they lack, and requesters the coordinators' addresses.
- *
- * @param apis API addresses by coordinator, which override those that a requester has
- * @return the names of the parties whose files changed
- */
- List<String> updateParties(Map<String, String> apis) throws IOException {
- List<String> updated = new ArrayList<>();
- for (NodeConfig node : nodes(folder)) { if (welcome.copyTo(node.recordFile())) { updated.add(node.node()); } }
- if (Files.isDirectory(folder.path())) {
- try (DirectoryStream<Path> clients = Files.newDirectoryStream(folder.path(), "{client,client-*}")) {
- for (Path client : clients) { updateClient(client.resolve("client.conf"), apis).ifPresent(updated::add); } } }
- return updated; }
+  /**
+   * Gives the parties in this home the records that they lack, and requesters the coordinators'
+   * addresses.
+   *
+   * @param apis API addresses by coordinator, which override those that a requester has
+   * @return the names of the parties whose files changed
+   */
+  List<String> updateParties(Map<String, String> apis) throws IOException {
+    List<String> updated = new ArrayList<>();
+    for (NodeConfig node : nodes(folder)) {
+      if (welcome.copyTo(node.recordFile())) {
+        updated.add(node.node());
+      }
+    }
+    if (Files.isDirectory(folder.path())) {
+      try (DirectoryStream<Path> clients =
+          Files.newDirectoryStream(folder.path(), "{client,client-*}")) {
+        for (Path client : clients) {
+          updateClient(client.resolve("client.conf"), apis).ifPresent(updated::add);
+        }
+      }
+    }
+    return updated;
+  }
 
- private Optional<String> updateClient(Path conf, Map<String, String> overrides) throws IOException {
- ClientConfig client = NodeConfigReader.readClient(conf);
- boolean changed = welcome.copyTo(client.recordFile());
- // The requester may have later records than the welcome file.
- Ring latest = ring.snapshot();
- RecordFolder.beside(client.recordFile()).obey(latest);
- Map<String, String> known = new LinkedHashMap<>();
- client.coordinators().forEach(one -> known.put(one.name(), one.api().toString()));
- welcome.apis().forEach(known::putIfAbsent);
- known.putAll(overrides);
- List<ClientConfig.Coordinator> wanted = apis(latest, known).entrySet().stream().map(one -> new ClientConfig.Coordinator(one.getKey(), one.getValue())).toList();
- if (!wanted.isEmpty() && !wanted.equals(client.coordinators())) {
- ConfigFile config = new ConfigFile(conf);
- config.set("api", wanted.stream().map(one -> "{ coordinator = \"%s\", %s }".formatted(one.name(), ConfigFile.fields(one.api()))).toList());
- changed |= config.save(); }
- return changed ? Optional.of(client.requester()) : Optional.empty(); }
+  private Optional<String> updateClient(Path conf, Map<String, String> overrides)
+      throws IOException {
+    ClientConfig client = NodeConfigReader.readClient(conf);
+    boolean changed = welcome.copyTo(client.recordFile());
+    // The requester may have later records than the welcome file.
+    Ring latest = ring.snapshot();
+    RecordFolder.beside(client.recordFile()).obey(latest);
+    Map<String, String> known = new LinkedHashMap<>();
+    client.coordinators().forEach(one -> known.put(one.name(), one.api().toString()));
+    welcome.apis().forEach(known::putIfAbsent);
+    known.putAll(overrides);
+    List<ClientConfig.Coordinator> wanted =
+        apis(latest, known).entrySet().stream()
+            .map(one -> new ClientConfig.Coordinator(one.getKey(), one.getValue()))
+            .toList();
+    if (!wanted.isEmpty() && !wanted.equals(client.coordinators())) {
+      ConfigFile config = new ConfigFile(conf);
+      config.set(
+          "api",
+          wanted.stream()
+              .map(
+                  one ->
+                      "{ coordinator = \"%s\", %s }"
+                          .formatted(one.name(), ConfigFile.fields(one.api())))
+              .toList());
+      changed |= config.save();
+    }
+    return changed ? Optional.of(client.requester()) : Optional.empty();
+  }
 
- /** Returns the API addresses of the unrevoked coordinators among these, after their moves. */
- private static Map<String, Endpoint> apis(Ring ring, Map<String, String> known) {
- Map<String, Endpoint> apis = new LinkedHashMap<>();
- known.forEach((name, address) -> {
- if (ring.inForce(Role.COORDINATOR).stream().anyMatch(one -> one.name().equals(name))) { apis.put(name, Moves.port(ring, name, Endpoint.parse(address))); } });
- return apis; }
+  /** Returns the API addresses of the unrevoked coordinators among these, after their moves. */
+  private static Map<String, Endpoint> apis(Ring ring, Map<String, String> known) {
+    Map<String, Endpoint> apis = new LinkedHashMap<>();
+    known.forEach(
+        (name, address) -> {
+          if (ring.inForce(Role.COORDINATOR).stream().anyMatch(one -> one.name().equals(name))) {
+            apis.put(name, Moves.port(ring, name, Endpoint.parse(address)));
+          }
+        });
+    return apis;
+  }
 }

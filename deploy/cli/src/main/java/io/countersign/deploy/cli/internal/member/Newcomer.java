@@ -1,69 +1,106 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.nio.file.Files;
-import io.countersign.deploy.local.PrivateFiles;
-import io.countersign.protocol.engine.SecretFile;
-import io.countersign.deploy.guard.Destruction;
-import java.io.IOException;
-import io.countersign.protocol.engine.AgreementKey;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.deploy.cli.ExitCode;
-import io.countersign.protocol.evidence.RingRecord;
-import java.security.cert.CertificateEncodingException;
 import io.countersign.deploy.cli.CommandFailure;
-import java.time.Instant;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.PartyFiles;
-import io.countersign.protocol.evidence.Ring;
-import java.util.HexFormat;
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.tls.TlsIdentity;
-import java.time.Duration;
-import java.util.List;
-import java.util.Arrays;
+import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+
 /**
  * A party whose keys are made but not installed yet.
  *
  * @param path {@code HOME/joining/NAME}, which holds its keys and its join request
  */
 record Newcomer(Path path) {
- static final String REQUEST = "request.join";
- private static final Duration VALIDITY = Duration.ofDays(825);
+  static final String REQUEST = "request.join";
+  private static final Duration VALIDITY = Duration.ofDays(825);
 
- static Newcomer of(Path home, String name) {
- if (!Name.isValid(name)) { throw new CommandFailure(ExitCode.LOCAL, "a name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'"); }
- return new Newcomer(home.resolve("joining").resolve(name)); }
+  static Newcomer of(Path home, String name) {
+    if (!Name.isValid(name)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
+    }
+    return new Newcomer(home.resolve("joining").resolve(name));
+  }
 
- boolean exists() { return Files.exists(path.resolve(REQUEST)); }
+  boolean exists() {
+    return Files.exists(path.resolve(REQUEST));
+  }
 
- Path keys() { return path.resolve("keys"); }
+  Path keys() {
+    return path.resolve("keys");
+  }
 
- JoinRequest request() throws IOException { return JoinRequest.read(path.resolve(REQUEST)); }
+  JoinRequest request() throws IOException {
+    return JoinRequest.read(path.resolve(REQUEST));
+  }
 
- /**
- * Generates the keys and returns the signed join request. Existing keys are kept, because a record
- * may already list them.
- */
- String create(Role role, String address, String api, Instant now) throws IOException {
- JoinRequest.requireAddresses(role, address, api);
- String name = String.valueOf(path.getFileName());
- if (!exists()) {
- Destruction.ofTree(path);
- PartyFiles.createKeys(name, api.isEmpty() ? List.of() : List.of(Endpoint.parse(api).host()), PrivateFiles.folder(keys()), now, VALIDITY);
- PrivateFiles.sync(keys()); }
- HexFormat hex = HexFormat.of();
- byte[] pem = SecretFile.read(keys().resolve("agreement.pem"));
- try (IdentitySigner identity = PartyFiles.identity(keys()); AgreementKey agreement = AgreementKey.fromPem(pem)) {
- byte[] tls = TlsIdentity.read(keys().resolve("tls.p12"), keys().resolve("tls.passphrase")).certificate().getEncoded();
- RingRecord.PartyEntry entry = new RingRecord.PartyEntry(name, role.label(), address, hex.formatHex(identity.publicKey().spki()), hex.formatHex(agreement.spki()), hex.formatHex(tls), "", false);
- String text = new JoinRequest(JoinRequest.VERSION, entry, api).sign(identity) + "\n";
- PrivateFiles.replace(path.resolve(REQUEST), text);
- return text;
- } catch (CertificateEncodingException e) { throw new IllegalStateException("a parsed certificate has no encoding", e);
- } finally { Arrays.fill(pem, (byte) 0); } }
+  /**
+   * Generates the keys and returns the signed join request. Existing keys are kept, because a
+   * record may already list them.
+   */
+  String create(Role role, String address, String api, Instant now) throws IOException {
+    JoinRequest.requireAddresses(role, address, api);
+    String name = String.valueOf(path.getFileName());
+    if (!exists()) {
+      Destruction.ofTree(path);
+      PartyFiles.createKeys(
+          name,
+          api.isEmpty() ? List.of() : List.of(Endpoint.parse(api).host()),
+          PrivateFiles.folder(keys()),
+          now,
+          VALIDITY);
+      PrivateFiles.sync(keys());
+    }
+    HexFormat hex = HexFormat.of();
+    byte[] pem = SecretFile.read(keys().resolve("agreement.pem"));
+    try (IdentitySigner identity = PartyFiles.identity(keys());
+        AgreementKey agreement = AgreementKey.fromPem(pem)) {
+      byte[] tls =
+          TlsIdentity.read(keys().resolve("tls.p12"), keys().resolve("tls.passphrase"))
+              .certificate()
+              .getEncoded();
+      RingRecord.PartyEntry entry =
+          new RingRecord.PartyEntry(
+              name,
+              role.label(),
+              address,
+              hex.formatHex(identity.publicKey().spki()),
+              hex.formatHex(agreement.spki()),
+              hex.formatHex(tls),
+              "",
+              false);
+      String text = new JoinRequest(JoinRequest.VERSION, entry, api).sign(identity) + "\n";
+      PrivateFiles.replace(path.resolve(REQUEST), text);
+      return text;
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("a parsed certificate has no encoding", e);
+    } finally {
+      Arrays.fill(pem, (byte) 0);
+    }
+  }
 
- /** Returns true if the ring's current record lists these keys. */
- boolean isIn(Ring ring) throws IOException { return exists() && PartyChanges.isListed(ring, request()); }
+  /** Returns true if the ring's current record lists these keys. */
+  boolean isIn(Ring ring) throws IOException {
+    return exists() && PartyChanges.isListed(ring, request());
+  }
 }

@@ -1,28 +1,29 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.protocol.evidence.Json;
-import java.io.IOException;
-import java.util.Map;
-import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.deploy.cli.ExitCode;
-import java.util.stream.Stream;
-import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.deploy.local.RingFolder;
-import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.cli.CommandFailure;
-import io.countersign.protocol.evidence.Ring;
-import java.util.TreeMap;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.internal.RecordFiles;
-import io.countersign.protocol.evidence.Jws;
-import java.util.ArrayList;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.nio.file.Path;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /**
  * The public file that brings a ring's records to a machine which cannot fetch them. The admin key
  * signs the records. The addresses are unsigned hints: whoever answers there must still hold a key
@@ -33,70 +34,108 @@ import io.countersign.protocol.offline.EvidenceFile;
  * @param apis API addresses by coordinator
  * @param guards heartbeat addresses by device, as far as the writer knew them
  */
-record Welcome(int v, String type, List<String> records, Map<String, String> apis, Map<String, String> guards) {
- private static final int VERSION = 1;
- static final String TYPE = "countersign-welcome";
- private static final int MAX_CHARS = EvidenceFile.MAX_OCTETS;
+record Welcome(
+    int v,
+    String type,
+    List<String> records,
+    Map<String, String> apis,
+    Map<String, String> guards) {
+  private static final int VERSION = 1;
+  static final String TYPE = "countersign-welcome";
+  private static final int MAX_CHARS = EvidenceFile.MAX_OCTETS;
 
- /** Collects what a requester and the nodes on its machine know. */
- static Welcome of(Session session, RingFolder folder) throws IOException {
- Ring ring = session.ring();
- List<String> records = new ArrayList<>();
- for (long number = 0; number <= ring.sequence(); number++) { records.add(session.keys().records().text(number).orElseThrow()); }
- Map<String, String> apis = new LinkedHashMap<>();
- session.config().coordinators().forEach(one -> apis.put(one.name(), one.api().toString()));
- Map<String, String> guards = new TreeMap<>();
- for (NodeConfig node : Installer.nodes(folder)) {
- if (node.part() instanceof NodeConfig.HeartbeatPart source) {
- source.targets().forEach(target -> guards.put(target.device(), target.address().toString()));
- } else if (node.part() instanceof NodeConfig.DevicePart device) {
- device.guard().ifPresent(guard -> guards.putIfAbsent(node.node(), node.listen().host() + ":" + guard.listen().port())); } }
- return new Welcome(VERSION, TYPE, records, apis, guards); }
+  /** Collects what a requester and the nodes on its machine know. */
+  static Welcome of(Session session, RingFolder folder) throws IOException {
+    Ring ring = session.ring();
+    List<String> records = new ArrayList<>();
+    for (long number = 0; number <= ring.sequence(); number++) {
+      records.add(session.keys().records().text(number).orElseThrow());
+    }
+    Map<String, String> apis = new LinkedHashMap<>();
+    session.config().coordinators().forEach(one -> apis.put(one.name(), one.api().toString()));
+    Map<String, String> guards = new TreeMap<>();
+    for (NodeConfig node : Installer.nodes(folder)) {
+      if (node.part() instanceof NodeConfig.HeartbeatPart source) {
+        source
+            .targets()
+            .forEach(target -> guards.put(target.device(), target.address().toString()));
+      } else if (node.part() instanceof NodeConfig.DevicePart device) {
+        device
+            .guard()
+            .ifPresent(
+                guard ->
+                    guards.putIfAbsent(
+                        node.node(), node.listen().host() + ":" + guard.listen().port()));
+      }
+    }
+    return new Welcome(VERSION, TYPE, records, apis, guards);
+  }
 
- /** Returns a copy with further or other API addresses. */
- Welcome withApis(Map<String, String> more) {
- Map<String, String> all = new LinkedHashMap<>(apis);
- all.putAll(more);
- return new Welcome(v, type, records, all, guards); }
+  /** Returns a copy with further or other API addresses. */
+  Welcome withApis(Map<String, String> more) {
+    Map<String, String> all = new LinkedHashMap<>(apis);
+    all.putAll(more);
+    return new Welcome(v, type, records, all, guards);
+  }
 
- Octets encoded() { return Octets.of(Json.write(this)); }
+  Octets encoded() {
+    return Octets.of(Json.write(this));
+  }
 
- /**
- * Parses a file without verifying its records.
- *
- * @throws CommandFailure if it is not a welcome file
- */
- static Welcome read(Path file) throws IOException {
- try {
- byte[] json = compact(file, MAX_CHARS).getBytes(StandardCharsets.UTF_8);
- Json.version("welcome", json, VERSION);
- Welcome read = Json.read("welcome", json, Welcome.class);
- if (read.v() != VERSION || !read.type().equals(TYPE) || read.records().isEmpty()) { throw new EvidenceException("welcome", "it has another type, or no records"); }
- Stream.concat(read.apis().values().stream(), read.guards().values().stream()).forEach(JoinRequest::endpoint);
- return read;
- } catch (EvidenceException | IllegalArgumentException e) {
- throw new CommandFailure(ExitCode.INTEGRITY, file + " is not an intact welcome file (" + e.getMessage() + "): get one from 'countersign admin welcome'"); } }
+  /**
+   * Parses a file without verifying its records.
+   *
+   * @throws CommandFailure if it is not a welcome file
+   */
+  static Welcome read(Path file) throws IOException {
+    try {
+      byte[] json = compact(file, MAX_CHARS).getBytes(StandardCharsets.UTF_8);
+      Json.version("welcome", json, VERSION);
+      Welcome read = Json.read("welcome", json, Welcome.class);
+      if (read.v() != VERSION || !read.type().equals(TYPE) || read.records().isEmpty()) {
+        throw new EvidenceException("welcome", "it has another type, or no records");
+      }
+      Stream.concat(read.apis().values().stream(), read.guards().values().stream())
+          .forEach(JoinRequest::endpoint);
+      return read;
+    } catch (EvidenceException | IllegalArgumentException e) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY,
+          file
+              + " is not an intact welcome file ("
+              + e.getMessage()
+              + "): get one from 'countersign admin welcome'");
+    }
+  }
 
- /** Returns a file's text without white space. */
- static String compact(Path file, int maxChars) throws IOException {
- byte[] bytes = TextFile.bytes(file, maxChars);
- if (bytes.length > maxChars) { throw new IllegalArgumentException("it has more than " + maxChars + " bytes"); }
- return new String(bytes, StandardCharsets.UTF_8).replaceAll("[\\s\\h]+", ""); }
+  /** Returns a file's text without white space. */
+  static String compact(Path file, int maxChars) throws IOException {
+    byte[] bytes = TextFile.bytes(file, maxChars);
+    if (bytes.length > maxChars) {
+      throw new IllegalArgumentException("it has more than " + maxChars + " bytes");
+    }
+    return new String(bytes, StandardCharsets.UTF_8).replaceAll("[\\s\\h]+", "");
+  }
 
- /**
- * Verifies that each record follows from the one before. The caller must compare {@link
- * Ring#genesis} with a fingerprint that it trusts.
- */
- Ring ring() {
- String first = records.get(0);
- Ring ring = Ring.pinned(first, Jws.parse(first, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
- records.stream().skip(1).forEach(record -> ring.take(ring.next(record)));
- return ring; }
+  /**
+   * Verifies that each record follows from the one before. The caller must compare {@link
+   * Ring#genesis} with a fingerprint that it trusts.
+   */
+  Ring ring() {
+    String first = records.get(0);
+    Ring ring =
+        Ring.pinned(first, Jws.parse(first, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
+    records.stream().skip(1).forEach(record -> ring.take(ring.next(record)));
+    return ring;
+  }
 
- /** Stores the records that a party lacks, and returns true if there were any. */
- boolean copyTo(Path recordFile) throws IOException {
- RecordFiles files = new RecordFiles(recordFile);
- boolean lacked = files.text(records.size() - 1L).isEmpty();
- for (int number = 1; number < records.size(); number++) { files.keep(number, records.get(number)); }
- return lacked; }
+  /** Stores the records that a party lacks, and returns true if there were any. */
+  boolean copyTo(Path recordFile) throws IOException {
+    RecordFiles files = new RecordFiles(recordFile);
+    boolean lacked = files.text(records.size() - 1L).isEmpty();
+    for (int number = 1; number < records.size(); number++) {
+      files.keep(number, records.get(number));
+    }
+    return lacked;
+  }
 }

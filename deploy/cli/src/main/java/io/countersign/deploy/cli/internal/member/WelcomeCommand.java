@@ -1,33 +1,51 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.io.IOException;
-import java.util.Map;
-import picocli.CommandLine.Option;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.RingOptions;
-import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 /** {@code countersign admin welcome}: writes the ring's records to one file. */
-@Command(name = "welcome", description = {"Write the ring's records and addresses to a public file.",
- "'countersign node install' reads it. Heartbeat sources and satellites on other machines get records this way, as do nodes that missed a change of the coordinators.",
- "Example: countersign admin welcome --output ring.welcome", "Exit codes: 0 done; 1 local error; 2 coordinator unreachable; 6 integrity failure."}, mixinStandardHelpOptions = true)
+@Command(
+    name = "welcome",
+    description = {
+      "Write the ring's records and addresses to a public file.",
+      "'countersign node install' reads it. Heartbeat sources and satellites on other machines get"
+          + " records this way, as do nodes that missed a change of the coordinators.",
+      "Example: countersign admin welcome --output ring.welcome",
+      "Exit codes: 0 done; 1 local error; 2 coordinator unreachable; 6 integrity failure."
+    },
+    mixinStandardHelpOptions = true)
 public final class WelcomeCommand implements Callable<Integer> {
- @Mixin private RingOptions options = new RingOptions();
+  @Mixin private RingOptions options = new RingOptions();
 
- @Option(names = {"-o", "--output"}, paramLabel = "FILE", description = "The welcome file (default: RING.welcome).") private String output = "";
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "The welcome file (default: RING.welcome).")
+  private String output = "";
 
- @Override public Integer call() throws IOException, InterruptedException {
- OutputFile file = Handover.output(output, options.ring(), List.of(), options);
- try (Session session = Session.open(options.existing())) {
- // The coordinator may be unreachable just because it lacks this file.
- RecordSync.refresh(session);
- Map<String, Object> result = Handover.write(Welcome.of(session, options.existing()), file, session.ring());
- if (options.json()) { Console.json(result); } }
- return ExitCode.DONE.code(); }
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    OutputFile file = Handover.output(output, options.ring(), List.of(), options);
+    try (Session session = Session.open(options.existing())) {
+      // The coordinator may be unreachable just because it lacks this file.
+      RecordSync.refresh(session);
+      Map<String, Object> result =
+          Handover.write(Welcome.of(session, options.existing()), file, session.ring());
+      if (options.json()) {
+        Console.json(result);
+      }
+    }
+    return ExitCode.DONE.code();
+  }
 }

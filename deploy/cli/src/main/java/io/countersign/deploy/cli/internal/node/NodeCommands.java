@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.node;
 
-import io.countersign.deploy.cli.internal.member.NewNodeCommand;
-import io.countersign.deploy.cli.internal.notify.NotifyCommand;
-import io.countersign.deploy.cli.internal.member.InstallCommand;
-import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.deploy.cli.internal.member.ConfigureCommand;
+import io.countersign.deploy.cli.internal.member.InstallCommand;
+import io.countersign.deploy.cli.internal.member.NewNodeCommand;
+import io.countersign.deploy.cli.internal.notify.NotifyCommand;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -31,7 +31,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "node",
     description = "Add, run, stop and repair a single node.",
-    subcommands = {NewNodeCommand.class, InstallCommand.class, ConfigureCommand.class, AcceptRollbackCommand.class, NotifyCommand.class},
+    subcommands = {
+      NewNodeCommand.class,
+      InstallCommand.class,
+      ConfigureCommand.class,
+      AcceptRollbackCommand.class,
+      NotifyCommand.class
+    },
     mixinStandardHelpOptions = true)
 public final class NodeCommands {
   @Command(

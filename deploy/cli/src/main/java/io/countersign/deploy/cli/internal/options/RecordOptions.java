@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.options;
 
-import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -33,7 +33,8 @@ public final class RecordOptions {
   private String pin = "";
 
   /**
-   * Loads and verifies the pinned configuration record, and the later ones in {@code records} beside it.
+   * Loads and verifies the pinned configuration record, and the later ones in {@code records}
+   * beside it.
    *
    * @throws CommandFailure a local error if only one of the options is given or the pin is
    *     malformed; an integrity failure if the record's public values are wrong
@@ -67,7 +68,9 @@ public final class RecordOptions {
   private static Ring read(Path file, Octets pin) throws IOException {
     String text = TextFile.line(file, Jws.MAX_CHARS);
     try {
-      Ring ring = Ring.pinned(text, pin); RecordFolder.beside(file).obey(ring); return ring;
+      Ring ring = Ring.pinned(text, pin);
+      RecordFolder.beside(file).obey(ring);
+      return ring;
     } catch (CheckFailed e) {
       throw new CommandFailure(
           ExitCode.INTEGRITY,
