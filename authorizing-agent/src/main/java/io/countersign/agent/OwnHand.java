@@ -1,15 +1,23 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * and produces the same evidence. The caller closes the card.
  */
 public final class OwnHand {
+  /** The checks that may fail at one of a person's devices and pass at another. */
+  private static final Set<String> OF_ONE_DEVICE =
+      Set.of("ask:device", "request:device", "agent:key", "approval:device", "approval:key");
+
   private final Ring ring;
   private final Ring.Agent agent;
   private final ApproverCard card;
@@ -49,7 +61,8 @@ public final class OwnHand {
   }
 
   /**
-   * Verifies a request and signs an approval of it.
+   * Verifies a request and signs an approval of it for one device. For a person who serves several,
+   * or a key whose approvals are chained, use {@link #approveAll}.
    *
    * @param id the id of the request that the person means to approve
    * @param signedRequest the requester's JWS, from an untrusted source
@@ -57,11 +70,94 @@ public final class OwnHand {
    * @throws EvidenceException with the same check codes as an agents' node
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
-    RequestCheck check = new RequestCheck(ring, agent.name());
-    AskApproval ask = new AskApproval(id, agent.name(), agent.device(), signedRequest, content);
-    check.requireAddressed(ask, clock.instant());
-    Approval approval = check.approvalOf(check.verify(ask, clock.instant()));
-    return SignedApproval.sign(approval, card.serial(), card::sign);
+    Entitlement first = entitlements(id, signedRequest, content).get(0);
+    return first.check().sign(first.check().approvalOf(first.verified()), "", card);
+  }
+
+  /**
+   * Verifies a request and the chains of earlier approvals, without using the card.
+   *
+   * @param chains the approvals so far, by device, from an untrusted source
+   * @return the devices that still lack this person's approval, each with the verified approvers
+   *     whom it would follow; none precede it unless the key's approvals are chained
+   * @throws EvidenceException as {@link #approve}, and {@code approval:chain}
+   */
+  public Map<String, List<String>> predecessors(
+      Octets id, String signedRequest, @Nullable Octets content, Map<String, List<String>> chains) {
+    Map<String, List<String>> byDevice = new LinkedHashMap<>();
+    for (Step step : steps(id, signedRequest, content, chains)) {
+      String device = step.at().device();
+      List<String> chain = step.after().isEmpty() ? List.of() : chainAt(device, chains);
+      byDevice.put(device, chain.stream().map(SignedApproval::agentOf).toList());
+    }
+    return byDevice;
+  }
+
+  /**
+   * Signs an approval for each device that {@link #predecessors} returns. Everything is verified
+   * before the card signs the first.
+   *
+   * @param validFor the longest that the approvals may count
+   */
+  public List<SignedApproval> approveAll(
+      Octets id,
+      String signedRequest,
+      @Nullable Octets content,
+      Map<String, List<String>> chains,
+      Duration validFor) {
+    List<SignedApproval> approvals = new ArrayList<>();
+    for (Step step : steps(id, signedRequest, content, chains)) {
+      RequestCheck check = step.at().check();
+      approvals.add(
+          check.sign(check.approvalOf(step.at().verified(), validFor), step.after(), card));
+    }
+    return approvals;
+  }
+
+  /** A device at which the person may approve a verified request. */
+  private record Entitlement(
+      String device, RequestCheck check, ApprovalPolicy.VerifiedRequest verified) {}
+
+  private record Step(Entitlement at, String after) {}
+
+  private List<Step> steps(
+      Octets id, String signedRequest, @Nullable Octets content, Map<String, List<String>> chains) {
+    List<Step> steps = new ArrayList<>();
+    for (Entitlement at : entitlements(id, signedRequest, content)) {
+      List<String> chain = chainAt(at.device(), chains);
+      if (chain.stream().map(SignedApproval::agentOf).noneMatch(agent.name()::equals)) {
+        steps.add(new Step(at, at.check().after(at.verified(), chain)));
+      }
+    }
+    return steps;
+  }
+
+  private static List<String> chainAt(String device, Map<String, List<String>> chains) {
+    return chains.getOrDefault(device, List.of());
+  }
+
+  /** Returns at least one entitlement, or throws the reason why there is none. */
+  private List<Entitlement> entitlements(
+      Octets id, String signedRequest, @Nullable Octets content) {
+    List<Entitlement> found = new ArrayList<>();
+    List<EvidenceException> elsewhere = new ArrayList<>();
+    for (Ring.Agent at : ring.registrations(agent.name())) {
+      RequestCheck check = new RequestCheck(ring, at.name(), at.device());
+      AskApproval ask = new AskApproval(id, at.name(), at.device(), signedRequest, content);
+      try {
+        check.requireAddressed(ask, clock.instant());
+        found.add(new Entitlement(at.device(), check, check.verify(ask, clock.instant())));
+      } catch (EvidenceException e) {
+        if (!OF_ONE_DEVICE.contains(e.check())) {
+          throw e;
+        }
+        elsewhere.add(e);
+      }
+    }
+    if (found.isEmpty()) {
+      throw elsewhere.get(0);
+    }
+    return found;
   }
 
   /**
@@ -76,13 +172,26 @@ public final class OwnHand {
         new Dissent(
             Dissent.VERSION,
             id.hex(),
-            agent.device(),
+            deviceFor(signed),
             signed.request().digest(),
             agent.name(),
             act,
             reason,
             clock.instant().getEpochSecond());
     return SignedDissent.sign(dissent, card.serial(), card::sign);
+  }
+
+  /** Chooses the device that a dissent names. It applies to all of the person's devices. */
+  private String deviceFor(SignedRequest signed) {
+    Optional<Ring.KeySet> key = ring.key(signed.request().key());
+    return ring.registrations(agent.name()).stream()
+        .filter(at -> !ring.revokes(at.device()))
+        .filter(at -> key.flatMap(held -> held.indexOf(at.device())).isPresent())
+        .max(
+            Comparator.comparing(
+                at -> Quorum.of(ring, signed.request(), at.device()).isEntitled(at)))
+        .orElse(agent)
+        .device();
   }
 
   /**

@@ -10,6 +10,7 @@ import io.countersign.deploy.cli.internal.help.HelpCommand;
 import io.countersign.deploy.cli.internal.help.HelpLayout;
 import io.countersign.deploy.cli.internal.help.ManPagesCommand;
 import io.countersign.deploy.cli.internal.inbox.ApproveCommand;
+import io.countersign.deploy.cli.internal.inbox.ConnectionCommand;
 import io.countersign.deploy.cli.internal.inbox.InboxCommand;
 import io.countersign.deploy.cli.internal.inbox.RefuseCommand;
 import io.countersign.deploy.cli.internal.inbox.WatchCommand;
@@ -82,7 +83,8 @@ public final class CountersignCommand implements Runnable {
                   InboxCommand.class,
                   ApproveCommand.class,
                   RefuseCommand.class,
-                  WithdrawCommand.class)),
+                  WithdrawCommand.class,
+                  ConnectionCommand.class)),
           new Group(
               "Create a ring",
               List.of(CeremonyCommands.class, JoinCommand.class, RingCommand.class)),

@@ -55,11 +55,11 @@ public final class ApiClient {
 
   /** An operation of the client library. */
   @FunctionalInterface
-  private interface Operation<T> {
+  interface Operation<T> {
     T run() throws InterruptedException;
   }
 
-  private static <T> T translating(Operation<T> operation) throws InterruptedException {
+  static <T> T translating(Operation<T> operation) throws InterruptedException {
     try {
       return operation.run();
     } catch (ClientException e) {

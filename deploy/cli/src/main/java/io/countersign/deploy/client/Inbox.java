@@ -1,44 +1,63 @@
 package io.countersign.deploy.client;
 
+import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
-import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.Coordinators;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
-import io.countersign.protocol.evidence.AgentCall;
+import io.countersign.deploy.client.internal.CardCalls;
+import io.countersign.deploy.client.internal.CardConnection;
+import io.countersign.deploy.client.internal.ChainedView;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
  * One approver's inbox ({@code /v1/inbox}). Their card signs each call, over a fresh challenge from
- * the coordinator. The TLS connection uses a requester's identity. Safe for concurrent use.
+ * the coordinator. The TLS connection uses a requester's identity, or none. Safe for concurrent
+ * use.
  */
 public final class Inbox {
   private static final String PATH = "/v1/inbox";
-  private static final String CALL = "Countersign-Call";
-  private static final int NONCE_OCTETS = 16;
 
-  private final ApiClient api;
-  private final Ring ring;
-  private final Card card;
-  private final SecureRandom random = new SecureRandom();
+  private final Transport transport;
+  private final CardCalls calls;
 
-  private record Challenge(String coordinator, String challenge) {}
-
-  private record Evidence(String evidence) {}
+  @FunctionalInterface
+  private interface Transport {
+    byte[] ask(Coordinators.Call<byte[]> call) throws InterruptedException;
+  }
 
   private record Requests(List<RequestView> requests) {}
 
   public Inbox(ApiClient api, Ring ring, Card card) {
-    this.api = api;
-    this.ring = ring;
-    this.card = card;
+    this(api, ring, (ApproverCard) card);
+  }
+
+  /** Opens the inbox of any kind of card, over a requester's connection. */
+  public Inbox(ApiClient api, Ring ring, ApproverCard card) {
+    this(api::ask, new CardCalls(ring.genesis(), card));
+  }
+
+  private Inbox(Transport transport, CardCalls calls) {
+    this.transport = transport;
+    this.calls = calls;
+  }
+
+  /** Brings the records of a card's own connection up to date, and opens its inbox. */
+  public static Inbox over(CardConnection connection, ApproverCard card)
+      throws InterruptedException {
+    Ring ring =
+        ApiClient.translating(
+            () -> {
+              connection.synchronize();
+              return connection.ring();
+            });
+    return new Inbox(
+        call -> ApiClient.translating(() -> connection.call(call)),
+        new CardCalls(ring.genesis(), card));
   }
 
   /**
@@ -60,6 +79,11 @@ public final class Inbox {
     return read(call(PATH + "/" + id + query, "", wait), InboxView.class);
   }
 
+  /** Like {@link #show}, without waiting and with the approvals so far. */
+  public ChainedView showWithChains(String id) throws InterruptedException {
+    return ChainedView.of(call(PATH + "/" + id, "", Duration.ZERO));
+  }
+
   /** Returns the document, which the caller must check against the request's digest. */
   public Octets content(String id) throws InterruptedException {
     return Octets.of(call(PATH + "/" + id + "/content", "", Duration.ZERO));
@@ -75,6 +99,15 @@ public final class Inbox {
   }
 
   /**
+   * Submits a person's approvals, one for each of their devices. All are accepted or none.
+   *
+   * @throws ApiException if they are rejected
+   */
+  public InboxView approveAll(String id, List<String> approvals) throws InterruptedException {
+    return approve(id, String.join(" ", approvals));
+  }
+
+  /**
    * Submits a refusal or a withdrawal.
    *
    * @throws ApiException if it is rejected
@@ -87,45 +120,7 @@ public final class Inbox {
    * @param evidence the signed object to submit; empty for a read-only call
    */
   private byte[] call(String target, String evidence, Duration wait) throws InterruptedException {
-    return api.ask(line -> call(line, target, evidence, wait));
-  }
-
-  /**
-   * Gets the challenge from the coordinator that receives the call, so the signed call is useless
-   * at any other.
-   */
-  private byte[] call(CoordinatorConnection line, String target, String evidence, Duration wait)
-      throws InterruptedException {
-    byte[] nonce = new byte[NONCE_OCTETS];
-    random.nextBytes(nonce);
-    byte[] given =
-        line.send("/v1/challenge", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
-    AgentCall call =
-        new AgentCall(
-            AgentCall.VERSION,
-            ring.genesis().hex(),
-            line.coordinator(),
-            card.name(),
-            read(given, Challenge.class).challenge(),
-            HexFormat.of().formatHex(nonce),
-            evidence.isEmpty() ? "GET" : "POST",
-            target,
-            evidence.isEmpty()
-                ? ""
-                : Octets.of(evidence.getBytes(StandardCharsets.UTF_8)).sha256().hex());
-    String signed = call.sign(card.serial(), card::sign);
-    return line.send(
-        target,
-        CoordinatorConnection.ANSWER.plus(wait),
-        request ->
-            evidence.isEmpty()
-                ? request.header(CALL, signed)
-                : request
-                    .header(CALL, signed)
-                    .header("Content-Type", "application/json")
-                    .POST(
-                        HttpRequest.BodyPublishers.ofByteArray(
-                            Json.write(new Evidence(evidence)))));
+    return transport.ask(line -> calls.send(line, target, evidence, wait));
   }
 
   private static <T> T read(byte[] body, Class<T> type) {

@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP connection to one coordinator, over mutual TLS 1.3 with the certificate that the
@@ -41,10 +43,8 @@ public final class CoordinatorConnection {
   private static final ObjectMapper LENIENT = new ObjectMapper();
 
   private final String coordinator;
-  private final Ring ring;
-  private final TlsKeys keys;
-  private final RecordFiles records;
-  private final RingTls tls;
+  private final @Nullable Requester requester;
+  private final SSLParameters parameters;
   private final String base;
   private volatile HttpClient http;
 
@@ -57,13 +57,23 @@ public final class CoordinatorConnection {
       RecordFiles records,
       Clock clock) {
     this.coordinator = coordinator;
-    this.ring = ring;
-    this.keys = keys;
-    this.records = records;
-    this.tls = new RingTls(keys, ring, PeerPolicy.apiOf(coordinator), clock);
+    RingTls tls = new RingTls(keys, ring, PeerPolicy.apiOf(coordinator), clock);
+    this.requester = new Requester(ring, keys, records, tls);
+    this.parameters = tls.parameters();
     this.base = "https://" + address;
     this.http = http(tls.context());
   }
+
+  /** Prepares an approver's connection, which has no certificate and fetches no records itself. */
+  public CoordinatorConnection(String coordinator, String address, SSLContext tls) {
+    this.coordinator = coordinator;
+    this.requester = null;
+    this.parameters = new SSLParameters(null, new String[] {"TLSv1.3"});
+    this.base = "https://" + address;
+    this.http = http(tls);
+  }
+
+  private record Requester(Ring ring, TlsKeys keys, RecordFiles records, RingTls tls) {}
 
   /** Returns the coordinator's name. */
   public String coordinator() {
@@ -77,7 +87,7 @@ public final class CoordinatorConnection {
         // No step of an exchange blocks, and handing steps to other threads is most of its cost.
         .executor(Runnable::run)
         .sslContext(context)
-        .sslParameters(tls.parameters())
+        .sslParameters(parameters)
         .build();
   }
 
@@ -155,7 +165,12 @@ public final class CoordinatorConnection {
    * @return true if there was a newer record
    */
   private synchronized boolean fetchRecords() throws InterruptedException {
-    Optional<TlsIdentity> own = keys.inForce(ring);
+    if (requester == null) {
+      return false;
+    }
+    Ring ring = requester.ring();
+    RecordFiles records = requester.records();
+    Optional<TlsIdentity> own = requester.keys().inForce(ring);
     if (own.isEmpty()) {
       return false;
     }
@@ -174,7 +189,7 @@ public final class CoordinatorConnection {
     } catch (IOException | EvidenceException e) {
       return false; // The caller reports the original failure, which is the more useful one.
     }
-    http = http(tls.context());
+    http = http(requester.tls().context());
     return ring.sequence() > before;
   }
 
@@ -211,6 +226,9 @@ public final class CoordinatorConnection {
             + base
             + " cannot be reached ("
             + reason
-            + "): see countersign status, or start the ring with countersign up");
+            + (requester == null
+                ? "): check your network, and ask an administrator whether the ring runs and your"
+                    + " connection file is current"
+                : "): see countersign status, or start the ring with countersign up"));
   }
 }

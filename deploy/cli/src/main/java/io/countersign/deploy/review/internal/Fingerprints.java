@@ -1,6 +1,6 @@
 package io.countersign.deploy.review.internal;
 
-import io.countersign.protocol.ceremony.HashWords;
+import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
@@ -63,7 +63,7 @@ final class Fingerprints {
       Enrolment enrolment = Enrolment.verified(text);
       return "words %s, made %s%s"
           .formatted(
-              String.join("-", HashWords.of(enrolment.fingerprint())),
+              EnrolmentFile.words(enrolment),
               time(enrolment.created()),
               enrolment.chain().isEmpty()
                   ? ""

@@ -1,7 +1,8 @@
 /**
  * Describes what is about to be signed, as text and data for any front end. {@link
- * ConfigurationDiff} lists the changes between two configurations. {@link SafeText} makes untrusted
- * text safe to display. Nothing here reads a terminal or the network.
+ * ConfigurationDiff} lists the changes between two configurations. {@link Review} describes any
+ * document. {@link SafeText} makes untrusted text safe to display. Nothing here reads a terminal or
+ * the network.
  */
 @NullMarked
 package io.countersign.deploy.review.internal;

@@ -2,16 +2,18 @@ package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.file.DocumentSource;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.deploy.client.Document;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,27 +30,34 @@ import picocli.CommandLine.Parameters;
     name = "approve",
     description = {
       "Approve a request with your card.",
-      "The document is fetched and hashed on this machine before your card signs the"
-          + " approval.",
-      "Example: countersign approve REQUEST --card ada.p12 --pin-file ada.pin",
+      "The document is fetched, hashed and shown on this machine. Your card then signs one"
+          + " approval for each device that you serve.",
+      "Example: countersign approve REQUEST --card ada.card" + " --connection local.connection",
       "Exit codes: 0 approved; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 the request cannot be approved, or your card is not accepted; 6 the"
           + " data shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class ApproveCommand implements Callable<Integer> {
-  @Mixin private Approver.Options options = new Approver.Options();
+  private static final Duration SHORTEST = Duration.ofMinutes(1);
+  private static final String CHAIN = "approval:chain";
+  private static final int MOST_TRIES = 5;
+
+  @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
 
+  @Mixin private DocumentOptions document = new DocumentOptions();
+
   @Option(
-      names = "--document",
-      paramLabel = "FILE",
+      names = "--valid-for",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Minutes.class,
       description =
-          "Hash your own copy of the document instead of the coordinator's. Required if the"
-              + " document was too large to enclose, or only its digest was sent.")
-  private String document = "";
+          "Let your approval lapse after this time, at least 1m (default: with the request; a bare"
+              + " number is minutes).")
+  private Duration validFor = Duration.ofSeconds(SigningRequest.LAST_SECOND);
 
   @Option(
       names = "--yes",
@@ -57,33 +66,57 @@ public final class ApproveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (validFor.compareTo(SHORTEST) < 0) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--valid-for must be at least 1m, so that the devices get it in time");
+    }
     try (Approver person = Approver.open(options)) {
-      String id = RequestIds.resolve(request, person.inbox());
-      Approver.VerifiedRequest asked = person.asked(id);
-      Optional<Octets> content = read(person, id, asked.signed().request());
+      Approver.VerifiedRequest asked = person.asked(RequestIds.resolve(request, person.inbox()));
+      Optional<Octets> content = read(person, asked);
+      Octets enclosed = asked.enclosesDocument() ? content.orElse(null) : null;
+      Sheet sheet =
+          Sheet.of(person, asked)
+              .following(predecessors(person, asked, enclosed))
+              .showing(document.review(person, asked, content));
       if (!options.json()) {
-        RequestSummary.of(asked, person.name()).lines().subList(0, 6).forEach(Console::say);
+        sheet.lines().forEach(Console::say);
       }
       confirm(person.name());
-      SignedApproval approval = signed(person, asked, content.orElse(null));
-      Decisions.report(
-          person,
-          asked,
-          person.inbox().approve(id, approval.jws().text()),
-          "approved",
-          options.json());
+      Decisions.report(person, submit(person, sheet, enclosed), "approved", options.json());
     }
     return ExitCode.DONE.code();
   }
 
-  /**
-   * Asks the approver to confirm the summary just shown. Unlike the inbox list, which comes from
-   * the coordinator, that summary was verified against the requester's signature.
-   */
+  /** Signs and sends the approvals, again if somebody else extends a chain first. */
+  private Sheet submit(Approver person, Sheet confirmed, @Nullable Octets enclosed)
+      throws InterruptedException {
+    Sheet sheet = confirmed;
+    String id = sheet.summary().id();
+    for (int tries = 1; ; tries++) {
+      Approver.VerifiedRequest asked = sheet.asked();
+      List<String> approvals = sign(person, asked, enclosed);
+      if (approvals.isEmpty()) {
+        Console.say("your approval counts already; to change it, withdraw it first");
+        return sheet;
+      }
+      try {
+        return sheet.about(asked.now(person.inbox().approveAll(id, approvals)));
+      } catch (ApiException e) {
+        if (tries == MOST_TRIES || !String.valueOf(e.getMessage()).startsWith(CHAIN)) {
+          throw e;
+        }
+      }
+      Approver.VerifiedRequest again = person.asked(id);
+      sheet = sheet.about(again).following(predecessors(person, again, enclosed));
+      Console.say("the earlier approvals changed meanwhile, so your card signs again");
+      sheet.chainLines().forEach(Console::say);
+    }
+  }
+
   @SuppressWarnings("SystemConsoleNull")
   private void confirm(String name) {
     java.io.Console terminal = System.console();
-    if (terminal == null || yes || options.json()) {
+    if (terminal == null || yes || options.json() || options.isNonInteractive()) {
       return;
     }
     String answer = terminal.readLine("%s, is this what you approve? Type yes: ", name);
@@ -92,37 +125,50 @@ public final class ApproveCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * Returns the document if the request encloses it; the card's own check then verifies its hash. A
-   * copy given with {@code --document} is checked against the request here.
-   */
-  private Optional<Octets> read(Approver person, String id, SigningRequest asked)
+  /** Verifies the document, and returns it unless it is the person's own copy and too large. */
+  private Optional<Octets> read(Approver person, Approver.VerifiedRequest asked)
       throws IOException, InterruptedException {
-    boolean enclosed = asked.form().equals(SigningRequest.FORM_CONTENT);
-    if (document.isEmpty()) {
-      if (!enclosed) {
-        throw new CommandFailure(
-            ExitCode.LOCAL,
-            "only the document's digest was sent: name your own copy with --document FILE");
-      }
-      return Optional.of(person.inbox().content(id));
+    if (document.isGiven()) {
+      return document.ownCopy(asked.signed().request());
     }
-    Document own = new DocumentSource(document).read(List.of(asked.algorithm().hashAlgorithm()));
-    if (!asked.matches(own.size(), own.digest(asked.algorithm()))) {
+    if (!asked.enclosesDocument()) {
       throw new CommandFailure(
-          ExitCode.INTEGRITY, document + " is not the document of the request: nothing is signed");
+          ExitCode.LOCAL,
+          "only the document's digest was sent: name your own copy with --document FILE");
     }
-    return enclosed ? own.content() : Optional.empty();
+    return Optional.of(person.content(asked));
   }
 
-  private static SignedApproval signed(
-      Approver person, Approver.VerifiedRequest asked, @Nullable Octets content) {
+  private static Map<String, List<String>> predecessors(
+      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed) {
     try {
-      return person.hand().approve(asked.signed().id(), asked.shown().request(), content);
+      return person
+          .hand()
+          .predecessors(asked.signed().id(), asked.shown().request(), enclosed, asked.chains());
     } catch (EvidenceException e) {
-      boolean other = e.check().equals("request:digest");
-      throw new CommandFailure(
-          other ? ExitCode.INTEGRITY : ExitCode.REFUSED, "nothing is signed: " + e.getMessage());
+      throw unsigned(e);
     }
+  }
+
+  private List<String> sign(
+      Approver person, Approver.VerifiedRequest asked, @Nullable Octets enclosed) {
+    try {
+      return person
+          .hand()
+          .approveAll(
+              asked.signed().id(), asked.shown().request(), enclosed, asked.chains(), validFor)
+          .stream()
+          .map(approval -> approval.jws().text())
+          .toList();
+    } catch (EvidenceException e) {
+      throw unsigned(e);
+    }
+  }
+
+  private static CommandFailure unsigned(EvidenceException e) {
+    boolean forged = e.check().equals("request:digest") || e.check().equals(CHAIN);
+    return new CommandFailure(
+        forged ? ExitCode.INTEGRITY : ExitCode.REFUSED,
+        "nothing is signed: " + SafeText.line(String.valueOf(e.getMessage())));
   }
 }

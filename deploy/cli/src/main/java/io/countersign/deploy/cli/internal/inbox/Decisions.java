@@ -19,7 +19,7 @@ final class Decisions {
    * @param act {@link Dissent#REFUSE} or {@link Dissent#WITHDRAW}
    * @return the exit code
    */
-  static int dissent(Approver.Options options, String request, String act, String reason)
+  static int dissent(ApproverOptions options, String request, String act, String reason)
       throws InterruptedException {
     try (Approver person = Approver.open(options)) {
       String id = RequestIds.resolve(request, person.inbox());
@@ -27,7 +27,7 @@ final class Decisions {
       SignedDissent signed = signed(person, asked, act, reason);
       InboxView after = person.inbox().dissent(id, signed.jws().text());
       String word = act.equals(Dissent.REFUSE) ? "refused" : "withdrew the approval of";
-      report(person, asked, after, word, options.json());
+      report(person, Sheet.of(person, asked.now(after)), word, options.json());
     }
     return ExitCode.DONE.code();
   }
@@ -46,16 +46,12 @@ final class Decisions {
    *
    * @param word the decision in the past tense, such as {@code approved}
    */
-  static void report(
-      Approver person, Approver.VerifiedRequest asked, InboxView after, String word, boolean json) {
-    RequestSummary sheet =
-        RequestSummary.of(new Approver.VerifiedRequest(asked.signed(), after), person.name());
+  static void report(Approver person, Sheet sheet, String word, boolean json) {
     if (json) {
-      Console.json(sheet);
+      Console.json(sheet.json());
       return;
     }
-    String why = sheet.missing().isEmpty() ? "" : ": " + sheet.missing();
-    Console.print(person.name() + " " + word + " " + sheet.id());
-    Console.say("it is " + sheet.state() + why);
+    Console.print(person.name() + " " + word + " " + sheet.summary().id());
+    Console.say("it is " + sheet.summary().progress());
   }
 }

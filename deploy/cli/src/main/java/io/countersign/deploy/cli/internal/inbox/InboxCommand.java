@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -7,6 +8,8 @@ import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +27,21 @@ import picocli.CommandLine.Parameters;
     name = "inbox",
     description = {
       "List the requests that await your decision.",
-      "With REQUEST, show that request. With --output, also fetch its document so that"
+      "With REQUEST, show what it would sign. With --output, also fetch its document so that"
           + " you can read it.",
-      "Example: countersign inbox REQUEST --output charter.txt --card ada.p12",
+      "Example: countersign inbox REQUEST --output charter.txt --card ada.card"
+          + " --connection local.connection",
       "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable or no such request;"
           + " 3 your card is not accepted; 6 the data shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class InboxCommand implements Callable<Integer> {
-  @Mixin private Approver.Options options = new Approver.Options();
+  /** Each request that is verified costs a signature by the card, which may take a second. */
+  private static final int MOST_VERIFIED = 25;
+
+  @Mixin private ApproverOptions options = new ApproverOptions();
+
+  @Mixin private DocumentOptions document = new DocumentOptions();
 
   @Parameters(
       arity = "0..1",
@@ -52,7 +61,7 @@ public final class InboxCommand implements Callable<Integer> {
   private String output = "";
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     if (!output.isEmpty() && request.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL, "--output is for one request: name it, see countersign inbox");
@@ -69,37 +78,52 @@ public final class InboxCommand implements Callable<Integer> {
   }
 
   private void list(Approver person) throws InterruptedException {
-    List<RequestSummary> sheets =
-        person.inbox().list().stream()
-            .filter(view -> all || !view.over())
-            .map((RequestView view) -> RequestSummary.of(view, person.name(), person.ring()))
-            .filter(sheet -> all || sheet.decision().equals(RequestSummary.OPEN))
-            .toList();
+    List<String> lines = new ArrayList<>();
+    List<ObjectNode> entries = new ArrayList<>();
+    int verified = 0;
+    for (RequestView view : person.inbox().list()) {
+      RequestSummary summary = RequestSummary.of(view, person.name(), person.ring());
+      if (!all && (view.over() || !summary.decision().equals(RequestSummary.OPEN))) {
+        continue;
+      }
+      boolean verify = !view.over() && verified < MOST_VERIFIED;
+      if (verify) {
+        person.asked(view.id()).requireDescribedBy(view);
+        verified++;
+      }
+      lines.add(summary.line() + (verify ? "" : " (not verified)"));
+      entries.add(Sheet.json(summary).put("verified", verify));
+    }
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("agent", person.name());
-      result.put("requests", sheets);
+      result.put("requests", entries);
       Console.json(result);
       return;
     }
-    sheets.forEach(sheet -> Console.print(sheet.line()));
-    if (sheets.isEmpty()) {
+    lines.forEach(Console::print);
+    if (lines.isEmpty()) {
       Console.say("no requests are waiting for " + person.name());
     }
   }
 
-  private void show(Approver person, Optional<OutputFile> target) throws InterruptedException {
+  private void show(Approver person, Optional<OutputFile> target)
+      throws IOException, InterruptedException {
     String id = RequestIds.resolve(request, person.inbox());
     Approver.VerifiedRequest asked = person.asked(id);
+    Optional<Octets> content = Optional.empty();
+    if (document.isGiven()) {
+      content = document.ownCopy(asked.signed().request());
+    } else if (asked.shown().content()) {
+      content = Optional.of(person.content(asked));
+    }
     if (target.isPresent()) {
-      Octets content = person.inbox().content(id);
-      asked.signed().requireContent(content.toByteArray());
-      target.get().writePrivately(content);
+      target.get().writePrivately(content.isPresent() ? content.get() : person.content(asked));
       Console.say("the document is in " + output + ", and its hash matches the request");
     }
-    RequestSummary sheet = RequestSummary.of(asked, person.name());
+    Sheet sheet = Sheet.of(person, asked).showing(document.review(person, asked, content));
     if (options.json()) {
-      Console.json(sheet);
+      Console.json(sheet.json());
     } else {
       sheet.lines().forEach(target.isPresent() ? target.get()::report : Console::print);
     }
@@ -111,7 +135,8 @@ public final class InboxCommand implements Callable<Integer> {
    */
   private OutputFile target() {
     OutputFile target =
-        OutputFile.of(output, OutputFile.Existing.KEEP, List.of()).apartFromJson(options.json());
+        OutputFile.of(output, OutputFile.Existing.KEEP, options.files())
+            .apartFromJson(options.json());
     if (target.mayBeTerminal()) {
       throw new CommandFailure(
           ExitCode.LOCAL,

@@ -12,15 +12,17 @@ import picocli.CommandLine.Parameters;
     name = "refuse",
     description = {
       "Refuse a request with your card.",
-      "A refusal is final. The reason is stored and shown to the requester.",
-      "Example: countersign refuse REQUEST --reason 'wrong draft' --card ada.p12",
+      "A refusal is final. The reason is stored and shown to the requester."
+          + " If the key has a veto, a person's refusal ends the request.",
+      "Example: countersign refuse REQUEST --reason 'wrong draft' --card ada.card"
+          + " --connection local.connection",
       "Exit codes: 0 refused; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 too late, or your card is not accepted; 6 the data shown does not match"
           + " the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class RefuseCommand implements Callable<Integer> {
-  @Mixin private Approver.Options options = new Approver.Options();
+  @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";

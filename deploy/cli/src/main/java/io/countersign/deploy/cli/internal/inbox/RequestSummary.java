@@ -1,12 +1,14 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The summary of a request that an approver sees before deciding.
@@ -31,6 +33,8 @@ record RequestSummary(
     String state,
     String decision,
     String missing) {
+  private static final int LONGEST_CLAIM = 600;
+
   static final String OPEN = "open";
   static final String APPROVED = "approved";
   static final String REFUSED = "refused";
@@ -89,16 +93,28 @@ record RequestSummary(
     return view.reason().isEmpty() ? view.missing() : view.reason();
   }
 
-  List<String> lines() {
+  /** Returns the lines that the requester's signature covers. */
+  List<String> signedLines() {
+    return Stream.of(
+            "request   " + id,
+            "document  " + name + ", " + length(),
+            "digest    " + digest,
+            "in words  " + words,
+            "key       " + key + " (" + purpose + "), " + algorithm,
+            "asked by  " + requester + ", valid until " + Instant.ofEpochSecond(notAfter))
+        .map(SafeText::line)
+        .toList();
+  }
+
+  /** Returns the lines that rest on the coordinator's word. */
+  List<String> claimedLines() {
     return List.of(
-        "request   " + id,
-        "document  " + name + ", " + length(),
-        "digest    " + digest,
-        "in words  " + words,
-        "key       " + key + " (" + purpose + "), " + algorithm,
-        "asked by  " + requester + ", valid until " + Instant.ofEpochSecond(notAfter),
-        "state     " + state + (missing.isEmpty() ? "" : ": " + missing),
+        "state     " + progress(),
         "you       " + (decision.equals(OPEN) ? "have not decided" : decision));
+  }
+
+  String progress() {
+    return SafeText.line(state + (missing.isEmpty() ? "" : ": " + missing), LONGEST_CLAIM);
   }
 
   private String length() {
@@ -107,8 +123,16 @@ record RequestSummary(
 
   /** Formats the summary as one line of a list. */
   String line() {
-    return "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
-        .formatted(
-            id, decision, name, length(), key, requester, Instant.ofEpochSecond(notAfter), state);
+    return SafeText.line(
+        "%s  %-8s  %s, %s, key %s, asked by %s, until %s, %s"
+            .formatted(
+                id,
+                decision,
+                name,
+                length(),
+                key,
+                requester,
+                Instant.ofEpochSecond(notAfter),
+                state));
   }
 }

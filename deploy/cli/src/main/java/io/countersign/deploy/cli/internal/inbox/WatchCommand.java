@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Follow requests until they end.",
       "Without REQUEST, the command follows all your open requests: with a card, those"
-          + " that your device could sign; without one, those of this requester.",
+          + " that your devices could sign; without one, those of this requester.",
       "Example: countersign watch REQUEST --wait 1h",
       "Exit codes: 0 all signed; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 one was refused or expired; 4 one is still open after --wait."
@@ -42,7 +42,7 @@ public final class WatchCommand implements Callable<Integer> {
   /** Time to keep retrying an unreachable coordinator, long enough for it to restart. */
   private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
 
-  @Mixin private Approver.Options options = new Approver.Options();
+  @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Parameters(
       arity = "0..1",

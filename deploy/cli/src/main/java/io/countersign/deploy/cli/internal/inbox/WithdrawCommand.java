@@ -14,14 +14,14 @@ import picocli.CommandLine.Parameters;
       "Withdraw your approval of a request.",
       "This is possible until a device is asked to sign. You may approve once more"
           + " afterwards.",
-      "Example: countersign withdraw REQUEST --card ada.p12",
+      "Example: countersign withdraw REQUEST --card ada.card" + " --connection local.connection",
       "Exit codes: 0 withdrawn; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 too late, nothing to withdraw, or your card is not accepted; 6 the data"
           + " shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
 public final class WithdrawCommand implements Callable<Integer> {
-  @Mixin private Approver.Options options = new Approver.Options();
+  @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";

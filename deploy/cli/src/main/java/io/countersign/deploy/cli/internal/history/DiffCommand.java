@@ -1,0 +1,72 @@
+package io.countersign.deploy.cli.internal.history;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.review.internal.Change;
+import io.countersign.deploy.review.internal.ConfigurationDiff;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign admin diff}: shows what changed between two configuration records. */
+@Command(
+    name = "diff",
+    description = {
+      "Show what changed between two configuration records.",
+      "Without arguments, show the newest record's changes. Run this as a requester, or with a"
+          + " card and a connection file.",
+      "Example: countersign admin diff 0 3",
+      "Exit codes: 0 shown; 1 local error or no such record; 2 coordinator unreachable; 3 your"
+          + " card is not accepted; 6 a record is not valid."
+    },
+    mixinStandardHelpOptions = true)
+public final class DiffCommand implements Callable<Integer> {
+  @Mixin private ApproverOptions options = new ApproverOptions();
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FROM",
+      description = "Number of the earlier record (default: the one before the newest).")
+  private @Nullable Integer from;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TO",
+      description = "Number of the later record (default: the newest).")
+  private @Nullable Integer to;
+
+  private record Result(int from, int to, List<Change> changes) {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<Revision> revisions = Revision.replay(options.records());
+    int newest = revisions.size() - 1;
+    int first = from == null ? Math.max(0, newest - 1) : from;
+    int last = to == null ? newest : to;
+    if (first < 0 || first > last || last > newest) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "give record numbers from 0 to " + newest + ", the earlier first: see admin history");
+    }
+    ConfigurationDiff diff =
+        ConfigurationDiff.between(
+            revisions.get(first).configuration(), revisions.get(last).configuration());
+    if (options.json()) {
+      Console.json(new Result(first, last, diff.changes()));
+    } else {
+      Console.say(
+          (diff.changes().isEmpty() ? "nothing changed" : "changes")
+              + " from record %s to record %s".formatted(first, last));
+      diff.lines().forEach(Console::print);
+    }
+    return ExitCode.DONE.code();
+  }
+}

@@ -1,0 +1,104 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.deploy.cli.internal.options.CardOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.Inbox;
+import io.countersign.deploy.client.internal.CardConnection;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that select a card, and a ring by connection file or by a requester's directory. */
+public final class ApproverOptions {
+  @Mixin private RingOptions ring = new RingOptions();
+  @Mixin private CardOptions card = new CardOptions();
+
+  @Option(
+      names = "--connection",
+      paramLabel = "FILE",
+      defaultValue = "${env:COUNTERSIGN_CONNECTION}",
+      description =
+          "The ring's connection file (default: $COUNTERSIGN_CONNECTION, or else the requester's"
+              + " directory of --ring).")
+  private @Nullable String connection;
+
+  /** A ring's records, from record 0, and the hash that pins the first. */
+  public record Records(Octets genesis, List<String> texts) {}
+
+  public boolean json() {
+    return ring.json();
+  }
+
+  /** Fetches the ring's records, as an approver if there is a connection file. */
+  public Records records() throws IOException, InterruptedException {
+    Optional<ConnectionFile> file = isPerson() ? connectionFile() : Optional.empty();
+    if (file.isPresent()) {
+      try (ApproverCard opened = unlock()) {
+        CardConnection own = connect(file.get(), opened);
+        Inbox unused = Inbox.over(own, opened);
+        return new Records(file.get().genesis(), own.records());
+      }
+    }
+    try (Session session = requester()) {
+      RecordSync.refresh(session);
+      List<String> texts = new ArrayList<>();
+      for (long sequence = 0; sequence <= session.ring().sequence(); sequence++) {
+        Optional<String> stored = session.keys().records().text(sequence);
+        (stored.isPresent() ? stored : session.api().record(sequence)).ifPresent(texts::add);
+      }
+      return new Records(session.ring().genesis(), texts);
+    }
+  }
+
+  boolean isNonInteractive() {
+    return ring.isNonInteractive();
+  }
+
+  /** Returns true unless a command that also serves requesters should act as one. */
+  boolean isPerson() {
+    return card.isGiven() || (connectionPath().isPresent() && !ring.folder().hasRequester());
+  }
+
+  /** Returns the files that no output may replace. */
+  List<Path> files() {
+    List<Path> files = new ArrayList<>(card.files());
+    connectionPath().ifPresent(files::add);
+    return files;
+  }
+
+  Session requester() {
+    return Session.open(ring.existing());
+  }
+
+  Optional<ConnectionFile> connectionFile() {
+    return connectionPath().map(ConnectionFile::read);
+  }
+
+  CardConnection connect(ConnectionFile file, ApproverCard opened) {
+    return new CardConnection(file, ring.home().resolve("connections"), opened, Console::say);
+  }
+
+  ApproverCard unlock() {
+    return card.unlock(ring);
+  }
+
+  ApproverCard unlock(Ring of) {
+    return card.unlock(of, ring);
+  }
+
+  private Optional<Path> connectionPath() {
+    return Optional.ofNullable(connection).filter(name -> !name.isEmpty()).map(Path::of);
+  }
+}

@@ -1,0 +1,92 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.RecordSync;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign connection}: writes the public file with which approvers reach a ring. */
+@Command(
+    name = "connection",
+    description = {
+      "Write the connection file that approvers need.",
+      "Run this as a requester. The file holds the ring's fingerprint and its coordinators'"
+          + " addresses, and no secret. With it and their card, a person approves from any"
+          + " machine.",
+      "Example: countersign connection --output local.connection",
+      "Exit codes: 0 written; 1 local error."
+    },
+    mixinStandardHelpOptions = true)
+public final class ConnectionCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "The file to write, or - for standard output (default: RING.connection).")
+  private String output = "";
+
+  @Option(names = "--force", description = "Replace a file with other content.")
+  private boolean force;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (Session session = Session.open(options.existing())) {
+      OutputFile target =
+          OutputFile.of(
+                  output.isEmpty() ? OutputFile.derived(options.ring() + ".connection") : output,
+                  OutputFile.Existing.forced(force),
+                  List.of(
+                      options.folder().clientConfig(),
+                      session.config().recordFile(),
+                      session.config().identity()))
+              .apartFromJson(options.json());
+      RecordSync.refresh(session);
+      ConnectionFile file = ConnectionFile.of(session.ring(), session.config().coordinators());
+      if (file.coordinators().isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "client.conf names no coordinator that is in force: add one there");
+      }
+      String sameRing = "record-0 = \"" + file.genesis().hex() + "\"";
+      target.write(
+          Octets.of(file.text().getBytes(StandardCharsets.UTF_8)),
+          old -> new String(old.toByteArray(), StandardCharsets.UTF_8).contains(sameRing));
+      report(file, target);
+      if (session.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
+        Console.say(
+            "the file works once the ring has its first person: see countersign admin add-agent");
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private void report(ConnectionFile file, OutputFile target) {
+    List<String> addresses = file.coordinators().stream().map(one -> one.api().toString()).toList();
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("file", target.toString());
+      result.put("ring", file.ring());
+      result.put("fingerprint", file.genesis().hex());
+      result.put("coordinators", addresses);
+      Console.json(result);
+    } else {
+      target.report(
+          "%s leads to ring %s at %s".formatted(target, file.ring(), String.join(", ", addresses)));
+      target.report("the ring's fingerprint is " + file.genesis().hex());
+    }
+  }
+}

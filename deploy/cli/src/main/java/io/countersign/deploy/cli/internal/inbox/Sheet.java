@@ -1,0 +1,113 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.deploy.review.internal.Members;
+import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.deploy.review.internal.Standing;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What an approver reads before deciding: first what this machine has verified, then what the
+ * coordinator claims.
+ *
+ * @param follows by device, the verified approvers whom this person's approval follows
+ */
+record Sheet(
+    Ring ring,
+    String agent,
+    Approver.VerifiedRequest asked,
+    Optional<Review> review,
+    Map<String, List<String>> follows) {
+
+  static Sheet of(Approver person, Approver.VerifiedRequest asked) {
+    return new Sheet(person.ring(), person.name(), asked, Optional.empty(), Map.of());
+  }
+
+  Sheet showing(Review content) {
+    return new Sheet(ring, agent, asked, Optional.of(content), follows);
+  }
+
+  Sheet following(Map<String, List<String>> predecessors) {
+    return new Sheet(ring, agent, asked, review, predecessors);
+  }
+
+  Sheet about(Approver.VerifiedRequest later) {
+    return new Sheet(ring, agent, later, review, follows);
+  }
+
+  RequestSummary summary() {
+    return RequestSummary.of(asked, agent);
+  }
+
+  List<String> lines() {
+    List<String> lines = new ArrayList<>(summary().signedLines());
+    linkedPerson()
+        .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
+    review.ifPresent(content -> lines.addAll(content.lines()));
+    warnings().forEach(warning -> lines.add("WARNING   " + warning));
+    if (!follows.isEmpty()) {
+      lines.add("signs for " + String.join(", ", follows.keySet()));
+    }
+    lines.addAll(chainLines());
+    lines.add("The rest is the coordinator's claim:");
+    lines.addAll(standing().lines());
+    lines.addAll(summary().claimedLines());
+    return lines;
+  }
+
+  List<String> chainLines() {
+    return follows.entrySet().stream()
+        .filter(chain -> !chain.getValue().isEmpty())
+        .map(
+            chain ->
+                chain.getValue().stream()
+                    .map(name -> Members.label(ring.policy(), name))
+                    .collect(
+                        Collectors.joining(
+                            ", then ", "follows   ", " at " + chain.getKey() + ", verified")))
+        .toList();
+  }
+
+  ObjectNode json() {
+    ObjectNode json = json(summary()).put("requesterPerson", linkedPerson().orElse(""));
+    review.ifPresent(content -> json.putPOJO("content", content));
+    return json.putPOJO("warnings", warnings())
+        .putPOJO("follows", follows)
+        .putPOJO("claimed", standing());
+  }
+
+  static ObjectNode json(RequestSummary summary) {
+    return Json.read("sheet", Json.write(summary), ObjectNode.class);
+  }
+
+  private SigningRequest request() {
+    return asked.signed().request();
+  }
+
+  private Optional<String> linkedPerson() {
+    return ring.policy()
+        .requester(request().requester())
+        .map(AccessPolicy.Requester::person)
+        .filter(name -> !name.isEmpty());
+  }
+
+  private List<String> warnings() {
+    List<String> warnings =
+        new ArrayList<>(SafeText.warnings("the document's name", request().name()));
+    review.ifPresent(content -> warnings.addAll(content.warnings()));
+    return warnings;
+  }
+
+  private Standing standing() {
+    return Standing.of(ring, request(), asked.shown().view());
+  }
+}

@@ -1,0 +1,168 @@
+package io.countersign.deploy.client.internal;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.client.ClientException;
+import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.Coordinators;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.tls.CardTls;
+import io.countersign.deploy.tls.UnjudgedTls;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+
+/**
+ * An approver's connection to a ring, made from a card and a connection file alone.
+ *
+ * <p>A server with an unknown certificate may be a coordinator whose certificate was renewed. It is
+ * asked for records, which the admin key signs, and for nothing else until they pin it.
+ */
+public final class CardConnection {
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+  private static final int NOT_FOUND = 404;
+
+  private final ConnectionFile file;
+  private final ApproverCard card;
+  private final CardCalls calls;
+  private final RecordCache cache;
+
+  /** Chooses the serving coordinator. Its own connections accept any certificate. */
+  private final Coordinators failover;
+
+  private final IdentityHashMap<CoordinatorConnection, ConnectionFile.Coordinator> entries =
+      new IdentityHashMap<>();
+  private final Map<ConnectionFile.Coordinator, CoordinatorConnection> pinned = new HashMap<>();
+
+  /**
+   * Reads the cached records. Call {@link #synchronize} before anything else.
+   *
+   * @param caches the directory under which the records are kept
+   */
+  public CardConnection(
+      ConnectionFile file, Path caches, ApproverCard card, Consumer<String> warnings) {
+    this.file = file;
+    this.card = card;
+    this.calls = new CardCalls(file.genesis(), card);
+    this.cache = new RecordCache(caches, file.genesis(), warnings);
+    List<CoordinatorConnection> lines =
+        file.coordinators().stream().map(one -> connect(one, UnjudgedTls.client())).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      entries.put(lines.get(i), file.coordinators().get(i));
+    }
+    this.failover = new Coordinators(lines);
+  }
+
+  /**
+   * Fetches the records that the cache lacks.
+   *
+   * @throws EvidenceException if they are not the ring's, or end before the connection file's
+   */
+  public synchronized void synchronize() throws InterruptedException {
+    if (cache.size() == 0) {
+      int unused = explained(this::fetchFirst);
+    }
+    int unused = call(this::fetch);
+    Ring ring = ring();
+    if (!ring.name().equals(file.ring())
+        || ring.hash(file.sequence()).filter(file.hash()::equals).isEmpty()) {
+      throw new EvidenceException(
+          "ring-record:sequence",
+          "the connection file names record %s of ring %s, which the coordinator's records lack:"
+                  .formatted(file.sequence(), file.ring())
+              + " tell your administrator");
+    }
+  }
+
+  public synchronized Ring ring() {
+    return cache.ring();
+  }
+
+  /** Returns the verified records, from record 0. */
+  public synchronized List<String> records() {
+    return cache.texts();
+  }
+
+  /** Runs a call on the serving coordinator, over a connection that the ring's record pins. */
+  public synchronized <T> T call(Coordinators.Call<T> call) throws InterruptedException {
+    return explained(
+        any -> {
+          CoordinatorConnection line =
+              pinned.computeIfAbsent(
+                  entry(any),
+                  one -> connect(one, CardTls.pinnedBy(ring(), one.name(), Clock.systemUTC())));
+          try {
+            return call.on(line);
+          } catch (ClientException e) {
+            if (!isUnpinned(e) || fetch(any) == 0) {
+              throw e;
+            }
+            return call.on(line);
+          }
+        });
+  }
+
+  private int fetchFirst(CoordinatorConnection any) throws InterruptedException {
+    try {
+      return fetch(connect(entry(any), CardTls.pinnedTo(entry(any).tlsKey())));
+    } catch (ClientException e) {
+      if (!isUnpinned(e)) {
+        throw e;
+      }
+      return fetch(any);
+    }
+  }
+
+  /** Returns the number of new records. */
+  private int fetch(CoordinatorConnection line) throws InterruptedException {
+    int before = cache.size();
+    try {
+      while (true) {
+        byte[] body = calls.send(line, "/v1/records/" + cache.size(), "", Duration.ZERO);
+        cache.add(CoordinatorConnection.RecordBody.of(body).record());
+      }
+    } catch (ClientException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return cache.size() - before;
+    }
+  }
+
+  private <T> T explained(Coordinators.Call<T> call) throws InterruptedException {
+    try {
+      return failover.call(call);
+    } catch (ClientException e) {
+      if (e.status() != UNAUTHORIZED || !String.valueOf(e.getMessage()).startsWith("call:card")) {
+        throw e;
+      }
+      throw new ClientException(
+          e.code(),
+          FORBIDDEN,
+          "call:card: ring %s does not accept this card of %s: use your current card, or give your"
+                  .formatted(file.ring(), card.name())
+              + " enrolment request to an administrator");
+    }
+  }
+
+  private ConnectionFile.Coordinator entry(CoordinatorConnection any) {
+    return Objects.requireNonNull(entries.get(any));
+  }
+
+  private static boolean isUnpinned(ClientException failure) {
+    return failure.status() == 0 && String.valueOf(failure.getMessage()).contains("(tls:");
+  }
+
+  private static CoordinatorConnection connect(ConnectionFile.Coordinator to, SSLContext tls) {
+    return new CoordinatorConnection(to.name(), to.api().toString(), tls);
+  }
+}

@@ -1,0 +1,106 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.KeyRevision;
+import io.countersign.protocol.evidence.OwnerConsent;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.LocalChange;
+import io.countersign.protocol.evidence.internal.SmallestSets;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/** Reviews the documents that change a ring: records, key revisions and owners' consents. */
+final class AdminReview {
+  private AdminReview() {}
+
+  static Review of(Ring ring, SigningRequest request, byte[] bytes, Page page) {
+    try {
+      if (request.key().equals(RingRecord.SWA)) {
+        return record(ring, request, bytes, page);
+      }
+      return OwnerConsent.isConsent(bytes)
+          ? consent(ring, request, bytes, page)
+          : revision(ring, request, bytes, page);
+    } catch (EvidenceException e) {
+      page.field("reason", String.valueOf(e.getMessage()));
+      return page.finish(
+          "unseen",
+          "a change that does not apply to the ring as it is now; if it was made, see admin"
+              + " history",
+          List.of());
+    }
+  }
+
+  private static Review record(Ring ring, SigningRequest request, byte[] bytes, Page page) {
+    Configuration after = AdminDocument.proposedConfiguration(bytes, ring);
+    String title = "record " + after.record().sequence() + " of ring " + ring.name();
+    Optional<AdminDocument.Part> part = AdminDocument.part(bytes, ring);
+    if (part.isPresent() && !part.get().isLast()) {
+      AdminDocument.Part early = part.get();
+      page.note(
+          "It carries bytes %s to %s of %s, and changes nothing yet."
+              .formatted(early.from(), early.to(), early.length()));
+      page.note("The last part shows the whole change, and needs approvals of its own.");
+      return page.finish(
+          "record", title + ", part " + early.number() + " of a longer change", List.of());
+    }
+    LocalChange.declared(ring, request)
+        .ifPresent(
+            managed ->
+                page.note(
+                    "Asked as a local change of class %s: %s people of %s decide it alone."
+                        .formatted(managed.name(), managed.quorum(), managed.device())));
+    String whole = part.isPresent() ? ", the last part of a longer change; all of it is shown" : "";
+    return page.finish("record", title + whole, changes(ring, after, page));
+  }
+
+  private static Review consent(Ring ring, SigningRequest request, byte[] bytes, Page page) {
+    OwnerConsent consent = OwnerConsent.read(bytes, ring);
+    consent.reasons().forEach(reason -> page.note("Needs your consent: " + reason));
+    return page.finish(
+        "consent",
+        "the consent of the owners of key " + request.key() + " to this change",
+        changes(ring, consent.configuration(), page));
+  }
+
+  private static Review revision(Ring ring, SigningRequest request, byte[] bytes, Page page) {
+    Ring.KeySet key =
+        ring.key(request.key())
+            .orElseThrow(() -> new EvidenceException("request:key", "no key " + request.key()));
+    KeyRevision.requireRequest(key, request, bytes);
+    // The parser requires a signature.
+    String text = new String(bytes, StandardCharsets.US_ASCII) + ".AA";
+    Jws jws = Jws.parse(text, KeyRecord.TYPE, KeyRecord.MAX_CHARS);
+    KeyRecord next = Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
+    String change =
+        "change purposes of key %s: %s (was %s)"
+            .formatted(key.name(), purposes(next), purposes(key.record()));
+    return page.finish(
+        "key-revision",
+        "version " + next.version() + " of the metadata of key " + key.name(),
+        List.of(new Change("change", "key", List.of(key.name()), change, List.of())));
+  }
+
+  private static String purposes(KeyRecord key) {
+    return key.purposes() + (key.signsAnything() ? ", and any bytes unseen" : "");
+  }
+
+  /** Returns the changes, and notes who could sign alone afterwards. */
+  private static List<Change> changes(Ring ring, Configuration after, Page page) {
+    for (RingRecord.KeyEntry entry : after.record().keys()) {
+      if (!entry.deleted()) {
+        String key = Fingerprints.metadata(entry).name();
+        page.note("Afterwards, for key " + key + ": " + SmallestSets.of(after, key).text());
+      }
+    }
+    return ConfigurationDiff.between(ring.configuration(), after).changes();
+  }
+}

@@ -1,0 +1,100 @@
+package io.countersign.deploy.review.internal;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Collects the lines of a {@link Review} and keeps them safe and bounded. It folds long lines
+ * itself, because a line that the terminal folds would continue outside the margin.
+ */
+final class Page {
+  private static final int COLUMNS = 76;
+  private static final int MOST_ITEMS = 20;
+  private static final int MOST_CHARS = 400;
+  private static final int MOST_TEXT_LINES = 40;
+  private static final int MOST_LINES = 200;
+
+  /** No character below this code point takes two columns. */
+  private static final int FIRST_WIDE = 0x1100;
+
+  private final boolean full;
+  private final List<String> body = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+  private boolean cut;
+
+  Page(boolean full) {
+    this.full = full;
+  }
+
+  boolean isFull() {
+    return full;
+  }
+
+  void field(String label, Object value) {
+    String text = label + ": " + value;
+    cut |= !full && text.codePointCount(0, text.length()) > MOST_CHARS;
+    fold(SafeText.line(text, full ? Integer.MAX_VALUE : MOST_CHARS), "    ", MOST_LINES);
+  }
+
+  /** Adds one field for each value, or for the first few. */
+  void list(String label, List<String> values) {
+    int shown = full ? values.size() : Math.min(values.size(), MOST_ITEMS);
+    values.subList(0, shown).forEach(value -> field(label, value));
+    if (shown < values.size()) {
+      cut = true;
+      field(label, "... and " + (values.size() - shown) + " more");
+    }
+  }
+
+  void text(String text) {
+    int most = body.size() + MOST_TEXT_LINES;
+    text.replace("\r\n", "\n")
+        .replace("\t", "    ")
+        .replace("\r", "<U+000D>")
+        .lines()
+        .forEach(line -> fold(SafeText.line(line), "", most));
+  }
+
+  /** Adds a sentence that holds no free text of the document. */
+  void note(String sentence) {
+    body.add(SafeText.line(sentence));
+  }
+
+  void warn(String warning) {
+    if (full || warnings.size() < MOST_ITEMS) {
+      warnings.add(SafeText.line(warning, MOST_CHARS));
+    } else {
+      cut = true;
+    }
+  }
+
+  Review finish(String kind, String title, List<Change> changes) {
+    return new Review(kind, title, changes, List.copyOf(body), cut, List.copyOf(warnings));
+  }
+
+  private void fold(String line, String indent, int most) {
+    StringBuilder row = new StringBuilder();
+    int columns = 0;
+    for (int point : line.codePoints().toArray()) {
+      int width = point < FIRST_WIDE ? 1 : 2;
+      if (columns + width > COLUMNS) {
+        add(row.toString(), most);
+        row = new StringBuilder(indent);
+        columns = indent.length();
+      }
+      row.appendCodePoint(point);
+      columns += width;
+    }
+    add(row.toString(), most);
+  }
+
+  private void add(String row, int most) {
+    if (full || body.size() < most) {
+      body.add(row);
+    } else {
+      cut = true;
+    }
+  }
+}

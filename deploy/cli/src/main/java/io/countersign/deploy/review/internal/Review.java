@@ -1,0 +1,68 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a document says, worked out from its bytes alone. All text is safe to display.
+ *
+ * @param kind {@code record}, {@code key-revision}, {@code consent}, {@code text}, {@code binary},
+ *     {@code unseen}, or the purpose of a typed content, such as {@code x509}
+ * @param title what the document is, in one line that holds no free text of the document
+ * @param changes the changes to the ring, if it makes any
+ * @param body its fields or text
+ * @param cut true if a full review shows more
+ */
+public record Review(
+    String kind,
+    String title,
+    List<Change> changes,
+    List<String> body,
+    boolean cut,
+    List<String> warnings) {
+  /** Begins every line that holds text of the document. None of the sheet's own lines does. */
+  private static final String MARGIN = "  | ";
+
+  /**
+   * @param content the request's document, already checked against its digest
+   * @param full true to cut nothing
+   */
+  public static Review of(Ring ring, SigningRequest request, Octets content, boolean full) {
+    byte[] bytes = content.toByteArray();
+    Page page = new Page(full);
+    if (request.purpose().equals(Purposes.ADMIN)) {
+      return AdminReview.of(ring, request, bytes, page);
+    }
+    ContentKind kind = ContentKind.of(bytes);
+    return switch (kind) {
+      case X509, CRL, CSR, OCSP, CMS, TIMESTAMP -> Asn1Review.of(kind, bytes, page);
+      case JWS, ADMIN -> TextReview.jws(bytes, page);
+      case UNREADABLE -> {
+        page.warn("it resembles a certificate, token or the like, but cannot be read as one");
+        yield TextReview.of(bytes, page);
+      }
+      case DOCUMENT -> TextReview.of(bytes, page);
+    };
+  }
+
+  /** Stands for a document that this machine cannot show. */
+  public static Review unseen(String why) {
+    return new Review("unseen", why, List.of(), List.of(), false, List.of());
+  }
+
+  /** Returns the review as lines of text, without the warnings. */
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>(List.of("content   " + title));
+    changes.forEach(change -> change.lines().forEach(line -> lines.add(MARGIN + line)));
+    body.forEach(line -> lines.add(MARGIN + line));
+    if (cut) {
+      lines.add("cut       not everything is shown above: add --full to see it all");
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,64 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Who has decided a request and who still may. The decisions are the coordinator's claim; who is
+ * entitled, and who is a person, comes from the ring's record.
+ */
+public record Standing(List<Member> approved, List<Member> refused, List<Member> awaited) {
+  /**
+   * @param kind {@code person} or {@code machine}
+   */
+  public record Member(String name, String kind) {}
+
+  public static Standing of(Ring ring, SigningRequest request, RequestView view) {
+    List<String> approved = view.people().approved();
+    List<String> refused =
+        view.people().declined().stream()
+            .filter(RequestView.DeclinedView::lasting)
+            .map(RequestView.DeclinedView::agent)
+            .toList();
+    List<String> awaited =
+        ring.key(request.key()).stream()
+            .flatMap(key -> key.record().devices().stream())
+            .filter(device -> !view.over() && !ring.revokes(device.name()))
+            .flatMap(device -> Quorum.of(ring, request, device.name()).entitled().stream())
+            .filter(agent -> !ring.revokes(agent))
+            .map(Ring.Agent::name)
+            .filter(name -> !approved.contains(name) && !refused.contains(name))
+            .toList();
+    return new Standing(members(ring, approved), members(ring, refused), members(ring, awaited));
+  }
+
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>(List.of("approved  " + text(approved)));
+    if (!refused.isEmpty()) {
+      lines.add("refused   " + text(refused));
+    }
+    lines.add("awaited   " + text(awaited));
+    return lines;
+  }
+
+  private static List<Member> members(Ring ring, List<String> names) {
+    return names.stream()
+        .distinct()
+        .filter(name -> ring.agent(name).isPresent())
+        .map(name -> new Member(name, ring.policy().kind(name).label()))
+        .toList();
+  }
+
+  private static String text(List<Member> members) {
+    return members.isEmpty()
+        ? "nobody"
+        : members.stream()
+            .map(member -> member.name() + " (" + member.kind() + ")")
+            .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,58 @@
+package io.countersign.deploy.tls;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** TLS contexts for an approver, who has no certificate: their card signs each call instead. */
+public final class CardTls {
+  private CardTls() {}
+
+  /** Accepts only the certificate that the ring's current record pins for a coordinator. */
+  public static SSLContext pinnedBy(Ring ring, String coordinator, Clock clock) {
+    return context(new PinnedTrust(ring, PeerPolicy.apiOf(coordinator), clock));
+  }
+
+  /** Accepts only a server whose SubjectPublicKeyInfo has this SHA-256. */
+  public static SSLContext pinnedTo(Octets key) {
+    return context(
+        new EngineTrust() {
+          @Override
+          public void checkServerTrusted(
+              X509Certificate @Nullable [] chain, @Nullable String type, @Nullable SSLEngine engine)
+              throws CertificateException {
+            if (chain == null
+                || chain.length != 1
+                || !Octets.of(chain[0].getPublicKey().getEncoded()).sha256().equals(key)) {
+              throw new CertificateException("tls:pin: the connection file names another key");
+            }
+          }
+
+          @Override
+          public void checkClientTrusted(
+              X509Certificate @Nullable [] chain, @Nullable String type, @Nullable SSLEngine engine)
+              throws CertificateException {
+            throw new CertificateException("an approver accepts no inbound connections");
+          }
+        });
+  }
+
+  private static SSLContext context(TrustManager trust) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLSv1.3");
+      context.init(new KeyManager[0], new TrustManager[] {trust}, new SecureRandom());
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java runtime lacks TLS 1.3", e);
+    }
+  }
+}
