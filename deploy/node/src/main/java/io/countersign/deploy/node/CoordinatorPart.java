@@ -1,5 +1,6 @@
 package io.countersign.deploy.node;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -243,7 +244,8 @@ final class CoordinatorPart implements NodePart {
         keys.ring(),
         bind.host(),
         bind.port(),
-        config.tokens() ? tls::serverOfTokens : tls::server,
+        // A card authenticates its own connection, without a client certificate.
+() -> config.tokens() || keys.ring().formatVersion() >= AccessPolicy.RECORD_VERSION ? tls.serverOfTokens() : tls.server(),
         clock,
         HttpSetup.Limits.defaults(),
         keys.records(),
