@@ -1,6 +1,5 @@
 package io.countersign.deploy.node;
 
-import io.countersign.protocol.evidence.AccessPolicy;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -31,6 +30,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogStore;
@@ -245,7 +245,10 @@ final class CoordinatorPart implements NodePart {
         bind.host(),
         bind.port(),
         // A card authenticates its own connection, without a client certificate.
-() -> config.tokens() || keys.ring().formatVersion() >= AccessPolicy.RECORD_VERSION ? tls.serverOfTokens() : tls.server(),
+        () ->
+            config.tokens() || keys.ring().formatVersion() >= AccessPolicy.RECORD_VERSION
+                ? tls.serverOfTokens()
+                : tls.server(),
         clock,
         HttpSetup.Limits.defaults(),
         keys.records(),
