@@ -53,13 +53,13 @@ public final class Admission {
   /**
    * Verifies the approvals that were collected in advance and submitted with a request.
    *
-   * @param texts compact JWS, each from a different agent
+   * @param texts compact JWS, at most one per agent and device
    * @throws EvidenceException as {@link SignedApproval#verified}; {@code approval:twice}, {@code
    *     approval:clock}
    */
   public static List<SignedApproval> approvals(
       List<String> texts, SignedRequest request, Ring ring, Instant now) {
-    Map<String, SignedApproval> byAgent = new LinkedHashMap<>();
+    Map<List<String>, SignedApproval> byAgent = new LinkedHashMap<>();
     for (String text : texts) {
       Ring.Party device =
           ring.party(SignedApproval.again(text).approval().device())
@@ -70,7 +70,7 @@ public final class Admission {
       SignedApproval signed = SignedApproval.verified(text, request, ring, device, now);
       Decisions.requireNotAhead(signed, now);
       String agent = signed.approval().agent();
-      if (byAgent.put(agent, signed) != null) {
+      if (byAgent.put(List.of(agent, device.name()), signed) != null) {
         throw new EvidenceException("approval:twice", "two approvals are from " + agent);
       }
     }

@@ -26,6 +26,8 @@ import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.notice.QueuedListener;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
 import io.countersign.coordinator.internal.status.StatusViews;
@@ -82,7 +84,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final IdSearch search;
 
   private Coordinator(
-      ActorContext<Message> context, TimerScheduler<Message> timers, CoordinatorSetup setup) {
+      ActorContext<Message> context,
+      TimerScheduler<Message> timers,
+      CoordinatorSetup setup,
+      ApprovalListener listener) {
     super(context);
     this.timers = timers;
     this.ring = setup.ring();
@@ -158,6 +163,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             new EvidenceWriter(setup),
             ReleasedSignature::stored,
             counters,
+            new QueuedListener(listener),
             fromRequests);
     this.requests =
         new RequestActors<>(
@@ -178,8 +184,18 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
 
   /** Creates a coordinator that resumes every unfinished request in the journal. */
   public static Behavior<CoordinatorCommand> create(CoordinatorSetup setup) {
+    return create(setup, ApprovalListener.NONE);
+  }
+
+  /**
+   * Creates a coordinator that also reports the requests that wait for people. The listener's type
+   * is internal, so this method carries no compatibility promise.
+   */
+  public static Behavior<CoordinatorCommand> create(
+      CoordinatorSetup setup, ApprovalListener listener) {
     return Behaviors.<Message>setup(
-            context -> Behaviors.withTimers(timers -> new Coordinator(context, timers, setup)))
+            context ->
+                Behaviors.withTimers(timers -> new Coordinator(context, timers, setup, listener)))
         .narrow();
   }
 
@@ -201,6 +217,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.TakeRecord.class, this::onTakeRecord)
         .onMessage(CoordinatorCommand.Show.class, requests::onShow)
         .onMessage(CoordinatorCommand.ShowToAgent.class, requests::onShowToAgent)
+        .onMessage(CoordinatorCommand.ShowChains.class, requests::onShowChains)
         .onMessage(CoordinatorCommand.Decide.class, requests::onDecide)
         .onMessage(CoordinatorCommand.Cancel.class, requests::onCancel)
         .onMessage(CoordinatorCommand.FindIds.class, this::onFindIds)

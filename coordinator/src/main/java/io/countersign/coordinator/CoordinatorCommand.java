@@ -73,6 +73,21 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
       implements CoordinatorCommand {}
 
   /**
+   * Asks for the approvals that count at an approver's devices. The reply is {@link Chains}, or
+   * {@link NotFound} as for {@link ShowToAgent}.
+   */
+  record ShowChains(Octets id, String agent, ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {}
+
+  /**
+   * The reply to {@link ShowChains}.
+   *
+   * @param byDevice for each device at which the approver is entitled, the compact JWS of its
+   *     approvals; in chain order if the key is chained
+   */
+  record Chains(Map<String, List<String>> byDevice) implements Reply {}
+
+  /**
    * Cancels an open request. A request that has ended is unchanged.
    *
    * @param requester the caller; another requester's request yields {@link NotFound}

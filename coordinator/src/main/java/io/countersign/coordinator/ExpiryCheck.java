@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -25,7 +26,7 @@ final class ExpiryCheck {
    */
   static void check(SigningRequest request, Optional<Octets> content, Ring ring, Instant now) {
     if (!Renewal.isDeclared(request)) {
-      ring.key(request.key()).ifPresent(key -> requireCards(key, ring, now));
+      ring.key(request.key()).ifPresent(key -> requireCards(request, key, ring, now));
       ring.party(request.requester()).ifPresent(requester -> requireCertificate(requester, now));
     }
     ProposedRecord.check(request, content.orElse(null), ring, now, /* asIssued= */ true);
@@ -43,25 +44,28 @@ final class ExpiryCheck {
   /**
    * Rejects only if expired cards are the cause. The request's view explains any other shortage.
    */
-  private static void requireCards(Ring.KeySet key, Ring ring, Instant now) {
-    if (!hasQuorums(key, ring, agent -> agent.notAfter() >= now.getEpochSecond())
-        && hasQuorums(key, ring, agent -> true)) {
+  private static void requireCards(
+      SigningRequest request, Ring.KeySet key, Ring ring, Instant now) {
+    if (!hasQuorums(request, key, ring, agent -> agent.notAfter() >= now.getEpochSecond())
+        && hasQuorums(request, key, ring, agent -> true)) {
       throw new EvidenceException(
           "request:cards-expired",
           "too many cards have expired to approve anything for key " + key.name() + NEXT_STEP);
     }
   }
 
-  private static boolean hasQuorums(Ring.KeySet key, Ring ring, Predicate<Ring.Agent> counts) {
+  private static boolean hasQuorums(
+      SigningRequest request, Ring.KeySet key, Ring ring, Predicate<Ring.Agent> counts) {
     long devices =
-        key.record().quorums().entrySet().stream()
-            .filter(quorum -> !ring.revokes(quorum.getKey()))
+        key.record().devices().stream()
+            .filter(device -> !ring.revokes(device.name()))
+            .map(device -> Quorum.of(ring, request, device.name()))
             .filter(
                 quorum ->
-                    ring.agentsOf(quorum.getKey(), key.name()).stream()
+                    quorum.entitled().stream()
                             .filter(agent -> !ring.revokes(agent) && counts.test(agent))
                             .count()
-                        >= quorum.getValue())
+                        >= quorum.need())
             .count();
     return devices >= key.record().threshold();
   }

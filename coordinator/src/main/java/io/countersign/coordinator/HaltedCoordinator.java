@@ -70,6 +70,7 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(CoordinatorCommand.Submit.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Show.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.ShowToAgent.class, m -> refuse(m.replyTo()))
+        .onMessage(CoordinatorCommand.ShowChains.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Decide.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.Cancel.class, m -> refuse(m.replyTo()))
         .onMessage(CoordinatorCommand.FindIds.class, m -> refuse(m.replyTo()))

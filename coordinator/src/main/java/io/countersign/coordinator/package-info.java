@@ -8,7 +8,8 @@
  * shared} are the embedded and PostgreSQL journals. The {@code internal} packages carry no
  * compatibility promise, and each uses only those listed before it: {@code support}, {@code
  * health}, {@code event}, {@code combine}, {@code request} (the state machine, with its transition
- * table in {@code RequestCore}), {@code status}, {@code token}, {@code node} and {@code entity}.
+ * table in {@code RequestCore}), {@code status}, {@code token}, {@code notice}, {@code node} and
+ * {@code entity}.
  */
 @NullMarked
 package io.countersign.coordinator;

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -38,7 +39,7 @@ final class AgentCalls {
 
   private final HttpSetup setup;
   private final LongSupplier nanos;
-  private final int most;
+  private final IntSupplier most;
   private final SecureRandom random = new SecureRandom();
   private Round current;
   private Round before;
@@ -53,14 +54,20 @@ final class AgentCalls {
     this(
         setup,
         nanos,
-        Math.max(
-            MIN_CALLS_PER_AGENT, CALLS_MAX / Math.max(1, setup.ring().record().agents().size())));
+        () ->
+            Math.max(
+                MIN_CALLS_PER_AGENT,
+                CALLS_MAX / Math.max(1, setup.ring().record().agents().size())));
   }
 
   /**
    * @param most the call limit per agent and challenge
    */
   AgentCalls(HttpSetup setup, LongSupplier nanos, int most) {
+    this(setup, nanos, () -> most);
+  }
+
+  private AgentCalls(HttpSetup setup, LongSupplier nanos, IntSupplier most) {
     this.setup = setup;
     this.nanos = nanos;
     this.most = most;
@@ -85,17 +92,8 @@ final class AgentCalls {
    */
   String caller(HttpRequest request, Optional<String> evidence) {
     try {
-      String text =
-          request
-              .getHeader(HEADER)
-              .map(HttpHeader::value)
-              .orElseThrow(
-                  () ->
-                      new EvidenceException(
-                          "call:missing",
-                          "an agent's call must be signed by their card, in the header " + HEADER));
-      AgentCall call = AgentCall.authentic(text, setup.ring());
-      requireMatches(call, request, evidence);
+      AgentCall call = authentic(request);
+      requireEvidence(call, evidence);
       takeOnce(call);
       return call.agent();
     } catch (EvidenceException e) {
@@ -103,7 +101,45 @@ final class AgentCalls {
     }
   }
 
-  private void requireMatches(AgentCall call, HttpRequest request, Optional<String> evidence) {
+  /**
+   * Authenticates a caller who has no certificate, before the body is read. The call is not spent:
+   * its route must still use {@link #caller}.
+   *
+   * @throws Problem as {@link #caller}, but with status 401; {@code call:card} for every failure
+   *     that would tell a stranger who is an agent
+   */
+  String cardHolder(HttpRequest request) {
+    try {
+      AgentCall call = authentic(request);
+      Set<String> unused = requireFresh(call);
+      return call.agent();
+    } catch (EvidenceException e) {
+      Problem refused = Problem.refused(e, Optional.empty());
+      throw switch (e.check()) {
+        case "call:revoked" -> refused;
+        case "call:missing", "call:coordinator", "call:target", "call:challenge", "call:replayed" ->
+            refused.unauthenticated(HEADER);
+        default -> Problem.unknownCard(e).unauthenticated(HEADER);
+      };
+    }
+  }
+
+  private AgentCall authentic(HttpRequest request) {
+    String text =
+        request
+            .getHeader(HEADER)
+            .map(HttpHeader::value)
+            .orElseThrow(
+                () ->
+                    new EvidenceException(
+                        "call:missing",
+                        "an agent's call must be signed by their card, in the header " + HEADER));
+    AgentCall call = AgentCall.authentic(text, setup.ring());
+    requireMatches(call, request);
+    return call;
+  }
+
+  private void requireMatches(AgentCall call, HttpRequest request) {
     check(
         call.ring().equals(setup.ring().genesis().hex())
             && call.coordinator().equals(setup.coordinator()),
@@ -115,6 +151,9 @@ final class AgentCalls {
             && call.target().equals(request.getUri().path() + query),
         "call:target",
         call.agent() + " signed a call for another method or path");
+  }
+
+  private static void requireEvidence(AgentCall call, Optional<String> evidence) {
     String hash =
         evidence
             .map(text -> Octets.of(text.getBytes(StandardCharsets.UTF_8)).sha256().hex())
@@ -126,6 +165,11 @@ final class AgentCalls {
   }
 
   private synchronized void takeOnce(AgentCall call) {
+    requireFresh(call).add(call.nonce());
+  }
+
+  /** Checks that a call could be taken, and returns the nonces that it would join. */
+  private synchronized Set<String> requireFresh(AgentCall call) {
     rotate();
     Round round = call.challenge().equals(current.challenge()) ? current : before;
     check(
@@ -133,10 +177,12 @@ final class AgentCalls {
         "call:challenge",
         "the challenge is unknown or has expired: get a new one from /v1/challenge");
     Set<String> own = round.nonces().computeIfAbsent(call.agent(), agent -> new HashSet<>());
-    if (own.size() >= most) {
+    if (own.size() >= most.getAsInt()) {
       throw Problem.busy(call.agent() + " calls too often", CHALLENGE_LIFE);
     }
-    check(own.add(call.nonce()), "call:replayed", "this call was already used: sign a new one");
+    check(
+        !own.contains(call.nonce()), "call:replayed", "this call was already used: sign a new one");
+    return own;
   }
 
   private void rotate() {

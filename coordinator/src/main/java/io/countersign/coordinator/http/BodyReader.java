@@ -5,6 +5,7 @@ import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.MediaTypes;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
@@ -30,15 +31,21 @@ final class BodyReader {
   private final Map<String, Integer> byRequester = new ConcurrentHashMap<>();
   private final Ring ring;
 
-  /** Upload limit per requester. If there are several, each leaves a quarter for the others. */
-  private final int maxPerRequester;
-
   BodyReader(ActorSystem<?> system, HttpSetup setup) {
     this.system = system;
     this.limits = setup.limits();
     this.ring = setup.ring();
-    boolean shared = ring.parties(Role.REQUESTER).size() > 1;
-    this.maxPerRequester = limits.bodies() - (shared ? limits.bodies() / PARTS : 0);
+  }
+
+  /**
+   * Returns the upload limit per requester. If there are several, each leaves a quarter for the
+   * others. All cards without a certificate count as one more.
+   */
+  private int maxPerRequester() {
+    boolean shared =
+        ring.parties(Role.REQUESTER).size() > 1
+            || ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+    return limits.bodies() - (shared ? limits.bodies() / PARTS : 0);
   }
 
   /**
@@ -110,7 +117,7 @@ final class BodyReader {
   private void begin(String requester) {
     int all = arriving.incrementAndGet();
     int own = byRequester.merge(requester, 1, Integer::sum);
-    if (all > limits.bodies() || own > maxPerRequester) {
+    if (all > limits.bodies() || own > maxPerRequester()) {
       end(requester);
       throw Problem.busy(
           "the bodies of " + (all - 1) + " requests are arriving already", Duration.ofSeconds(1));

@@ -55,7 +55,7 @@ final class ConnectionTable {
     List<Caller> over = new ArrayList<>();
     synchronized (this) {
       silent.add(caller);
-      if (silent.size() > Math.max(1, most / PARTS)) {
+      while (silent.size() > Math.max(1, most / PARTS)) {
         over.add(first(largestGroup(silent)));
         silent.removeAll(over);
       }
@@ -82,6 +82,13 @@ final class ConnectionTable {
   synchronized void answered(Caller caller) {
     if (asking.remove(caller)) {
       idle.add(caller);
+    }
+  }
+
+  /** Notes a response to a caller who proved nothing, and who therefore still counts as silent. */
+  synchronized void answeredStranger(Caller caller) {
+    if (asking.remove(caller)) {
+      silent.add(caller);
     }
   }
 

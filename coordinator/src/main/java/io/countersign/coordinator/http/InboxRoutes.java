@@ -17,12 +17,15 @@ import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.Renewal;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +42,11 @@ final class InboxRoutes {
   private final BodyReader bodies;
   private final AgentCalls calls;
 
-  /** The body of a decision: a compact JWS that the agent's card signed. */
+  /** An {@link InboxView} with the approvals at the caller's devices, in a ring of version 3. */
+  record ChainedView(
+      RequestView view, String request, boolean content, Map<String, List<String>> chains) {}
+
+  /** The body of a decision: the compact JWS that the agent's card signed, separated by spaces. */
   record EvidenceBody(String evidence) {}
 
   /** The answer of {@code GET /v1/challenge}. */
@@ -86,7 +93,7 @@ final class InboxRoutes {
   }
 
   private CompletionStage<HttpResponse> show(String id, String agent, Duration waitFor) {
-    return found(id, agent, waitFor).thenApply(InboxRoutes::shown);
+    return found(id, agent, waitFor).thenCompose(found -> shown(found, agent));
   }
 
   private CompletionStage<HttpResponse> content(String id, String agent) {
@@ -108,7 +115,7 @@ final class InboxRoutes {
             agent,
             Duration.ZERO,
             (full, replyTo) -> new CoordinatorCommand.Decide(full, agent, type, evidence, replyTo))
-        .thenApply(InboxRoutes::shown);
+        .thenCompose(found -> shown(found, agent));
   }
 
   private CompletionStage<CoordinatorCommand.Found> found(
@@ -178,9 +185,24 @@ final class InboxRoutes {
                     : CompletableFuture.completedFuture(RequestRoutes.found(reply)));
   }
 
-  private static HttpResponse shown(CoordinatorCommand.Found found) {
-    return Routes.ok(
-        new InboxView(found.view(), found.request().jws().text(), found.content().isPresent()));
+  private CompletionStage<HttpResponse> shown(CoordinatorCommand.Found found, String agent) {
+    InboxView view =
+        new InboxView(found.view(), found.request().jws().text(), found.content().isPresent());
+    if (setup.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
+      return CompletableFuture.completedFuture(Routes.ok(view));
+    }
+    return asker
+        .ask(
+            (ActorRef<CoordinatorCommand.Reply> to) ->
+                new CoordinatorCommand.ShowChains(found.request().id(), agent, to))
+        .thenApply(
+            reply ->
+                reply instanceof CoordinatorCommand.Chains chains
+                    ? chains.byDevice()
+                    : Map.<String, List<String>>of())
+        .thenApply(
+            chains ->
+                Routes.ok(new ChainedView(view.view(), view.request(), view.content(), chains)));
   }
 
   private static HttpResponse document(CoordinatorCommand.Found found) {

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TCP listener of the API. Akka HTTP's own listener stops accepting at its connection limit, so
@@ -111,6 +112,21 @@ final class Listener {
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, ConnectionTable.Caller caller) {
     callers.requestArrived(caller);
-    return answers.to(request).whenComplete((answer, failure) -> callers.answered(caller));
+    return answers
+        .to(request)
+        .whenComplete(
+            (answer, failure) -> {
+              if (isStranger(request, answer)) {
+                callers.answeredStranger(caller);
+              } else {
+                callers.answered(caller);
+              }
+            });
+  }
+
+  /** Returns true if the exchange did not show that the caller belongs to the ring. */
+  private static boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
+    return !ClientIdentity.hasCertificate(request)
+        && (answer == null || answer.status().isFailure() || Routes.isChallenge(request));
   }
 }

@@ -164,6 +164,19 @@ final class Problem extends RuntimeException {
         List.of());
   }
 
+  /** Answers alike for an unknown name and a wrong card. Only the log gets the real check. */
+  static Problem unknownCard(EvidenceException why) {
+    return new Problem(
+        422,
+        "Refused",
+        "refused",
+        why.check(),
+        "call:card: this card is not registered in the ring: ask an administrator for 'countersign"
+            + " admin add-agent' or 'replace-card'",
+        null,
+        List.of());
+  }
+
   static Problem busy(String detail, Duration retryAfter) {
     return new Problem(503, "Busy", BUSY, BUSY, detail, null, retry(retryAfter));
   }

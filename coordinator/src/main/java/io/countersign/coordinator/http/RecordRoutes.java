@@ -94,7 +94,16 @@ final class RecordRoutes {
     if (!sequence.matches("[1-9][0-9]{0,8}")) {
       throw Problem.notFound("records after number 0 are numbered from 1");
     }
-    return CompletableFuture.supplyAsync(() -> text(Long.parseLong(sequence)), disk)
+    return show(Long.parseLong(sequence));
+  }
+
+  /** Also serves number 0, of which an approver's connection file may hold only the hash. */
+  CompletionStage<HttpResponse> showToCard(String sequence) {
+    return sequence.equals("0") ? show(0) : show(sequence);
+  }
+
+  private CompletionStage<HttpResponse> show(long sequence) {
+    return CompletableFuture.supplyAsync(() -> text(sequence), disk)
         .thenApply(
             text ->
                 Routes.ok(

@@ -23,6 +23,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
@@ -37,6 +38,7 @@ import akka.http.scaladsl.model.EntityStreamSizeException;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
@@ -49,6 +51,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -75,6 +79,9 @@ final class Routes {
   /** Akka HTTP has no exception type for a chunk over the limit, only this text. */
   private static final String CHUNK_TOO_LARGE = "HTTP chunk size exceeds";
 
+  /** Paths that a card may call by itself, by the segment after {@code v1}. */
+  private static final Set<String> FOR_CARDS = Set.of("inbox", "records");
+
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
   private final ActorSystem<?> system;
@@ -87,6 +94,7 @@ final class Routes {
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
   private final TokenRoutes tokens;
+  private final AgentCalls calls;
   private final HttpResponse description = readDescription();
 
   Routes(ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
@@ -100,7 +108,8 @@ final class Routes {
     this.records = new RecordRoutes(setup, asker, bodies, disk);
     EvidenceRoutes evidence = new EvidenceRoutes(setup.records(), disk);
     this.requests = new RequestRoutes(setup, asker, bodies, evidence);
-    this.inbox = new InboxRoutes(setup, asker, bodies, new AgentCalls(setup, System::nanoTime));
+    this.calls = new AgentCalls(setup, System::nanoTime);
+    this.inbox = new InboxRoutes(setup, asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
   }
 
@@ -109,7 +118,55 @@ final class Routes {
         request ->
             handleExceptions(
                 problems(request),
-                () -> authenticate(request, requester -> authenticated(request, requester))));
+                () ->
+                    isByCardAlone(request)
+                        ? byCard(request)
+                        : authenticate(
+                            request,
+                            requester ->
+                                authenticated(request, requester, () -> v1(request, requester)))));
+  }
+
+  /** Returns true for an approver's call without a certificate or token, if the ring allows it. */
+  private boolean isByCardAlone(HttpRequest request) {
+    if (ring.formatVersion() < AccessPolicy.RECORD_VERSION
+        || ClientIdentity.hasCertificate(request)
+        || TokenRoutes.bearerToken(request).isPresent()) {
+      return false;
+    }
+    List<String> path = segments(request);
+    return isChallenge(request)
+        || (path.size() > 1
+            && path.get(0).equals("v1")
+            && FOR_CARDS.contains(path.get(1))
+            && request.getHeader(AgentCalls.HEADER).isPresent());
+  }
+
+  /** Returns true for the one call that needs no credentials. */
+  static boolean isChallenge(HttpRequest request) {
+    return request.method().equals(HttpMethods.GET)
+        && request.entity().isKnownEmpty()
+        && segments(request).equals(List.of("v1", "challenge"));
+  }
+
+  private Route byCard(HttpRequest request) {
+    if (isChallenge(request)) {
+      return complete(inbox.challenge());
+    }
+    return authenticated(
+        request,
+        calls.cardHolder(request),
+        () ->
+            concat(
+                pathPrefix("inbox", () -> inbox.routes(request)),
+                path(
+                    segment("records").slash(segment()),
+                    sequence ->
+                        onGet(
+                            () -> {
+                              String unused = calls.caller(request, Optional.empty());
+                              return records.showToCard(sequence);
+                            }))));
   }
 
   /** Identifies the requester by the access token if there is one, else by the certificate. */
@@ -119,12 +176,10 @@ final class Routes {
         .orElseGet(() -> inner.apply(ClientIdentity.requester(request, ring)));
   }
 
-  private Route authenticated(HttpRequest request, String requester) {
-    Route api =
-        mapUnmatchedPath(
-            Routes::withoutEmptySegments, () -> pathPrefix("v1", () -> v1(request, requester)));
+  private Route authenticated(HttpRequest request, String caller, Supplier<Route> v1) {
+    Route api = mapUnmatchedPath(Routes::withoutEmptySegments, () -> pathPrefix("v1", v1));
     return mapResponse(
-        response -> answers.bounded(response, requester),
+        response -> answers.bounded(response, caller),
         () -> handleRejections(unmatched(request), () -> api));
   }
 

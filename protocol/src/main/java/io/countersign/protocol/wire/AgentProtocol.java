@@ -29,6 +29,30 @@ public sealed interface AgentProtocol extends WireMessage {
       implements AgentProtocol {}
 
   /**
+   * Like {@link AskApproval}, for a key whose approvals are chained. It is sent only in a ring
+   * whose records are of version 3.
+   *
+   * @param chain compact JWS of the device's approvals so far, first to last
+   */
+  record AskChainedApproval(
+      Octets request,
+      String agent,
+      String device,
+      String signedRequest,
+      @JsonSetter(nulls = Nulls.SET) @Nullable Octets content,
+      List<String> chain)
+      implements AgentProtocol {
+    public AskChainedApproval {
+      chain = List.copyOf(chain);
+    }
+
+    /** Returns the question without the chain. */
+    public AskApproval ask() {
+      return new AskApproval(request, agent, device, signedRequest, content);
+    }
+  }
+
+  /**
    * An agent's approval.
    *
    * @param approval the JWS signed by the agent's card
@@ -42,7 +66,10 @@ public sealed interface AgentProtocol extends WireMessage {
    * @param lasting true if the refusal is final, false if a retry may succeed
    */
   record Declined(Octets request, String agent, String device, boolean lasting, Refusal refusal)
-      implements AgentProtocol {}
+      implements AgentProtocol {
+    /** The check of a machine whose policy leaves the request to a person. It is no refusal. */
+    public static final String DEFERRED = "agent:deferred";
+  }
 
   /**
    * Passes other nodes' log heads to the node and asks for its own.

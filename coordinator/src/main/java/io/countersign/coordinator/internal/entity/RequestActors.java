@@ -114,6 +114,10 @@ public final class RequestActors<M> {
     return toRequest(message.id(), show, message.replyTo());
   }
 
+  public Behavior<M> onShowChains(CoordinatorCommand.ShowChains message) {
+    return toRequest(message.id(), new RequestCommand.ShowChains(message), message.replyTo());
+  }
+
   public Behavior<M> onDecide(CoordinatorCommand.Decide message) {
     return toRequest(message.id(), new RequestCommand.Decide(message), message.replyTo());
   }

@@ -23,6 +23,8 @@ sealed interface RequestCommand {
       Predicate<ResolvedRequest> may, Duration waitFor, ActorRef<CoordinatorCommand.Reply> replyTo)
       implements RequestCommand {}
 
+  record ShowChains(CoordinatorCommand.ShowChains asked) implements RequestCommand {}
+
   record Decide(CoordinatorCommand.Decide decision) implements RequestCommand {}
 
   /** The requester cancels the request. */

@@ -121,6 +121,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.LogLost.class, this::onLogLost)
         .onCommand(RequestCommand.Submit.class, this::onSubmit)
         .onCommand(RequestCommand.Show.class, this::onShow)
+        .onCommand(RequestCommand.ShowChains.class, this::onShowChains)
         .onCommand(RequestCommand.Decide.class, this::onDecide)
         .onCommand(RequestCommand.Cancel.class, this::onCancel)
         .onCommand(
@@ -199,6 +200,20 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return Effect().none();
   }
 
+  private Effect<RequestEvent, RequestState> onShowChains(
+      RequestState stored, RequestCommand.ShowChains message) {
+    CoordinatorCommand.ShowChains asked = message.asked();
+    boolean visible =
+        !stored.isEmpty() && stored.resolved().concerns(asked.agent(), parts.core().ring());
+    asked
+        .replyTo()
+        .tell(
+            visible
+                ? new CoordinatorCommand.Chains(steps.quorumView(stored).chainsOf(asked.agent()))
+                : new CoordinatorCommand.NotFound(id));
+    return Effect().none();
+  }
+
   private Effect<RequestEvent, RequestState> onDecide(
       RequestState stored, RequestCommand.Decide message) {
     CoordinatorCommand.Decide asked = message.decision();
@@ -209,11 +224,11 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
                 steps.quorumView(stored),
                 parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
-    if (outcome.event().isEmpty()) {
+    if (outcome.events().isEmpty()) {
       asked.replyTo().tell(outcome.refused().orElseGet(() -> found(stored)));
       return Effect().none();
     }
-    RequestInput.Decided decided = new RequestInput.Decided(outcome.event().get());
+    RequestInput.Decided decided = new RequestInput.Decided(outcome.events());
     return take(stored, decided, after -> asked.replyTo().tell(found(after)));
   }
 

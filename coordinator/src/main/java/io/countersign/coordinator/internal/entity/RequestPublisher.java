@@ -6,6 +6,7 @@ import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.notice.Announcer;
 import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
@@ -21,6 +22,7 @@ final class RequestPublisher {
   private final RequestServices parts;
   private final ActorContext<RequestCommand> context;
   private final RequestViews views;
+  private final Announcer announcer;
   private Optional<RequestView> shown = Optional.empty();
   private RequestState shownOf = RequestState.EMPTY;
   private Optional<ReleasedSignature> released = Optional.empty();
@@ -29,6 +31,7 @@ final class RequestPublisher {
     this.id = id;
     this.parts = parts;
     this.context = context;
+    this.announcer = new Announcer(id, parts.listener());
     this.views = new RequestViews(parts.core().ring());
   }
 
@@ -53,6 +56,13 @@ final class RequestPublisher {
     }
     shownOf = stored;
     RequestView view = views.of(stored, progress, quorumView);
+    if (view.over()) {
+      announcer.ended(stored.resolved().request(), view.state(), view.reason());
+    } else if (progress
+        .copies()
+        .isEmpty()) { // Until machines have answered, people may not be needed.
+      announcer.wants(stored.resolved().request(), quorumView.wantedPeople());
+    }
     if (shown.isEmpty() || !shown.get().equals(view)) {
       if (view.over() && shown.filter(v -> !v.over()).isPresent()) {
         context

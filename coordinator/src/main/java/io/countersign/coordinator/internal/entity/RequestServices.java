@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
 import io.countersign.protocol.evidence.Ring;
@@ -41,6 +42,7 @@ public record RequestServices(
     EvidenceWriter evidence,
     Verifier verifier,
     Counters counters,
+    ApprovalListener listener,
     ActorRef<RequestNotice> parent) {
 
   /** Verifies a stored signature again before it is released (I4). */

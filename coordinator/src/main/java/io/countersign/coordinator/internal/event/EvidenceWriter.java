@@ -4,6 +4,7 @@ import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.ReleasedEvidence;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceFile.Signer;
@@ -11,6 +12,7 @@ import io.countersign.protocol.offline.LineStatement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeSealer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -107,11 +109,14 @@ public final class EvidenceWriter {
    * valid at the time.
    */
   private static List<String> approvals(RequestState stored, int device) {
-    return stored
-        .approvals()
-        .getOrDefault(stored.resolved().nameOf(device), Map.of())
-        .values()
-        .stream()
+    Map<String, SignedApproval> own =
+        stored.approvals().getOrDefault(stored.resolved().nameOf(device), Map.of());
+    // A signer without approvals of its own signed a local change, which one device's people
+    // approve.
+    Collection<Map<String, SignedApproval>> used =
+        own.isEmpty() ? stored.approvals().values() : List.of(own);
+    return used.stream()
+        .flatMap(ofDevice -> ofDevice.values().stream())
         .filter(approval -> stands(stored, approval.approval()))
         .map(approval -> approval.jws().text())
         .sorted()

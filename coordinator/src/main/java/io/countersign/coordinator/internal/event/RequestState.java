@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,8 @@ public record RequestState(
     Optional<RequestEvent.AttemptPlanned> last,
     boolean running,
     Map<Integer, RequestEvent.Exclusion> excluded,
-    Optional<RequestEvent> ending) {
+    Optional<RequestEvent> ending,
+    DecisionHistory history) {
 
   public static final RequestState EMPTY =
       new RequestState(
@@ -50,7 +52,8 @@ public record RequestState(
           Optional.empty(),
           false,
           Map.of(),
-          Optional.empty());
+          Optional.empty(),
+          DecisionHistory.NONE);
 
   public RequestState {
     approvals = Map.copyOf(approvals);
@@ -87,13 +90,13 @@ public record RequestState(
         ? this
         : new RequestState(
             latest, accepted, approvals, declined, withdrawn, attempts, last, running, excluded,
-            ending);
+            ending, history);
   }
 
   /** Returns the state after one more event. */
   public RequestState apply(RequestEvent event, Ring ring) {
     if (event instanceof RequestEvent.Accepted e) {
-      SignedRequest signedRequest = SignedRequest.verified(e.signedRequest(), ring);
+      SignedRequest signedRequest = ResolvedRequest.reread(e.signedRequest(), ring);
       ResolvedRequest resolved =
           ResolvedRequest.of(signedRequest, Optional.ofNullable(e.content()), ring);
       return new RequestState(
@@ -106,21 +109,23 @@ public record RequestState(
           last,
           running,
           excluded,
-          ending);
+          ending,
+          history);
     }
     if (event instanceof RequestEvent.ApprovalsGathered e) {
-      return with(gathered(e), declined, withdrawn);
+      return gathered(e);
     }
     if (event instanceof RequestEvent.AgentDeclined e) {
-      return with(approvals, With.entry(declined, e.agent(), e.reason()), withdrawn);
+      return with(approvals, With.entry(declined, e.agent(), e.reason()), withdrawn, history);
     }
     if (event instanceof RequestEvent.Dissented e) {
-      Map<String, SignedApproval> left =
-          With.out(approvals.getOrDefault(e.device(), Map.of()), e.agent());
+      Map<String, Map<String, SignedApproval>> left = new HashMap<>(approvals);
+      left.replaceAll((device, ofDevice) -> With.out(ofDevice, e.agent()));
       return with(
-          With.entry(approvals, e.device(), left),
+          left,
           e.act().equals(Dissent.REFUSE) ? With.entry(declined, e.agent(), e.reason()) : declined,
-          e.until() > 0 ? With.entry(withdrawn, e.agent(), e.until()) : withdrawn);
+          e.until() > 0 ? With.entry(withdrawn, e.agent(), e.until()) : withdrawn,
+          history.with(e));
     }
     if (event instanceof RequestEvent.AttemptPlanned e) {
       return new RequestState(
@@ -133,7 +138,8 @@ public record RequestState(
           Optional.of(e),
           true,
           excluded,
-          ending);
+          ending,
+          history);
     }
     if (event instanceof RequestEvent.AttemptFailed e) {
       Map<Integer, RequestEvent.Exclusion> all = excluded;
@@ -141,7 +147,8 @@ public record RequestState(
         all = With.entry(all, exclusion.device(), exclusion);
       }
       return new RequestState(
-          request, accepted, approvals, declined, withdrawn, attempts, last, false, all, ending);
+          request, accepted, approvals, declined, withdrawn, attempts, last, false, all, ending,
+          history);
     }
     if (!(event instanceof RequestEvent.Signed
         || event instanceof RequestEvent.Failed
@@ -158,7 +165,8 @@ public record RequestState(
         last,
         false,
         excluded,
-        Optional.of(event));
+        Optional.of(event),
+        history);
   }
 
   /** Returns the signature, if the request is signed. */
@@ -168,19 +176,39 @@ public record RequestState(
         .map(e -> ((RequestEvent.Signed) e).signature());
   }
 
-  private Map<String, Map<String, SignedApproval>> gathered(RequestEvent.ApprovalsGathered event) {
+  /** Returns the refusal that ended the request as a veto. */
+  public Optional<RequestEvent.Dissented> veto() {
+    return history.lastDissent().filter(dissent -> ending.equals(Optional.of(vetoedBy(dissent))));
+  }
+
+  /** Returns the event that follows a veto. {@link #veto} recognizes it by its stored wording. */
+  public static RequestEvent.Failed vetoedBy(RequestEvent.Dissented refusal) {
+    return new RequestEvent.Failed(
+        refusal.agent() + " vetoed it: " + refusal.reason(), refusal.at());
+  }
+
+  private RequestState gathered(RequestEvent.ApprovalsGathered event) {
+    Map<String, SignedApproval> before = approvals.getOrDefault(event.device(), Map.of());
     Map<String, SignedApproval> ofDevice = new TreeMap<>();
+    DecisionHistory counted = history;
     for (String text : event.approvals()) {
       SignedApproval signed = SignedApproval.again(text);
-      ofDevice.put(signed.approval().agent(), signed);
+      String agent = signed.approval().agent();
+      SignedApproval earlier = before.get(agent);
+      if (earlier == null || !earlier.jws().text().equals(text)) {
+        counted = counted.withApproval(agent, event.device());
+      }
+      ofDevice.put(agent, signed);
     }
-    return With.entry(approvals, event.device(), Map.copyOf(ofDevice));
+    return with(
+        With.entry(approvals, event.device(), Map.copyOf(ofDevice)), declined, withdrawn, counted);
   }
 
   private RequestState with(
       Map<String, Map<String, SignedApproval>> newApprovals,
       Map<String, String> newDeclined,
-      Map<String, Long> newWithdrawn) {
+      Map<String, Long> newWithdrawn,
+      DecisionHistory newHistory) {
     return new RequestState(
         request,
         accepted,
@@ -191,7 +219,8 @@ public record RequestState(
         last,
         running,
         excluded,
-        ending);
+        ending,
+        newHistory);
   }
 
   /** Returns the names of the last attempt's signers. */

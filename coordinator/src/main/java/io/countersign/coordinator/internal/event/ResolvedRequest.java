@@ -1,11 +1,14 @@
 package io.countersign.coordinator.internal.event;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -67,6 +70,10 @@ public final class ResolvedRequest {
   public static ResolvedRequest admitted(
       SignedRequest signed, Optional<Octets> content, Ring ring) {
     ResolvedRequest resolved = of(signed, content, ring);
+    if (MemberCertificate.isRequested(signed.request())) {
+      MemberCertificate.require(ring, signed, content.orElse(null));
+      return resolved;
+    }
     Optional<SigningRule.Violation> violation = resolved.violation();
     if (violation.isPresent()) {
       String check =
@@ -126,7 +133,7 @@ public final class ResolvedRequest {
 
   /** Returns true if the agent may approve for a key. Other agents do not even see its requests. */
   public static boolean concerns(String agent, String key, Ring ring) {
-    return ring.agent(agent).filter(a -> a.keys().contains(key)).isPresent();
+    return ring.registrations(agent).stream().anyMatch(a -> a.keys().contains(key));
   }
 
   /**
@@ -166,16 +173,29 @@ public final class ResolvedRequest {
 
   /**
    * Returns why the request can never be signed although it has not expired: its requester is
-   * revoked, its key is deleted or lost the purpose, or it is a configuration record that is no
-   * longer the next (I3).
+   * revoked, replaced or without the right, its key is deleted or lost the purpose, or it is a
+   * configuration record that is no longer the next (I3).
    */
   public Optional<String> whyOver(Ring ring) {
     SigningRequest asked = request.request();
     if (ring.revokes(asked.requester())) {
       return Optional.of("the requester " + asked.requester() + " is revoked");
     }
+    if (hasFormerKey(request.jws(), asked, ring)) {
+      return Optional.of(
+          "the identity key of the requester "
+              + asked.requester()
+              + " was replaced: submit a new request");
+    }
+    Optional<String> withoutRight = failure(() -> request.requireRequesterIn(ring));
+    if (withoutRight.isPresent()) {
+      return withoutRight;
+    }
     if (ring.key(key.name()).filter(Ring.KeySet::deleted).isPresent()) {
       return Optional.of("key " + key.name() + " was deleted");
+    }
+    if (MemberCertificate.isRequested(asked)) {
+      return failure(() -> MemberCertificate.require(ring, request, content.orElse(null)));
     }
     if (key.record().version() > 1 && !allowedByRevision) {
       Optional<SigningRule.Violation> violation = violation();
@@ -288,5 +308,35 @@ public final class ResolvedRequest {
   /** Returns the padded document hash, which each device also computes for itself. */
   public EncodedMessage encoded(SessionHeader header) {
     return record.encode(header);
+  }
+
+  /**
+   * Verifies a request from the journal again. That is impossible once its requester's identity key
+   * is replaced: such a request is only parsed, and {@link #whyOver} ends it if it is still open.
+   */
+  static SignedRequest reread(String text, Ring ring) {
+    if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
+      Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
+      SigningRequest request = SignedRequest.again(text);
+      if (hasFormerKey(jws, request, ring)) {
+        return new SignedRequest(jws, request, jws.payloadSha256());
+      }
+    }
+    return SignedRequest.verified(text, ring);
+  }
+
+  private static boolean hasFormerKey(Jws jws, SigningRequest request, Ring ring) {
+    return ring.party(request.requester())
+        .filter(party -> !party.serial().equals(jws.keyId()))
+        .isPresent();
+  }
+
+  private static Optional<String> failure(Runnable check) {
+    try {
+      check.run();
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
   }
 }

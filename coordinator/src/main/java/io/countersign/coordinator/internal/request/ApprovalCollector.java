@@ -63,6 +63,9 @@ public final class ApprovalCollector {
               .filter(names -> !QuorumView.of(step).isAnyAPerson(names));
       due.removeIf(agent -> few.filter(names -> !names.contains(agent.name())).isPresent());
     }
+    if (!due.isEmpty() && !isSlow(step)) {
+      takeTurns(step, due);
+    }
     if (due.isEmpty()) {
       return;
     }
@@ -77,11 +80,25 @@ public final class ApprovalCollector {
     due.forEach(agent -> ask(step, agent));
   }
 
+  /** For a chained key, leaves one agent per device, since only one can follow the last link. */
+  private static void takeTurns(TransitionBuilder step, List<Ring.Agent> due) {
+    QuorumView quorumView = QuorumView.of(step);
+    if (!quorumView.quorum(due.get(0).device()).chained()) {
+      return;
+    }
+    Set<String> busy = new HashSet<>();
+    step.progress()
+        .copies()
+        .forEach(name -> step.ring().agent(name).ifPresent(agent -> busy.add(agent.device())));
+    due.removeIf(agent -> !busy.add(agent.device()));
+  }
+
   /** Returns true if the input is an approval that enables nothing yet, and more are expected. */
   static boolean awaitsMore(TransitionBuilder step, RequestInput input) {
     return input instanceof RequestInput.FromAgents from
         && from.message() instanceof AgentProtocol.Approved
         && step.isIdle()
+        && !step.ring().settings(step.resolved().key().name()).chained()
         && !step.progress().copies().isEmpty()
         && QuorumView.of(step).quorums() < step.resolved().threshold();
   }
@@ -130,7 +147,11 @@ public final class ApprovalCollector {
   public static long copiesBytes(ResolvedRequest resolved, Ring ring) {
     long agents =
         resolved.key().record().devices().stream()
-            .mapToLong(device -> ring.agentsOf(device.name(), resolved.key().name()).size())
+            .mapToLong(
+                device ->
+                    ring.agentsOf(device.name(), resolved.key().name()).stream()
+                        .filter(agent -> !agent.node().isEmpty())
+                        .count())
             .sum();
     return agents * Math.max(LEAST_COPY, resolved.content().map(Octets::length).orElse(0));
   }
@@ -145,6 +166,8 @@ public final class ApprovalCollector {
     TransientState.Ask ask = step.progress().asks().get(agent.name());
     return ask == null
         || !step.now().isBefore(ask.next())
+        || (!ask.after().equals(QuorumView.of(step).lastLink(agent.device()))
+            && ask.declined().isEmpty())
         || step.health().returnedAfter(agent.node(), ask.last())
         || (hasOtherPolicy(step, agent, ask)
             && !step.now().isBefore(policyCounts(ask, step.limits())));
@@ -206,17 +229,21 @@ public final class ApprovalCollector {
                     step.now().plus(pause),
                     tries,
                     declined,
-                    step.health().policyOf(agent.name(), agent.node()))));
-    ResolvedRequest resolved = step.resolved();
-    step.effect(
-        new RequestEffect.ToAgents(
-            agent.node(),
-            new AgentProtocol.AskApproval(
-                resolved.id(),
-                agent.name(),
-                agent.device(),
-                resolved.signed().jws().text(),
-                resolved.content().orElse(null))));
+                    step.health().policyOf(agent.name(), agent.node()),
+                    QuorumView.of(step).lastLink(agent.device()),
+                    before != null && before.deferred())));
+    step.effect(new RequestEffect.ToAgents(agent.node(), question(step, agent)));
+  }
+
+  private static AgentProtocol question(TransitionBuilder step, Ring.Agent agent) {
+    QuorumView quorumView = QuorumView.of(step);
+    Octets id = step.resolved().id();
+    String request = step.resolved().signed().jws().text();
+    Octets content = step.resolved().content().orElse(null);
+    return quorumView.quorum(agent.device()).chained()
+        ? new AgentProtocol.AskChainedApproval(
+            id, agent.name(), agent.device(), request, content, quorumView.texts(agent.device()))
+        : new AgentProtocol.AskApproval(id, agent.name(), agent.device(), request, content);
   }
 
   /** Processes a reply from an agents' node. */
@@ -251,7 +278,7 @@ public final class ApprovalCollector {
       if (QuorumView.ahead(approval, step.wallClock()) > 0) {
         step.note(
             "the approval of " + message.agent() + " is dated ahead: set the clock of " + node);
-      } else {
+      } else if (QuorumView.of(step).extendsChain(approval)) {
         keep(step, approval);
       }
     } catch (EvidenceException e) {
@@ -287,6 +314,8 @@ public final class ApprovalCollector {
     if (ask == null) {
       return;
     }
+    boolean deferred = message.refusal().check().equals(AgentProtocol.Declined.DEFERRED);
+    Optional<String> reason = deferred ? Optional.empty() : Optional.of(message.refusal().detail());
     boolean busy = message.refusal().code() == Refusal.Code.BUSY;
     Duration pause =
         Duration.ofMillis(
@@ -301,15 +330,17 @@ public final class ApprovalCollector {
                     ask.last(),
                     busy ? step.now().plus(pause) : ask.next(),
                     ask.tries(),
-                    busy ? ask.declined() : Optional.of(message.refusal().detail()),
-                    ask.policy())));
+                    busy ? ask.declined() : reason,
+                    ask.policy(),
+                    ask.after(),
+                    deferred)));
   }
 
   private static Optional<Ring.Agent> agentAt(
       TransitionBuilder step, String node, String agent, String device) {
     return step.ring()
-        .agent(agent)
-        .filter(a -> a.node().equals(node) && a.device().equals(device))
+        .agent(agent, device)
+        .filter(a -> a.node().equals(node))
         .filter(a -> step.resolved().concerns(agent, step.ring()));
   }
 }

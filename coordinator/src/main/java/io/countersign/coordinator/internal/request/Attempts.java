@@ -5,7 +5,10 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.evidence.AttemptPlan;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -17,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Plans a request's signing attempts, enforces their deadlines and handles their failure. */
 final class Attempts {
@@ -84,12 +89,32 @@ final class Attempts {
     step.stored().declined().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .forEach(e -> reasons.add(e.getKey() + " declined (" + e.getValue() + ")"));
+    reasons.addAll(objections(step));
     return "fewer than "
         + step.resolved().threshold()
         + " devices can ever sign it: "
-        + String.join(", ", reasons)
+        + (reasons.isEmpty() ? "too few approvers are left" : String.join(", ", reasons))
         + "; "
         + planner.people(List.of(), List.of()).text();
+  }
+
+  /** Returns why approvers of the key do not count for this request in particular. */
+  private static Set<String> objections(TransitionBuilder step) {
+    Set<String> objections = new TreeSet<>();
+    for (KeyRecord.Device device : step.resolved().key().record().devices()) {
+      Quorum quorum = QuorumView.of(step).quorum(device.name());
+      for (Ring.Agent agent :
+          step.ring().agentsOf(quorum.approvingDevice(), step.resolved().key().name())) {
+        try {
+          if (!step.ring().revokes(agent)) {
+            quorum.requireEntitled(agent);
+          }
+        } catch (EvidenceException e) {
+          objections.add(String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return objections;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.request;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * One of the key's devices, with the facts by which the {@link Planner} ranks it.
@@ -16,6 +17,7 @@ import java.util.List;
  * @param need approvals needed
  * @param open agents who could approve now
  * @param away agents who might approve later
+ * @param approved agents whose approvals count
  */
 record Candidate(
     int index,
@@ -29,12 +31,30 @@ record Candidate(
     int have,
     int need,
     List<String> open,
-    List<String> away) {
+    List<String> away,
+    Set<String> approved) {
   private static final int STRIKES_UNTIL_UNVIABLE = 3;
 
   Candidate {
     open = List.copyOf(open);
     away = List.copyOf(away);
+  }
+
+  /** Creates a candidate without the names of those who approved. */
+  Candidate(
+      int index,
+      String name,
+      boolean up,
+      boolean late,
+      boolean resting,
+      boolean excluded,
+      int load,
+      int strikes,
+      int have,
+      int need,
+      List<String> open,
+      List<String> away) {
+    this(index, name, up, late, resting, excluded, load, strikes, have, need, open, away, Set.of());
   }
 
   boolean quorate() {
@@ -59,5 +79,14 @@ record Candidate(
   /** Returns true if it could sign once it and all its agents are back. */
   boolean possible() {
     return !excluded && have + open.size() + away.size() >= need;
+  }
+
+  /** Returns true if the same people decide both devices and have got equally far. */
+  boolean hasSamePeople(Candidate other) {
+    return !(approved.isEmpty() && open.isEmpty())
+        && need == other.need
+        && approved.equals(other.approved)
+        && Set.copyOf(open).equals(Set.copyOf(other.open))
+        && away.equals(other.away);
   }
 }

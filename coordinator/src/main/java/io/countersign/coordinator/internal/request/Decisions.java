@@ -14,8 +14,13 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Validates the decisions that approvers make by hand. The evidence signed by their cards is
@@ -28,10 +33,14 @@ import java.util.Optional;
  * withdraw     dissent:nothing    stored, the approval is gone; once  dissent:nothing
  * </pre>
  *
- * <p>An approval cannot be withdrawn ({@code dissent:too-late}) once devices have been asked to
- * sign. A request therefore has at most four events per agent.
+ * <p>A decision applies to all of a person's devices at once. An approval cannot be withdrawn
+ * ({@code dissent:too-late}) once devices have been asked to sign, but a veto ends a request at any
+ * time. One that lapsed or lost its place in a chain may be given again, a bounded number of times.
  */
 public final class Decisions {
+  /** The most approvals of one agent and device that a request's journal takes. */
+  static final int APPROVALS_MAX = 64;
+
   private final Ring ring;
   private final RequestState stored;
   private final QuorumView quorumView;
@@ -47,10 +56,10 @@ public final class Decisions {
   /**
    * The result of validating a decision.
    *
-   * @param event the event to store; empty if nothing changes
+   * @param events the events to store, all or none; empty if nothing changes
    * @param refused the error reply; empty if the decision is valid
    */
-  public record Outcome(Optional<RequestEvent> event, Optional<CoordinatorCommand.Reply> refused) {}
+  public record Outcome(List<RequestEvent> events, Optional<CoordinatorCommand.Reply> refused) {}
 
   /**
    * Validates one decision.
@@ -58,22 +67,37 @@ public final class Decisions {
    * @param id the request's id
    * @param agent the caller, authenticated by their card
    * @param type {@code typ} of the evidence
+   * @param evidence a dissent, or one approval per device, separated by spaces
    */
   public Outcome of(Octets id, String agent, String type, String evidence) {
     if (stored.isEmpty() || !stored.resolved().concerns(agent, ring)) {
-      return new Outcome(Optional.empty(), Optional.of(new CoordinatorCommand.NotFound(id)));
+      return new Outcome(List.of(), Optional.of(new CoordinatorCommand.NotFound(id)));
     }
     try {
-      Optional<RequestEvent> event =
+      List<RequestEvent> events =
           type.equals(Approval.TYPE) ? approved(agent, evidence) : dissented(agent, evidence);
-      return new Outcome(event, Optional.empty());
+      return new Outcome(events, Optional.empty());
     } catch (EvidenceException e) {
-      return new Outcome(Optional.empty(), Optional.of(new CoordinatorCommand.NotTaken(e)));
+      return new Outcome(List.of(), Optional.of(new CoordinatorCommand.NotTaken(e)));
     }
   }
 
-  private Optional<RequestEvent> approved(String agent, String evidence) {
-    Ring.Party device = ring.party(ring.agent(agent).orElseThrow().device()).orElseThrow();
+  private List<RequestEvent> approved(String agent, String evidence) {
+    List<RequestEvent> events = new ArrayList<>();
+    Set<String> devices = new HashSet<>();
+    List<Ring.Agent> registrations = ring.registrations(agent);
+    for (String text : evidence.split(" ", registrations.size())) {
+      Ring.Agent at =
+          ring.agent(agent, SignedApproval.again(text).approval().device())
+              .orElse(registrations.get(0));
+      Ring.Party device = ring.party(at.device()).orElseThrow();
+      check(devices.add(device.name()), "approval:twice", "two approvals are for " + device.name());
+      approved(agent, device, text).ifPresent(events::add);
+    }
+    return events;
+  }
+
+  private Optional<RequestEvent> approved(String agent, Ring.Party device, String evidence) {
     SignedRequest request = stored.resolved().signed();
     SignedApproval signed = SignedApproval.verified(evidence, request, ring, device, wall);
     requireOwn("approval:agent", signed.approval().agent(), agent);
@@ -90,6 +114,7 @@ public final class Decisions {
         signed.approval().issued() > stored.withdrawn().getOrDefault(agent, 0L),
         "approval:withdrawn",
         agent + " withdrew this approval: approve again to give a new one");
+    requireUsable(signed);
     List<String> all = new ArrayList<>();
     quorumView.approvals(device.name()).values().forEach(given -> all.add(given.jws().text()));
     all.add(evidence);
@@ -97,19 +122,51 @@ public final class Decisions {
         new RequestEvent.ApprovalsGathered(device.name(), all, wall.getEpochSecond()));
   }
 
-  private Optional<RequestEvent> dissented(String agent, String evidence) {
+  private void requireUsable(SignedApproval signed) {
+    String agent = signed.approval().agent();
+    String device = signed.approval().device();
+    check(
+        !quorumView.hasLapsed(signed),
+        "approval:expired",
+        "it ends too soon to reach the devices: approve with a longer validity");
+    check(
+        quorumView.extendsChain(signed),
+        "approval:chain",
+        "the approvals at " + device + " have changed since you saw them: approve again");
+    check(
+        stored.history().given(agent, device) < APPROVALS_MAX,
+        "approval:again",
+        agent + " approved this request " + APPROVALS_MAX + " times: a new request is needed");
+    // Storing it would drop a lapsed approval that the evidence of the running attempt may need.
+    check(
+        !stored.running()
+            || stored.approvals().getOrDefault(device, Map.of()).values().stream()
+                .noneMatch(quorumView::hasLapsed),
+        "approval:signing",
+        "the devices are signing this request: approve again if it stays open");
+  }
+
+  private List<RequestEvent> dissented(String agent, String evidence) {
     SignedDissent signed = SignedDissent.verified(evidence, stored.resolved().signed(), ring, wall);
     Dissent dissent = signed.dissent();
     requireOwn("dissent:agent", dissent.agent(), agent);
     boolean refuses = dissent.act().equals(Dissent.REFUSE);
+    if (stored.isOpen() && signed.vetoes(stored.resolved().request(), ring)) {
+      RequestEvent.Dissented veto = event(dissent, 0, evidence);
+      return List.of(veto, RequestState.vetoedBy(veto));
+    }
     if (refuses && stored.declined().containsKey(agent)) {
-      return Optional.empty();
+      return List.of();
     }
     requireOpen();
-    SignedApproval given = quorumView.approvals(dissent.device()).get(agent);
-    if (given == null) {
+    OptionalLong given =
+        ring.registrations(agent).stream()
+            .flatMap(at -> Stream.ofNullable(quorumView.valid(at.device()).get(agent)))
+            .mapToLong(approval -> approval.approval().issued())
+            .max();
+    if (given.isEmpty()) {
       check(refuses, "dissent:nothing", "there is no approval of " + agent + " to withdraw");
-      return Optional.of(event(dissent, 0, evidence));
+      return List.of(event(dissent, 0, evidence));
     }
     // A device may already have voted without our knowing, and a vote cannot be recalled.
     check(
@@ -121,11 +178,11 @@ public final class Decisions {
         refuses || !stored.withdrawn().containsKey(agent),
         "dissent:again",
         agent + " already withdrew one approval of this request: refuse it instead");
-    long until = Math.max(dissent.issued(), given.approval().issued());
-    return Optional.of(event(dissent, until, evidence));
+    long until = Math.max(dissent.issued(), given.getAsLong());
+    return List.of(event(dissent, until, evidence));
   }
 
-  private RequestEvent event(Dissent dissent, long until, String evidence) {
+  private RequestEvent.Dissented event(Dissent dissent, long until, String evidence) {
     return new RequestEvent.Dissented(
         dissent.agent(),
         dissent.device(),

@@ -148,6 +148,7 @@ final class Planner {
     return closest().stream()
         .filter(c -> c.approvalsMissing() > 0)
         .flatMap(c -> c.open().stream())
+        .distinct()
         .toList();
   }
 
@@ -156,7 +157,12 @@ final class Planner {
     int need = 0;
     int missing = 0;
     StringJoiner needs = new StringJoiner(", ");
+    List<Candidate> counted = new ArrayList<>();
     for (Candidate close : closest()) {
+      if (counted.stream().anyMatch(close::hasSamePeople)) {
+        continue;
+      }
+      counted.add(close);
       need += close.need();
       missing += close.approvalsMissing();
       needs(close).ifPresent(needs::add);

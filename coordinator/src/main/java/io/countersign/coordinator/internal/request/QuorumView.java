@@ -2,20 +2,25 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,7 @@ public final class QuorumView {
   private final TransientState progress;
   private final StepContext context;
   private final Map<String, Map<String, SignedApproval>> approvals;
+  private final Map<String, Quorum> quorums;
   private @Nullable Planner planner;
 
   public QuorumView(Ring ring, RequestState stored, TransientState progress, StepContext context) {
@@ -39,6 +45,7 @@ public final class QuorumView {
     this.progress = progress;
     this.context = context;
     this.approvals = new HashMap<>();
+    this.quorums = new HashMap<>();
   }
 
   @SuppressWarnings("ReferenceEquality") // Identity is enough for immutable values.
@@ -47,6 +54,7 @@ public final class QuorumView {
     this.stored = stored;
     this.progress = progress;
     this.context = before.context;
+    this.quorums = before.quorums;
     boolean sameApprovals =
         stored.approvals() == before.stored.approvals()
             && stored.withdrawn() == before.stored.withdrawn()
@@ -80,7 +88,13 @@ public final class QuorumView {
     return known;
   }
 
-  /** Returns the currently valid approvals at a device, by agent. */
+  /** Returns the ring's rule for a device's approvals. */
+  Quorum quorum(String device) {
+    return quorums.computeIfAbsent(
+        device, name -> Quorum.of(ring, stored.resolved().request(), name));
+  }
+
+  /** Returns the approvals that count for a device now, by agent; in chain order if chained. */
   public Map<String, SignedApproval> approvals(String device) {
     Map<String, SignedApproval> known = approvals.get(device);
     if (known == null) {
@@ -91,6 +105,18 @@ public final class QuorumView {
   }
 
   private Map<String, SignedApproval> counting(String device) {
+    Quorum quorum = quorum(device);
+    Map<String, SignedApproval> valid = valid(quorum.approvingDevice());
+    if (!quorum.chained()) {
+      return valid;
+    }
+    Map<String, SignedApproval> chain = new LinkedHashMap<>();
+    quorum.counting(valid.values()).forEach(link -> chain.put(link.approval().agent(), link));
+    return Collections.unmodifiableMap(chain);
+  }
+
+  /** Returns the valid approvals that name a device, including those behind a broken link. */
+  Map<String, SignedApproval> valid(String device) {
     if (!stored.approvals().containsKey(device) && !progress.approvals().containsKey(device)) {
       return Map.of();
     }
@@ -109,13 +135,55 @@ public final class QuorumView {
     return Collections.unmodifiableMap(valid);
   }
 
+  /** Returns the compact JWS of {@link #approvals}. */
+  List<String> texts(String device) {
+    return approvals(device).values().stream().map(approval -> approval.jws().text()).toList();
+  }
+
+  /** Returns the link that a device's next approval must follow, or an empty string. */
+  String lastLink(String device) {
+    return quorum(device).chained()
+        ? approvals(device).values().stream()
+            .reduce((before, last) -> last)
+            .map(SignedApproval::link)
+            .orElse("")
+        : "";
+  }
+
+  /** Returns false if the key is chained and the approval does not follow the device's last. */
+  boolean extendsChain(SignedApproval signed) {
+    String device = signed.approval().device();
+    return !quorum(device).chained() || signed.after().equals(lastLink(device));
+  }
+
+  /** Returns the devices for which an agent may approve this request. */
+  List<String> devicesOf(String agent) {
+    return ring.registrations(agent).stream()
+        .filter(this::isEntitled)
+        .map(Ring.Agent::device)
+        .toList();
+  }
+
+  /** Returns the compact JWS of the approvals that count at each of {@link #devicesOf}. */
+  public Map<String, List<String>> chainsOf(String agent) {
+    Map<String, List<String>> chains = new TreeMap<>();
+    devicesOf(agent).forEach(device -> chains.put(device, texts(device)));
+    return chains;
+  }
+
+  private boolean isEntitled(Ring.Agent agent) {
+    Quorum quorum = quorum(agent.device());
+    return quorum.isEntitled(agent)
+        && (quorum.local() || stored.resolved().key().indexOf(agent.device()).isPresent());
+  }
+
   /** Returns true if the agent has no valid approval. */
   boolean lacks(Ring.Agent agent) {
     return !approvals(agent.device()).containsKey(agent.name());
   }
 
   int need(String device) {
-    return stored.resolved().key().record().quorums().getOrDefault(device, Integer.MAX_VALUE);
+    return quorum(device).need();
   }
 
   boolean isQuorate(String device) {
@@ -124,11 +192,11 @@ public final class QuorumView {
 
   /** Returns the number of devices that have their quorum. */
   int quorums() {
-    int quorums = 0;
+    int complete = 0;
     for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
-      quorums += isQuorate(device.name()) ? 1 : 0;
+      complete += isQuorate(device.name()) ? 1 : 0;
     }
-    return quorums;
+    return complete;
   }
 
   boolean isExcluded(int device) {
@@ -136,17 +204,17 @@ public final class QuorumView {
   }
 
   /**
-   * Returns a device's agents who may use the key, hold a valid card, and have neither approved nor
+   * Returns a device's agents who are entitled, hold a valid card, and have neither approved nor
    * permanently declined.
    */
   List<Ring.Agent> askable(String device) {
     Map<String, SignedApproval> approved = approvals(device);
-    String key = stored.resolved().key().name();
+
     List<Ring.Agent> askable = new ArrayList<>();
-    for (Ring.Agent agent : ring.agentsOf(device)) {
+    for (Ring.Agent agent : quorum(device).entitled()) {
       boolean answered =
           approved.containsKey(agent.name()) || stored.declined().containsKey(agent.name());
-      if (!answered && agent.keys().contains(key) && isValid(agent)) {
+      if (!answered && isValid(agent)) {
         askable.add(agent);
       }
     }
@@ -169,12 +237,48 @@ public final class QuorumView {
   }
 
   private boolean decidesManually(Ring.Agent agent) {
-    return context.health().decidesManually(agent.name(), agent.node());
+    return isPerson(agent.name()) || context.health().decidesManually(agent.name(), agent.node());
+  }
+
+  /** Returns true for an approver whose card is on no node. */
+  boolean isPerson(String agent) {
+    return ring.policy().kind(agent) == AgentKind.PERSON;
+  }
+
+  /** Returns true if the agent decides manually, or their machine left this request to them. */
+  private boolean needsPerson(Ring.Agent agent) {
+    TransientState.Ask ask = progress.asks().get(agent.name());
+    return decidesManually(agent) || (ask != null && ask.deferred());
+  }
+
+  /** Returns all people whose approval would help now; none if enough devices have their quorum. */
+  public Set<String> wantedPeople() {
+    Set<String> people = new TreeSet<>();
+    if (stored.isOpen() && !planner().approvalsComplete()) {
+      for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
+        if (!isExcluded(device.index()) && !isQuorate(device.name())) {
+          askable(device.name()).stream()
+              .filter(this::needsPerson)
+              .forEach(agent -> people.add(agent.name()));
+        }
+      }
+    }
+    return people;
+  }
+
+  /** Returns the wall-clock time at which the next short-lived approval stops counting. */
+  Optional<Instant> nextLapse() {
+    return stored.resolved().key().record().devices().stream()
+        .flatMap(device -> approvals(device.name()).values().stream())
+        .map(signed -> signed.approval().expires())
+        .filter(expires -> expires < stored.resolved().request().notAfter())
+        .min(Long::compare)
+        .map(expires -> Instant.ofEpochSecond(expires - CLOCK_MARGIN_SECONDS + 1));
   }
 
   /** Returns true if any of the agents decides manually, and so may take days. */
   boolean isAnyAPerson(Set<String> agents) {
-    return agents.stream().flatMap(a -> ring.agent(a).stream()).anyMatch(this::decidesManually);
+    return agents.stream().flatMap(a -> ring.agent(a).stream()).anyMatch(this::needsPerson);
   }
 
   /**
@@ -202,18 +306,28 @@ public final class QuorumView {
     return Math.max(0, approval.approval().issued() - latest);
   }
 
-  /**
-   * Returns true if an approval is valid. One that is about to expire is not, because a device's
-   * clock may be ahead.
-   */
-  private boolean counts(String agent, SignedApproval approval) {
+  /** Returns true if an approval has expired or is about to: a device's clock may be ahead. */
+  boolean hasLapsed(SignedApproval signed) {
     long now = context.wallClock().getEpochSecond();
     long requestEnds = stored.resolved().request().notAfter();
-    return approval.approval().expires() >= Math.min(now + CLOCK_MARGIN_SECONDS, requestEnds)
-        && approval.approval().expires() >= now
-        && approval.approval().issued() > stored.withdrawn().getOrDefault(agent, 0L)
+    return signed.approval().expires()
+        < Math.max(now, Math.min(now + CLOCK_MARGIN_SECONDS, requestEnds));
+  }
+
+  /** Returns true if an approval is still valid under the current configuration record. */
+  private boolean counts(String agent, SignedApproval signed) {
+    Approval approval = signed.approval();
+    return !hasLapsed(signed)
+        && approval.issued() > stored.withdrawn().getOrDefault(agent, 0L)
         && !stored.declined().containsKey(agent)
-        && ring.agent(agent).filter(this::isValid).isPresent();
+        && ring.party(approval.device())
+            .filter(device -> device.serial().equals(approval.deviceSerial()))
+            .isPresent()
+        && ring.agent(agent, approval.device())
+            .filter(card -> card.serial().equals(signed.jws().keyId()))
+            .filter(quorum(approval.device())::isEntitled)
+            .filter(this::isValid)
+            .isPresent();
   }
 
   private boolean isValid(Ring.Agent agent) {
@@ -232,7 +346,7 @@ public final class QuorumView {
     for (Ring.Agent agent : askable(name)) {
       TransientState.Ask ask = progress.asks().get(agent.name());
       boolean declined = ask != null && ask.declined().isPresent();
-      boolean there = health.canAsk(agent.name(), agent.node());
+      boolean there = isPerson(agent.name()) || health.canAsk(agent.name(), agent.node());
       (there && !declined ? open : away).add(agent.name());
     }
     return new Candidate(
@@ -248,7 +362,8 @@ public final class QuorumView {
         approvals(name).size(),
         need(name),
         open,
-        away);
+        away,
+        Set.copyOf(approvals(name).keySet()));
   }
 
   /** Returns the earliest time at which a device's backoff ends. */

@@ -57,12 +57,7 @@ final class Quorums {
     for (String device : step.progress().approvals().keySet().stream().sorted().toList()) {
       if (quorumView.isQuorate(device)) {
         step.emit(
-            new RequestEvent.ApprovalsGathered(
-                device,
-                quorumView.approvals(device).values().stream()
-                    .map(approval -> approval.jws().text())
-                    .toList(),
-                step.seconds()));
+            new RequestEvent.ApprovalsGathered(device, quorumView.texts(device), step.seconds()));
         step.progress(step.progress().withApprovals(With.out(step.progress().approvals(), device)));
       }
     }

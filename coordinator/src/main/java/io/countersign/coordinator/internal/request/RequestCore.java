@@ -84,6 +84,9 @@ import java.util.Optional;
  *  49    (nothing)   submitted with approvals           as 4 to 5     Accepted, ApprovalsGathered; missing agents are asked
  *  50    any open    its key was revised during an      voting/wait   AttemptFailed, next plan; Failed if the key
  *                    attempt                                          no longer allows it
+ *  51    any open    a person refused, key has a veto   refused       Dissented, Failed; Veto to all devices
+ *  52    any open    an approval lapsed, lost its card, same          it no longer counts; its agent is wanted again
+ *                    its right or its link
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -184,7 +187,7 @@ public final class RequestCore {
     } else if (input instanceof RequestInput.FromAgents m) {
       ApprovalCollector.on(step, m.node(), m.message());
     } else if (input instanceof RequestInput.Decided m) {
-      Decisions.take(step, m.event());
+      m.events().forEach(event -> Decisions.take(step, event));
     } else if (input instanceof RequestInput.Cancelled) {
       step.emit(new RequestEvent.Failed(CANCELLED, step.seconds()));
     } else if (input instanceof RequestInput.Computed m) {
@@ -232,6 +235,9 @@ public final class RequestCore {
     times.add(step.now().plus(Duration.between(step.expiryClock(), validityOver)));
     progress.flushAt().ifPresent(times::add);
     QuorumView quorumView = QuorumView.of(step);
+    quorumView
+        .nextLapse()
+        .ifPresent(lapse -> times.add(step.now().plus(Duration.between(step.wallClock(), lapse))));
     if (!step.wantsToAsk()) {
       times.addAll(ApprovalCollector.nextAsks(step));
     }

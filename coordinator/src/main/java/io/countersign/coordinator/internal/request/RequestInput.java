@@ -48,7 +48,7 @@ public sealed interface RequestInput {
   }
 
   /** An approver's decision, which {@link Decisions} has validated against the current state. */
-  record Decided(RequestEvent event) implements RequestInput {}
+  record Decided(List<RequestEvent> events) implements RequestInput {}
 
   /** The requester cancelled the request. */
   record Cancelled() implements RequestInput {}

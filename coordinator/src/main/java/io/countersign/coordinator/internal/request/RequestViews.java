@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -77,11 +78,18 @@ public final class RequestViews {
   }
 
   private static List<String> approved(RequestState stored, QuorumView quorumView) {
-    List<String> names = new ArrayList<>();
+    Set<String> names = new LinkedHashSet<>();
     for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
       names.addAll(quorumView.approvals(device.name()).keySet());
     }
-    return names;
+    // A person whose approval is missing at one of their devices must approve again.
+    names.removeIf(
+        name ->
+            stored.isOpen()
+                && quorumView.isPerson(name)
+                && quorumView.devicesOf(name).stream()
+                    .anyMatch(device -> !quorumView.approvals(device).containsKey(name)));
+    return List.copyOf(names);
   }
 
   private List<RequestView.DeclinedView> declined(RequestState stored, TransientState progress) {

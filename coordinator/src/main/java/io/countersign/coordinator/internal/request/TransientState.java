@@ -67,8 +67,17 @@ public record TransientState(
    * @param tries how often they were asked
    * @param declined the reason, if they declined temporarily
    * @param policy their policy when they were asked; empty if unknown
+   * @param after the last link of the chain that they were sent, or empty
+   * @param deferred true if their policy left the request to a person
    */
-  record Ask(Instant last, Instant next, int tries, Optional<String> declined, String policy) {}
+  record Ask(
+      Instant last,
+      Instant next,
+      int tries,
+      Optional<String> declined,
+      String policy,
+      String after,
+      boolean deferred) {}
 
   /**
    * The failures of one device. It is avoided until it answers a probe and its backoff is over.

@@ -4,10 +4,12 @@ import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.health.Health;
+import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SigningMode;
+import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Clock;
 import java.time.Duration;
@@ -117,11 +119,14 @@ public final class StatusViews {
                     .filter(a -> Health.nameIn(a).equals(agent.name()))
                     .findFirst());
     Optional<String> halted = health.whyHalted(agent.node());
+    boolean person = ring.policy().kind(agent.name()) == AgentKind.PERSON;
     String word;
     if (ring.revokes(agent)) {
       word = "revoked";
     } else if (agent.notAfter() < clock.instant().getEpochSecond()) {
       word = "expired";
+    } else if (person) {
+      word = "up";
     } else if (halted.isPresent()) {
       word = "halted";
     } else if (node.isEmpty()) {
@@ -129,7 +134,10 @@ public final class StatusViews {
     } else {
       word = entry.isPresent() ? "up" : "locked";
     }
-    String policy = entry.map(e -> e.substring(agent.name().length()).strip()).orElse("");
+    String policy =
+        person
+            ? AgentProtocol.AgentState.ASK
+            : entry.map(e -> e.substring(agent.name().length()).strip()).orElse("");
     return new StatusView.AgentView(
         agent.name(),
         agent.device(),

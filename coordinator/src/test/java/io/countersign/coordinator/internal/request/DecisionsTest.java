@@ -103,7 +103,7 @@ class DecisionsTest {
     counts(ADA, approval);
 
     assertThat(decide(ADA, Approval.TYPE, approval))
-        .isEqualTo(new Decisions.Outcome(Optional.empty(), Optional.empty()));
+        .isEqualTo(new Decisions.Outcome(List.of(), Optional.empty()));
   }
 
   @Test
@@ -249,14 +249,16 @@ class DecisionsTest {
   private boolean take(String agent, String type, String evidence) {
     Decisions.Outcome outcome = decide(agent, type, evidence);
     assertThat(outcome.refused()).isEmpty();
-    outcome.event().ifPresent(event -> bench.feed(new RequestInput.Decided(event)));
-    return outcome.event().isPresent();
+    if (!outcome.events().isEmpty()) {
+      bench.feed(new RequestInput.Decided(outcome.events()));
+    }
+    return !outcome.events().isEmpty();
   }
 
   /** Returns why the decision is rejected. */
   private String refusal(String agent, String type, String evidence) {
     Decisions.Outcome outcome = decide(agent, type, evidence);
-    assertThat(outcome.event()).isEmpty();
+    assertThat(outcome.events()).isEmpty();
     CoordinatorCommand.NotTaken no = (CoordinatorCommand.NotTaken) outcome.refused().orElseThrow();
     return String.valueOf(no.why().getMessage());
   }

@@ -1,0 +1,31 @@
+package io.countersign.coordinator.internal.event;
+
+import io.countersign.coordinator.internal.support.With;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a request remembers of earlier decisions. Immutable.
+ *
+ * @param given the number of approvals ever stored, by agent and device
+ * @param lastDissent the latest refusal or withdrawal
+ */
+public record DecisionHistory(
+    Map<List<String>, Integer> given, Optional<RequestEvent.Dissented> lastDissent) {
+  static final DecisionHistory NONE = new DecisionHistory(Map.of(), Optional.empty());
+
+  /** Returns how many approvals of an agent were stored for a device. */
+  public int given(String agent, String device) {
+    return given.getOrDefault(List.of(agent, device), 0);
+  }
+
+  DecisionHistory withApproval(String agent, String device) {
+    return new DecisionHistory(
+        With.entry(given, List.of(agent, device), given(agent, device) + 1), lastDissent);
+  }
+
+  DecisionHistory with(RequestEvent.Dissented dissent) {
+    return new DecisionHistory(given, Optional.of(dissent));
+  }
+}

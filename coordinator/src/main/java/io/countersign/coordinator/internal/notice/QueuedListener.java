@@ -1,0 +1,56 @@
+package io.countersign.coordinator.internal.notice;
+
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes calls to a listener on a thread of its own, so that a slow or failing listener delays no
+ * request. Calls beyond a bounded queue are dropped with a warning. Thread-safe.
+ */
+public final class QueuedListener implements ApprovalListener {
+  private static final Logger LOG = LoggerFactory.getLogger(QueuedListener.class);
+  private static final int QUEUED_MAX = 20_000;
+
+  private final ApprovalListener listener;
+
+  /** Its thread ends when idle, so it needs no shutdown. */
+  private final Executor executor =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(QUEUED_MAX),
+          QueuedListener::thread,
+          (call, pool) -> LOG.warn("a notification is dropped: {} are waiting", QUEUED_MAX));
+
+  public QueuedListener(ApprovalListener listener) {
+    this.listener = listener;
+  }
+
+  @Override
+  public void waiting(Octets id, SigningRequest request, List<String> people) {
+    executor.execute(() -> listener.waiting(id, request, people));
+  }
+
+  @Override
+  public void ended(
+      Octets id, SigningRequest request, String state, String reason, List<String> people) {
+    executor.execute(() -> listener.ended(id, request, state, reason, people));
+  }
+
+  private static Thread thread(Runnable work) {
+    Thread thread = new Thread(work, "approval-listener");
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(
+        (failed, cause) -> LOG.error("a notification failed", cause));
+    return thread;
+  }
+}
