@@ -1,0 +1,323 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.OwnHand;
+import io.countersign.agent.internal.CardLocation;
+import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.Inbox;
+import io.countersign.deploy.client.internal.CardConnection;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.deploy.tls.UnjudgedTls;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A person with a card and a connection file, against a coordinator that may lie. */
+class OwnConnectionTest {
+  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestPeople PEOPLE = new TestPeople(MADE);
+  private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
+  private static final byte[] DOCUMENT = "Pay one.".getBytes(StandardCharsets.UTF_8);
+
+  @TempDir private static Path cards;
+  private static ApproverCard card;
+  private static String handOver;
+
+  @TempDir private Path home;
+  private final Ring ring = MADE.freshRing();
+  private final SignedRequest request =
+      MADE.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "any", Instant.now());
+  private final String id = request.id().hex();
+  private FakeCoordinator server;
+
+  @BeforeAll
+  static void enrol() throws IOException {
+    DurableFiles.create(cards.resolve("pin"), "correct horse".getBytes(StandardCharsets.UTF_8));
+    card = CardLocation.of(cards.resolve("ada.card")).create("ada", "correct horse".toCharArray());
+    EnrolmentFile enrolment = EnrolmentFile.signedBy(card, List.of(), Instant.now());
+    Ring first = MADE.freshRing();
+    RingChange change = PEOPLE.handOver(first, "bob", "cy");
+    long end = Instant.now().plus(Duration.ofDays(100)).getEpochSecond();
+    String key = enrolment.enrolment().userKey();
+    List<String> keys = List.of(RingRecord.SWA, TestRing.MAIN);
+    DEVICES.forEach(
+        d -> change.put(new RingRecord.AgentEntry("ada", d, "", key, end, false, keys)));
+    change.policy(
+        policy ->
+            policy
+                .with(new AccessPolicy.Person("ada", "", "", enrolment.jws()))
+                .with(new AccessPolicy.Key(TestRing.MAIN, Map.of(), false, false, true, false)));
+    handOver = PEOPLE.take(first, change);
+  }
+
+  @AfterAll
+  static void closeCard() {
+    card.close();
+  }
+
+  @BeforeEach
+  void serve() throws IOException {
+    server = new FakeCoordinator(MADE.tls(TestRing.COORDINATOR), List.of(MADE.text(), handOver));
+    Files.writeString(home.resolve("ring.connection"), file(server).text());
+    ring.take(ring.next(handOver));
+    show(request.request().name(), Map.of());
+    server.answers.put("/v1/inbox/" + id + "/content", DOCUMENT);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  @Test
+  void approvesAtEveryDeviceAndFollowsWhoeverCameFirst() {
+    SignedApproval bob = PEOPLE.approve(ring, "bob", "device-2", request, "");
+    server.conflicts.add(
+        () -> show(request.request().name(), Map.of("device-2", List.of(bob.jws().text()))));
+
+    assertThat(run("approve", id, "--valid-for", "2m", "--format", "json")).isZero();
+
+    List<SignedApproval> sent = server.posted.stream().map(SignedApproval::again).toList();
+    assertThat(sent).map(one -> one.approval().device()).isEqualTo(DEVICES);
+    assertThat(sent).map(SignedApproval::after).containsExactly("", bob.link(), "");
+    assertThat(sent).allMatch(one -> one.approval().expires() == one.approval().issued() + 120);
+  }
+
+  @Test
+  void refusesAnotherDocumentThanWasAskedFor() {
+    server.answers.put("/v1/inbox/" + id + "/content", "Pay two.".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(run("inbox", id)).isEqualTo(6);
+    assertThat(run("approve", id)).isEqualTo(6);
+    assertThat(server.posted).isEmpty();
+  }
+
+  @Test
+  void refusesAListThatLies() {
+    server.put("/v1/inbox", Map.of("requests", List.of(view("harmless.txt"))));
+
+    assertThat(run("inbox")).isEqualTo(6);
+  }
+
+  @Test
+  void followsNoForgedApproval() {
+    String elsewhere = PEOPLE.approve(ring, "bob", "device-1", request, "").jws().text();
+    show(request.request().name(), Map.of("device-2", List.of(elsewhere)));
+
+    assertThat(run("approve", id)).isEqualTo(6);
+    assertThat(server.posted).isEmpty();
+  }
+
+  @Test
+  void aPersonCannotApproveTheirOwnRequest() {
+    AccessPolicy.Requester own =
+        new AccessPolicy.Requester(
+            TestRing.REQUESTER, "ada", List.of(RingRecord.SWA, TestRing.MAIN));
+    PEOPLE.take(ring, RingChange.of(ring).policy(policy -> policy.with(own)));
+
+    assertThatThrownBy(() -> approveWith(card)).hasMessageContaining("approval:own");
+  }
+
+  @Test
+  void aCardThatFailsMidwayYieldsNoApproval() {
+    ApproverCard pulled =
+        new ApproverCard() {
+          private int signatures;
+
+          @Override
+          public String name() {
+            return card.name();
+          }
+
+          @Override
+          public RSAPublicKey publicKey() {
+            return card.publicKey();
+          }
+
+          @Override
+          public byte[] sign(byte[] message) {
+            if (++signatures == 2) {
+              throw new IllegalStateException("the card was removed");
+            }
+            return card.sign(message);
+          }
+
+          @Override
+          public void close() {}
+        };
+
+    assertThatThrownBy(() -> approveWith(pulled)).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void survivesARenewedCertificateWithAStaleCacheOrNone() throws Exception {
+    assertThat(synchronize(file(server), "stale").sequence()).isEqualTo(1);
+    TlsIdentity renewed =
+        TlsIdentity.fresh(TestRing.COORDINATOR, Instant.now().minusSeconds(60), Duration.ofDays(9));
+    ConnectionFile old = file(server);
+    String renewal =
+        PEOPLE.take(
+            ring, RingChange.of(ring).renew(TestRing.COORDINATOR, renewed.certificate(), false));
+    try (FakeCoordinator later =
+        new FakeCoordinator(UnjudgedTls.server(renewed), List.of(MADE.text(), handOver, renewal))) {
+      ConnectionFile.Coordinator first = old.coordinators().get(0);
+      ConnectionFile both =
+          new ConnectionFile(
+              old.ring(),
+              old.genesis(),
+              old.sequence(),
+              old.hash(),
+              List.of(
+                  first,
+                  new ConnectionFile.Coordinator(first.name(), later.api(), first.tlsKey())));
+      server.close();
+
+      assertThat(synchronize(both, "stale").sequence()).isEqualTo(2);
+      assertThat(synchronize(both, "empty").sequence()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void asksAnUnpinnedServerForRecordsOnly() throws IOException {
+    try (FakeCoordinator other =
+        new FakeCoordinator(MADE.tls(TestRing.REQUESTER), List.of(MADE.text(), handOver))) {
+      assertThatThrownBy(() -> synchronize(file(other), "cache"))
+          .isInstanceOf(ApiException.class)
+          .hasMessageContaining("tls:");
+      assertThat(other.paths).allMatch(path -> path.matches("/v1/(challenge|records/.*)"));
+    }
+  }
+
+  @Test
+  void isNeverRolledBack() throws InterruptedException {
+    synchronize(file(server), "cache");
+    server.answers.remove("/v1/records/1");
+
+    assertThat(synchronize(file(server), "cache").sequence()).isEqualTo(1);
+    assertThatThrownBy(() -> synchronize(file(server), "empty"))
+        .isInstanceOf(EvidenceException.class)
+        .hasMessageContaining("names record 1");
+  }
+
+  @Test
+  void readsAConnectionFileAsSavedOnWindowsAndExplainsADamagedOne() throws IOException {
+    String text = file(server).text();
+    Path saved = Files.writeString(home.resolve("saved"), "\ufeff" + text.replace("\n", " \r\n"));
+
+    assertThat(ConnectionFile.read(saved)).isEqualTo(file(server));
+    for (String bad :
+        List.of(
+            "",
+            text.substring(0, 200),
+            text.replace("version = 1", "version = 2"),
+            text.replace("localhost", "a/b"),
+            text + "more = 1")) {
+      Files.writeString(saved, bad);
+      assertThatThrownBy(() -> ConnectionFile.read(saved))
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining("countersign connection");
+    }
+  }
+
+  private List<SignedApproval> approveWith(ApproverCard with) {
+    return new OwnHand(ring, with, Clock.systemUTC())
+        .approveAll(
+            request.id(), request.jws().text(), Octets.of(DOCUMENT), Map.of(), Duration.ofHours(1));
+  }
+
+  private Ring synchronize(ConnectionFile file, String cache) throws InterruptedException {
+    CardConnection connection = new CardConnection(file, home.resolve(cache), card, warning -> {});
+    Inbox unused = Inbox.over(connection, card);
+    return connection.ring();
+  }
+
+  private ConnectionFile file(FakeCoordinator at) {
+    return ConnectionFile.of(
+        ring, List.of(new ClientConfig.Coordinator(TestRing.COORDINATOR, at.api())));
+  }
+
+  private void show(String name, Map<String, List<String>> chains) {
+    server.put(
+        "/v1/inbox/" + id,
+        Map.of(
+            "view",
+            view(name),
+            "request",
+            request.jws().text(),
+            "content",
+            true,
+            "chains",
+            chains));
+  }
+
+  private RequestView view(String name) {
+    SigningRequest asked = request.request();
+    return new RequestView(
+        id,
+        name,
+        asked.key(),
+        asked.alg(),
+        "parallel",
+        asked.digest(),
+        asked.size(),
+        asked.requester(),
+        RequestView.COLLECTING,
+        new RequestView.People(0, 4, "", List.of(), List.of()),
+        new RequestView.Devices(3, 2, 3, "", List.of()),
+        "",
+        true,
+        0,
+        List.of(),
+        List.of(),
+        "",
+        1,
+        asked.notAfter(),
+        0,
+        "");
+  }
+
+  private int run(String... words) {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.addAll(List.of("--home", home.toString(), "--non-interactive"));
+    all.addAll(List.of("--connection", home.resolve("ring.connection").toString()));
+    all.addAll(List.of("--card", cards.resolve("ada.card").toString()));
+    all.addAll(List.of("--pin-file", cards.resolve("pin").toString()));
+    return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+  }
+}

@@ -1,0 +1,187 @@
+package io.countersign.deploy.review.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ConfigurationDiffTest {
+  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+
+  /** A record's place in the sequence, which is no change to the ring. */
+  private static final Set<String> POSITION =
+      Set.of(".record.v", ".record.sequence", ".record.previous", ".record.issued");
+
+  /** Changes each component of each entry in turn, so a new component is covered unasked. */
+  @Test
+  void everyComponentOfEveryEntryYieldsALine() throws ReflectiveOperationException {
+    Configuration before = withOneOfEverything();
+    Map<String, Object> variants = variants("", before);
+
+    assertThat(variants).containsKeys(".policy.machines.rules.perHour", ".record.guards.askMillis");
+    variants.forEach(
+        (path, after) ->
+            assertThat(ConfigurationDiff.between(before, (Configuration) after).changes())
+                .as(path)
+                .anyMatch(change -> !change.action().equals("consequence"))
+                .noneMatch(change -> change.text().equals(ConfigurationDiff.REWRITTEN)));
+    assertThat(ConfigurationDiff.between(before, before).lines()).isEmpty();
+  }
+
+  @Test
+  void aRevocationSaysWhatItsDeviceThenNeeds() {
+    Ring ring = MADE.ring();
+    String agent = ring.agentsOf("device-1").get(0).name();
+
+    List<String> lines = lines(ring, RingChange.of(ring).revoke(agent));
+
+    assertThat(lines).hasSize(2).startsWith("revoke approver " + agent);
+    assertThat(lines.get(1)).startsWith("device-1 then needs 2 of 2 for ").doesNotContain(agent);
+  }
+
+  @Test
+  void aRenewalOfAllCardsIsOneLine() {
+    Ring ring = MADE.ring();
+    RingChange change = RingChange.of(ring);
+    Instant until = Instant.now().plus(Duration.ofDays(1000));
+    ring.record().cards().keySet().forEach(agent -> change.extend(agent, until));
+
+    assertThat(lines(ring, change)).singleElement().asString().startsWith("change card expiry");
+  }
+
+  @Test
+  void aNewPersonIsShownWithTheWordsOfTheirEnrolment() {
+    Ring ring = MADE.ring();
+    Configuration after =
+        new TestPeople(MADE)
+            .add(RingChange.of(ring), "zoe", List.of("device-1", "device-2"))
+            .configuration(Instant.now());
+    Enrolment enrolment = Enrolment.verified(after.policy().people().get(0).enrolment());
+
+    assertThat(String.join("\n", ConfigurationDiff.between(ring.configuration(), after).lines()))
+        .startsWith("add approver zoe")
+        .contains(EnrolmentFile.words(enrolment), "for main: at device-1, device-2", "2 of 4");
+  }
+
+  private static List<String> lines(Ring ring, RingChange change) {
+    return ConfigurationDiff.between(ring.configuration(), change.configuration(Instant.now()))
+        .lines();
+  }
+
+  private static Configuration withOneOfEverything() {
+    RingRecord record = MADE.ring().record();
+    List<String> one = List.of("one");
+    List<String> two = List.of("one", "two");
+    List<AccessPolicy.Model> models = List.of(new AccessPolicy.Model("model", "standard"));
+    RingRecord.KeyEntry key = record.keys().get(0);
+    return new Configuration(
+        new RingRecord(
+            1,
+            record.ring(),
+            0,
+            record.previous(),
+            1,
+            record.parties(),
+            record.agents(),
+            List.of(new RingRecord.KeyEntry(key.record(), key.families(), one, false)),
+            List.of(new GuardPolicy("device-1", two, 1, 2000, 9000, two, 1, 9000, 1000, false))),
+        new AccessPolicy(
+            List.of(new AccessPolicy.Person("zoe", "", "", new TestPeople(MADE).enrol("zoe"))),
+            List.of(
+                new AccessPolicy.Machine(
+                    "ci", List.of(new MachineRule(one, one, one, one, 1)), "")),
+            List.of(new AccessPolicy.Requester(TestRing.REQUESTER, "", one)),
+            List.of(
+                new AccessPolicy.Key(
+                    Fingerprints.metadata(key).name(),
+                    Map.of("device-1", 2),
+                    false,
+                    false,
+                    false,
+                    false)),
+            List.of(new AccessPolicy.Manufacturer("acme", "00", models, models)),
+            List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, one))));
+  }
+
+  /** Returns, by path, the copies of a value that differ from it in one place. */
+  private static Map<String, Object> variants(String path, Object value)
+      throws ReflectiveOperationException {
+    Map<String, Object> found = new LinkedHashMap<>();
+    if (value instanceof PublicRecordEntry) {
+      // It is shown as one hash of all its components.
+      found.put(path, MADE.ring().record().keys().get(1).families().get(0));
+    } else if (path.equals(".record.keys.record")) {
+      found.put(path, MADE.ring().record().keys().get(1).record());
+    } else if (value instanceof String text) {
+      found.put(path, text + "00");
+    } else if (value instanceof Boolean flag) {
+      found.put(path, !flag);
+    } else if (value instanceof Integer number) {
+      found.put(path, number + 1);
+    } else if (value instanceof Long number) {
+      found.put(path, number + 1);
+    } else if (value instanceof Map<?, ?> map) {
+      found.put(path, Map.of(map.keySet().iterator().next(), 3));
+    } else if (value instanceof List<?> list) {
+      assertThat(list).as("add an example of " + path).isNotEmpty();
+      variants(path, list.get(0))
+          .forEach(
+              (at, first) -> {
+                List<Object> copy = new ArrayList<>(list);
+                copy.set(0, first);
+                found.put(at, copy);
+              });
+      found.put(path + " shortened", list.subList(1, list.size()));
+    } else {
+      ofComponents(path, (Record) value, found);
+    }
+    return found;
+  }
+
+  private static void ofComponents(String path, Record value, Map<String, Object> found)
+      throws ReflectiveOperationException {
+    RecordComponent[] components = value.getClass().getRecordComponents();
+    Class<?>[] types =
+        Arrays.stream(components).map(RecordComponent::getType).toArray(Class[]::new);
+    Object[] values = new Object[components.length];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = components[i].getAccessor().invoke(value);
+    }
+    for (int i = 0; i < values.length; i++) {
+      String at = path + "." + components[i].getName();
+      if (POSITION.contains(at)) {
+        continue;
+      }
+      for (Map.Entry<String, Object> variant : variants(at, values[i]).entrySet()) {
+        Object[] changed = values.clone();
+        changed[i] = variant.getValue();
+        try {
+          found.put(variant.getKey(), value.getClass().getConstructor(types).newInstance(changed));
+        } catch (InvocationTargetException e) {
+          throw new AssertionError("choose a valid example for " + variant.getKey(), e);
+        }
+      }
+    }
+  }
+}

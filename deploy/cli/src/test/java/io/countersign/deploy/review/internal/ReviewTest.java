@@ -1,0 +1,209 @@
+package io.countersign.deploy.review.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.protocol.evidence.KeyRevision;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.RecordDraft;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DERSet;
+import org.bouncycastle.asn1.DERUTCTime;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.pkcs.CertificationRequestInfo;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.ExtensionsGenerator;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.Time;
+import org.bouncycastle.asn1.x509.V2TBSCertListGenerator;
+import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
+import org.junit.jupiter.api.Test;
+
+class ReviewTest {
+  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final SignatureAlgorithm RS256 = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+  private static final Time TIME = new Time(new DERUTCTime("300102030405Z"));
+  private static final AlgorithmIdentifier ALGORITHM =
+      new AlgorithmIdentifier(PKCSObjectIdentifiers.sha256WithRSAEncryption);
+  private static final SubjectPublicKeyInfo KEY =
+      SubjectPublicKeyInfo.getInstance(MADE.ring().swa().publicKey().getEncoded());
+
+  @Test
+  void textCannotControlTheTerminalOrImitateTheSheet() {
+    String text =
+        "a\u001b[2J\rb\u202e\nstate     signed\n" + " ".repeat(200) + "you       approved";
+
+    Review review = review(text.getBytes(StandardCharsets.UTF_8), false);
+
+    assertThat(review.lines().stream().skip(1))
+        .allMatch(line -> line.startsWith("  | ") && line.length() <= 80)
+        .allMatch(line -> line.codePoints().noneMatch(Name::isControl))
+        .contains("  | a<U+001B>[2J<U+000D>b<U+202E>");
+    assertThat(review.warnings()).singleElement().asString().contains("control");
+  }
+
+  @Test
+  void longTextIsCutAndSaysSo() {
+    byte[] text = ("line\n".repeat(100) + "the end").getBytes(StandardCharsets.UTF_8);
+
+    assertThat(shown(review(text, false))).contains("--full").doesNotContain("the end");
+    assertThat(shown(review(text, true))).contains("the end").doesNotContain("--full");
+  }
+
+  @Test
+  void binaryDataIsNotShown() {
+    assertThat(review(new byte[] {1, 0, (byte) 0xff}, true).lines())
+        .containsExactly("content   binary data, 3 bytes: compare its digest");
+  }
+
+  @Test
+  void warnsOfNamesThatLookLikeOthers() {
+    assertThat(List.of("p\u0430ypal.pdf", "\uff52elease", "\u0441\u043e\u0440\u0443", "a\u200db"))
+        .allMatch(name -> !SafeText.warnings("it", name).isEmpty());
+    assertThat(List.of("release-1.0.tgz", "Übergabe café.pdf", "契約書です.pdf", "договор"))
+        .allMatch(name -> SafeText.warnings("it", name).isEmpty());
+  }
+
+  @Test
+  void aCertificateShowsEveryExtension() throws IOException {
+    ExtensionsGenerator extensions = new ExtensionsGenerator();
+    extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+    extensions.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
+    extensions.addExtension(
+        Extension.subjectAlternativeName,
+        false,
+        new GeneralNames(new GeneralName(GeneralName.dNSName, "example.org")));
+    extensions.addExtension(new ASN1ObjectIdentifier("1.2.3.4"), true, new DERUTF8String("a\nb"));
+    extensions.addExtension(Extension.nameConstraints, false, new byte[] {0x30, 0x7f});
+    V3TBSCertificateGenerator certificate = new V3TBSCertificateGenerator();
+    certificate.setSerialNumber(new ASN1Integer(255));
+    certificate.setSignature(ALGORITHM);
+    certificate.setIssuer(new X500Name("CN=Root"));
+    certificate.setSubject(new X500Name("CN=Issuing"));
+    certificate.setStartDate(TIME);
+    certificate.setEndDate(TIME);
+    certificate.setSubjectPublicKeyInfo(KEY);
+    certificate.setExtensions(extensions.generate());
+
+    Review review = review(certificate.generateTBSCertificate().getEncoded(), false);
+
+    assertThat(review.body())
+        .contains(
+            "subject: CN=Issuing",
+            "serial: 0xff",
+            "valid until: 2030-01-02T03:04:05Z",
+            "basicConstraints (critical): CA, path length unlimited",
+            "keyUsage (critical): keyCertSign",
+            "subjectAltName: DNS \"example.org\"",
+            "unknown extension 1.2.3.4 (critical): \"a<U+000A>b\"",
+            "nameConstraints: 307f");
+    assertThat(review.warnings()).hasSize(2);
+  }
+
+  @Test
+  void aLongCrlIsSummarized() throws IOException {
+    V2TBSCertListGenerator crl = new V2TBSCertListGenerator();
+    crl.setSignature(ALGORITHM);
+    crl.setIssuer(new X500Name("CN=Root"));
+    crl.setThisUpdate(TIME);
+    for (int serial = 1; serial <= 32; serial++) {
+      crl.addCRLEntry(new ASN1Integer(serial), TIME, CRLReason.keyCompromise);
+    }
+    byte[] bytes = crl.generateTBSCertList().getEncoded();
+
+    assertThat(shown(review(bytes, false)))
+        .contains("entries: 32", "reasonCode keyCompromise", "and 12 more", "--full")
+        .doesNotContain("serial 0x20");
+    assertThat(shown(review(bytes, true))).contains("serial 0x20");
+  }
+
+  @Test
+  void showsACsrAndAToken() throws IOException {
+    byte[] csr =
+        new CertificationRequestInfo(new X500Name("CN=CA"), KEY, new DERSet()).getEncoded();
+    String token = base64("{\"alg\":\"RS256\"}") + "." + base64("{\"sub\":\"ada\"}");
+
+    assertThat(shown(review(csr, false))).contains("signing request", "subject: CN=CA", "RSA ");
+    assertThat(review(token.getBytes(StandardCharsets.UTF_8), false).body())
+        .contains("header: {\"alg\":\"RS256\"}", "{\"sub\":\"ada\"}");
+  }
+
+  @Test
+  void aRecordIsShownAsItsChangesAndAnEarlyPartAsNone() {
+    Ring ring = MADE.ring();
+    RingChange change = new TestPeople(MADE).handOver(ring, "ada", "bob", "cy");
+    byte[] whole = TestPeople.draft(ring, change).octets();
+    byte[] early =
+        RecordDraft.of(ring, change.configuration(Instant.now()), 1, 4096).unsigned().octets();
+
+    assertThat(shown(record(ring, whole)))
+        .contains("record 1 of ring", "add approver ada", "revoke approver", "Afterwards, for key");
+    assertThat(shown(record(ring, early))).contains("part 1 of a longer", "changes nothing yet");
+  }
+
+  @Test
+  void aKeyRevisionIsShownAsItsNewPurposes() {
+    Ring ring = MADE.ring();
+    KeyRevision revision =
+        KeyRevision.of(ring.key(TestRing.MAIN).orElseThrow(), Purposes.ofField("x509"), false);
+    SigningRequest request =
+        new SigningRequest(
+            1,
+            TestRing.MAIN,
+            Purposes.ADMIN,
+            revision.algorithm().label(),
+            "any",
+            "00".repeat(revision.algorithm().digestLength()),
+            1,
+            revision.title(),
+            "content",
+            TestRing.REQUESTER,
+            1,
+            2,
+            "00".repeat(16));
+
+    assertThat(shown(Review.of(ring, request, Octets.of(revision.unsigned().octets()), false)))
+        .contains("change purposes of key main: x509 (was document");
+  }
+
+  private static Review record(Ring ring, byte[] bytes) {
+    return Review.of(
+        ring, MADE.adminRequest(bytes, Instant.now()).request(), Octets.of(bytes), false);
+  }
+
+  private static Review review(byte[] bytes, boolean full) {
+    SigningRequest request = MADE.request(bytes, RS256, "any", Instant.now()).request();
+    return Review.of(MADE.ring(), request, Octets.of(bytes), full);
+  }
+
+  private static String shown(Review review) {
+    return String.join("\n", review.lines());
+  }
+
+  private static String base64(String text) {
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+}
