@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
@@ -227,6 +228,10 @@ final class RequestCheck {
   }
 
   private void requireDocument(SignedRequest signed, Ring.KeySet key, @Nullable Octets content) {
+    if (MemberCertificate.isRequested(signed.request())) {
+      MemberCertificate.require(ring, signed, content);
+      return;
+    }
     Optional<SigningRule.Violation> violation = SigningRule.check(key, signed, content);
     if (violation.isPresent()) {
       throw new EvidenceException(checkName(violation.get().reason()), violation.get().detail());

@@ -60,12 +60,12 @@ record SealedCard(
 
   /** Argon2id's parameters, bounded so that a damaged file cannot exhaust memory or time. */
   record Cost(int memoryKib, int passes, int lanes) {
-    /** The second recommendation of RFC 9106, section 4. */
-    static final Cost DEFAULT = new Cost(64 * 1024, 3, 4);
+    /** Half the memory and twice the passes of RFC 9106, section 4, to fit a 64 MiB heap. */
+    static final Cost DEFAULT = new Cost(32 * 1024, 6, 4);
 
     boolean isBounded() {
       return memoryKib >= 64
-          && memoryKib <= 128 * 1024
+          && memoryKib <= DEFAULT.memoryKib
           && passes >= 1
           && passes <= 16
           && lanes >= 1
