@@ -10,17 +10,21 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
+import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the certificate that PKCS#12 and SunPKCS11 require beside a private key. Nothing trusts
@@ -35,6 +39,19 @@ final class CardCertificate {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
   private CardCertificate() {}
+
+  /** Returns the certificates of a chain that are not self-signed, in DER. */
+  static List<byte[]> issuedByOthers(Certificate @Nullable [] chain)
+      throws GeneralSecurityException {
+    List<byte[]> issued = new ArrayList<>();
+    for (Certificate one : chain == null ? new Certificate[0] : chain) {
+      X509Certificate certificate = (X509Certificate) one;
+      if (!certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal())) {
+        issued.add(certificate.getEncoded());
+      }
+    }
+    return issued;
+  }
 
   static X509Certificate selfSigned(String name, KeyPair pair) {
     return issue(name, pair.getPublic(), name, pair.getPrivate(), FastProvider.forVerification());

@@ -70,15 +70,7 @@ public final class CardFile {
   public static List<byte[]> issuedCertificates(Path file, String name, char[] pin) {
     OwnerOnly.require("card", file);
     try {
-      Certificate[] chain = load(file, pin).getCertificateChain(name);
-      List<byte[]> issued = new ArrayList<>();
-      for (Certificate one : chain == null ? new Certificate[0] : chain) {
-        X509Certificate certificate = (X509Certificate) one;
-        if (!certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal())) {
-          issued.add(certificate.getEncoded());
-        }
-      }
-      return issued;
+      return CardCertificate.issuedByOthers(load(file, pin).getCertificateChain(name));
     } catch (GeneralSecurityException | IOException e) {
       throw new CardException("the certificates of card " + file + " cannot be read", e);
     }

@@ -16,7 +16,10 @@ public interface CardLocation {
 
   /** Parses a file name or a {@code pkcs11:} URI. */
   static CardLocation parse(String text) {
-    return of(Path.of(text));
+    String module = System.getenv().getOrDefault(TokenUri.MODULE_VARIABLE, "");
+    return TokenUri.isOne(text)
+        ? new TokenLocation(TokenUri.parse(text, module))
+        : of(Path.of(text));
   }
 
   static CardLocation of(Path file) {

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import io.countersign.deploy.cli.internal.admin.AdminCommands;
 import io.countersign.deploy.cli.internal.audit.AuditCommands;
+import io.countersign.deploy.cli.internal.card.CardCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
 import io.countersign.deploy.cli.internal.demo.DemoCommand;
@@ -82,6 +83,7 @@ public final class CountersignCommand implements Runnable {
               List.of(
                   InboxCommand.class,
                   ApproveCommand.class,
+                  CardCommands.class,
                   RefuseCommand.class,
                   WithdrawCommand.class,
                   ConnectionCommand.class)),

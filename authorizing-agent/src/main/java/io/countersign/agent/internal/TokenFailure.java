@@ -1,0 +1,48 @@
+package io.countersign.agent.internal;
+
+import io.countersign.agent.CardException;
+import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.internal.text.Printable;
+import java.util.stream.Stream;
+
+/** Turns a token's return code into the cause and the next step. */
+final class TokenFailure {
+  private TokenFailure() {}
+
+  /**
+   * Explains a failure. SunPKCS11 gives the code only as the message of the root cause.
+   *
+   * @param token the token's state after the failure
+   */
+  static CardException of(Cryptoki.Token token, Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    String code = String.valueOf(root.getMessage());
+    return new CardException(
+        "token '" + Printable.of(token.label()) + "' " + explain(token, code), failure);
+  }
+
+  private static String explain(Cryptoki.Token token, String code) {
+    if (token.isLocked() || code.contains("CKR_PIN_LOCKED")) {
+      return "is locked after too many wrong PINs: have its security officer unblock it, or enrol"
+          + " a new card with 'countersign admin replace-card'";
+    }
+    if (code.contains("CKR_PIN_INCORRECT")) {
+      return "refused a wrong PIN. "
+          + (token.isFinalTry() ? "One more locks it" : "Too many of them lock it");
+    }
+    if (code.contains("CKR_PIN_EXPIRED")) {
+      return "has an expired PIN: change it with 'countersign card pin'";
+    }
+    if (code.contains("CKR_PIN_")) {
+      return "does not accept a PIN of this length or with these characters: see its manual";
+    }
+    if (Stream.of("REMOVED", "removed", "NOT_PRESENT", "HANDLE_INVALID", "SESSION_CLOSED")
+        .anyMatch(code::contains)) {
+      return "was removed: insert it and run the command again";
+    }
+    return "failed (" + Printable.of(code) + "): check that it is inserted, and try again";
+  }
+}

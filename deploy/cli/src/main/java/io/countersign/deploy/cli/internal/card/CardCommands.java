@@ -1,0 +1,283 @@
+package io.countersign.deploy.cli.internal.card;
+
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.CardException;
+import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.CardLocation;
+import io.countersign.agent.internal.PublicCard;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.options.CardOptions;
+import io.countersign.deploy.cli.internal.options.PinPrompt;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign card}: a person's own card. */
+@Command(
+    name = "card",
+    description = {
+      "Create and manage your approver's card.",
+      "A card is a file, or a pair of keys on a smart card or HSM. See docs/cards.md."
+    },
+    mixinStandardHelpOptions = true)
+public final class CardCommands {
+  /** Options of all card commands. */
+  static final class Options {
+    @Mixin private CardOptions card = new CardOptions();
+
+    @Option(
+        names = "--format",
+        paramLabel = "text|json",
+        defaultValue = "text",
+        description = "Format of the result on standard output (default: text).")
+    private RingOptions.Format format = RingOptions.Format.text;
+
+    @Option(
+        names = "--non-interactive",
+        description = "Never prompt. Fail if required input is missing.")
+    private boolean nonInteractive;
+
+    boolean json() {
+      return format == RingOptions.Format.json;
+    }
+  }
+
+  /** The destination of an enrolment request. */
+  static final class Output {
+    @Option(
+        names = "--output",
+        paramLabel = "FILE",
+        defaultValue = "",
+        description = "The enrolment request (default: NAME.enrol; '-' is standard output).")
+    private String file = "";
+
+    @Option(names = "--force", description = "Replace an existing enrolment request.")
+    private boolean force;
+
+    OutputFile of(String name, Options options, List<Path> otherInputs) {
+      List<Path> inputs = new ArrayList<>(options.card.files());
+      inputs.addAll(otherInputs);
+      String chosen = file.isEmpty() ? OutputFile.derived(name + ".enrol") : file;
+      OutputFile output =
+          OutputFile.of(chosen, OutputFile.Existing.forced(force), inputs)
+              .apartFromJson(options.json());
+      output.requireReplaceable(content -> false);
+      return output;
+    }
+  }
+
+  private final Clock clock = Clock.systemUTC();
+
+  @Command(
+      name = "new",
+      description = {
+        "Create a card and its enrolment request.",
+        "Generates a signature key and an agreement key, and never replaces a card. For a file"
+            + " you choose a PIN; a token asks for its own.",
+        "Example: countersign card new ada --card ada.card",
+        "Exit codes: 0 created; 1 local error."
+      },
+      mixinStandardHelpOptions = true)
+  int create(
+      @Parameters(paramLabel = "NAME", description = "Your approver name.") String name,
+      @Mixin Options options,
+      @Mixin Output output)
+      throws InterruptedException {
+    if (!Name.isValid(name)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "an approver's name has 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
+    }
+    CardLocation location = options.card.location();
+    location.requireFree(name);
+    OutputFile unused = output.of(name, options, List.of());
+    EnrolmentFile request;
+    try (ApproverCard card =
+        options.card.withPinOfNewCard(options.nonInteractive, pin -> location.create(name, pin))) {
+      request = EnrolmentFile.signedBy(card, List.of(), clock.instant());
+    }
+    try {
+      // Checked again now that the card exists, because the output may be the card's own file.
+      return write(request, output.of(name, options, List.of()), options);
+    } catch (CommandFailure e) {
+      throw new CommandFailure(
+          e.exit(), e.getMessage() + ". The card was created: run 'countersign card enrol'");
+    }
+  }
+
+  @Command(
+      name = "enrol",
+      description = {
+        "Write a card's enrolment request again.",
+        "Its words stay the same.",
+        "Example: countersign card enrol --card ada.card --output ada.enrol",
+        "Exit codes: 0 written; 1 local error."
+      },
+      mixinStandardHelpOptions = true)
+  int enrol(
+      @Mixin Options options,
+      @Mixin Output output,
+      @Option(
+              names = "--chain",
+              paramLabel = "PEM",
+              defaultValue = "",
+              description =
+                  "The manufacturer's certificates, starting with that of the signature key"
+                      + " (default: those on the card).")
+          String chainFile)
+      throws IOException, InterruptedException {
+    CardLocation location = options.card.location();
+    PublicCard shown = publicData(options);
+    List<Path> inputs = chainFile.isEmpty() ? List.of() : List.of(Path.of(chainFile));
+    OutputFile file = output.of(shown.name(), options, inputs);
+    List<byte[]> given = inputs.isEmpty() ? List.of() : chain(inputs.get(0), shown.userKey());
+    EnrolmentFile request =
+        options.card.withPin(
+            options.nonInteractive,
+            pin -> {
+              List<byte[]> chain = given.isEmpty() ? location.chain(shown.name(), pin) : given;
+              try (ApproverCard card = location.open(options.card.agent(), pin)) {
+                return EnrolmentFile.signedBy(card, chain, clock.instant());
+              }
+            });
+    return write(request, file, options);
+  }
+
+  @Command(
+      name = "show",
+      description = {
+        "Show the name, serial and words of a card or an enrolment request.",
+        "Only a PKCS#12 card asks for its PIN.",
+        "Example: countersign card show ada.enrol",
+        "Exit codes: 0 shown; 1 local error; 6 the request is damaged or forged."
+      },
+      mixinStandardHelpOptions = true)
+  int show(
+      @Mixin Options options,
+      @Parameters(
+              paramLabel = "FILE.enrol",
+              arity = "0..1",
+              defaultValue = "",
+              description = "An enrolment request to verify and show instead of the card.")
+          String request) {
+    report(
+        request.isEmpty()
+            ? CardReport.of(publicData(options))
+            : CardReport.of(EnrolmentFile.read(Path.of(request)).enrolment()),
+        options,
+        Console::print);
+    return ExitCode.DONE.code();
+  }
+
+  @Command(
+      name = "pin",
+      description = {
+        "Change a card's PIN.",
+        "Copies of a card file keep the old PIN.",
+        "Example: countersign card pin --card ada.card",
+        "Exit codes: 0 changed; 1 local error."
+      },
+      mixinStandardHelpOptions = true)
+  int pin(
+      @Mixin Options options,
+      @Option(
+              names = "--new-pin-file",
+              paramLabel = "FILE",
+              defaultValue = "",
+              description = "File that holds the new PIN (default: a prompt).")
+          String newPinFile) {
+    CardLocation location = options.card.location();
+    PinPrompt prompt = new PinPrompt(options.nonInteractive, "--new-pin-file FILE");
+    Map<String, Boolean> result =
+        options.card.withPin(
+            options.nonInteractive,
+            pin -> {
+              char[] next =
+                  newPinFile.isEmpty() ? prompt.askNew() : PinFile.read(Path.of(newPinFile));
+              try {
+                location.changePin(pin, next);
+                return Map.of("changed", true);
+              } finally {
+                Arrays.fill(next, '\0');
+              }
+            });
+    if (options.json()) {
+      Console.json(result);
+    } else {
+      Console.print("The PIN is changed.");
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static PublicCard publicData(Options options) {
+    return options
+        .card
+        .location()
+        .publicData()
+        .orElseGet(
+            () -> {
+              try (ApproverCard card = options.card.unlock(options.nonInteractive)) {
+                return PublicCard.of(card);
+              }
+            });
+  }
+
+  private static List<byte[]> chain(Path file, PublicKey key) throws IOException {
+    List<byte[]> chain = CertificateReader.read(file).stream().map(Octets::toByteArray).toList();
+    try {
+      PublicKey certified =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(chain.get(0)))
+              .getPublicKey();
+      if (!Arrays.equals(certified.getEncoded(), key.getEncoded())) {
+        throw new CardException(
+            file + " does not start with the certificate of this card's signature key");
+      }
+      return chain;
+    } catch (CertificateException e) {
+      throw new IOException(file + " is not a certificate", e);
+    }
+  }
+
+  private static int write(EnrolmentFile request, OutputFile file, Options options)
+      throws InterruptedException {
+    file.write(Octets.of(request.text().getBytes(StandardCharsets.US_ASCII)));
+    report(CardReport.of(request.enrolment()), options, file::report);
+    if (!options.json()) {
+      file.report(
+          "Send %s to an administrator, and read the words to them in person or by telephone."
+              .formatted(file.isFile() ? file : "the request"));
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static void report(CardReport report, Options options, Consumer<String> text) {
+    if (options.json()) {
+      Console.json(report);
+    } else {
+      report.lines().forEach(text);
+    }
+  }
+}
