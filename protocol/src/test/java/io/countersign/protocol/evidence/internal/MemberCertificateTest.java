@@ -1,23 +1,24 @@
 package io.countersign.protocol.evidence.internal;
 
-import java.security.cert.X509Certificate;
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.List;
-import java.time.Instant;
-import io.countersign.protocol.engine.IdentitySigner;
-import java.security.GeneralSecurityException;
-import java.time.Duration;
-import io.countersign.protocol.internal.x509.Certificates;
-import io.countersign.protocol.evidence.AdminDocument;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.countersign.protocol.testing.TestRing;
+
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.AdminDocument;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberCertificateTest {
@@ -30,9 +31,22 @@ class MemberCertificateTest {
     long now = Instant.now().getEpochSecond();
     IdentitySigner identity = MADE.identity(TestRing.REQUESTER);
     return SignedRequest.sign(
-        new SigningRequest(SigningRequest.VERSION, RingRecord.SWA, MemberCertificate.PURPOSE, AdminDocument.ALGORITHM.label(), "parallel",
-            content.sha256().hex(), content.length(), name, SigningRequest.FORM_CONTENT, TestRing.REQUESTER, now, now + 60, "00".repeat(16)),
-        identity.publicKey().serial(), identity::sign);
+        new SigningRequest(
+            SigningRequest.VERSION,
+            RingRecord.SWA,
+            MemberCertificate.PURPOSE,
+            AdminDocument.ALGORITHM.label(),
+            "parallel",
+            content.sha256().hex(),
+            content.length(),
+            name,
+            SigningRequest.FORM_CONTENT,
+            TestRing.REQUESTER,
+            now,
+            now + 60,
+            "00".repeat(16)),
+        identity.publicKey().serial(),
+        identity::sign);
   }
 
   @Test
@@ -43,27 +57,35 @@ class MemberCertificateTest {
 
     X509Certificate read = Certificates.read(der);
     read.verify(people.card("bo").getPublic()); // Any RSA key can stand in for the admin key.
-    assertThat(read.getPublicKey().getEncoded()).isEqualTo(people.card("ada").getPublic().getEncoded());
+    assertThat(read.getPublicKey().getEncoded())
+        .isEqualTo(people.card("ada").getPublic().getEncoded());
     assertThat(read.getBasicConstraints()).isEqualTo(-1);
 
     people.take(ring, RingChange.of(ring).extend("ada", Instant.now().plus(Duration.ofDays(900))));
     MemberCertificate longer = MemberCertificate.of(ring, "ada");
-    assertThat(Certificates.read(longer.signed(der)).getSerialNumber()).isNotEqualTo(read.getSerialNumber());
+    assertThat(Certificates.read(longer.signed(der)).getSerialNumber())
+        .isNotEqualTo(read.getSerialNumber());
   }
 
   @Test
   void acceptsOnlyTheExactBytesUnderTheExactNameForAnActiveMember() {
-    assertThatThrownBy(() -> MemberCertificate.of(ring, "device-1")).hasMessageContaining("version 3");
+    assertThatThrownBy(() -> MemberCertificate.of(ring, "device-1"))
+        .hasMessageContaining("version 3");
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
     Octets ada = MemberCertificate.of(ring, "ada").toBeSigned();
     SignedRequest good = request("certificate-of-ada", ada);
     MemberCertificate.require(ring, good, ada);
 
-    assertThatThrownBy(() -> MemberCertificate.require(ring, good, null)).hasMessageContaining("enclosed");
-    for (String name : List.of("certificate-of-bo", "certificate-of-swa", "renewal-2-of-test", "local-2-class-x")) {
-      assertThatThrownBy(() -> MemberCertificate.require(ring, request(name, ada), ada)).hasMessageContaining("content:certificate");
+    assertThatThrownBy(() -> MemberCertificate.require(ring, good, null))
+        .hasMessageContaining("enclosed");
+    for (String name :
+        List.of(
+            "certificate-of-bo", "certificate-of-swa", "renewal-2-of-test", "local-2-class-x")) {
+      assertThatThrownBy(() -> MemberCertificate.require(ring, request(name, ada), ada))
+          .hasMessageContaining("content:certificate");
     }
     people.take(ring, RingChange.of(ring).revoke("ada"));
-    assertThatThrownBy(() -> MemberCertificate.require(ring, good, ada)).hasMessageContaining("revoked");
+    assertThatThrownBy(() -> MemberCertificate.require(ring, good, ada))
+        .hasMessageContaining("revoked");
   }
 }

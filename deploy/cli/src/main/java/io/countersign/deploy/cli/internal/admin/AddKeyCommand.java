@@ -17,7 +17,6 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PublicDataSize;
 import io.countersign.protocol.engine.IdentitySigner;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -30,7 +29,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -103,8 +101,7 @@ final class AddKeyCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Session session = updater.session();
     return updater.apply(
-        ring ->
-            change(ring, made.further(), session.config().requester(), session.keys().identity()),
+        ring -> change(ring, made.further(), session.keys().identity()),
         done(made.further().stream().map(key -> key.record().name()).toList()));
   }
 
@@ -153,29 +150,13 @@ final class AddKeyCommand implements Callable<Integer> {
   }
 
   private static RingChange change(
-      Ring ring, List<Outcome.FurtherKey> keys, String requester, IdentitySigner asking) {
+      Ring ring, List<Outcome.FurtherKey> keys, IdentitySigner asking) {
     RingChange change = RingChange.of(ring);
     for (Outcome.FurtherKey key : keys) {
       if (!DealtKeys.isIn(ring, key.record())) {
         change.addKey(key.record(), key.families(), key.holders(), key.agents(), asking);
-        change.policy(policy -> withRight(policy, requester, key.record().name()));
       }
     }
     return change;
-  }
-
-  /** Lets the requester who adds a key use it, if that requester is limited to certain keys. */
-  private static AccessPolicy withRight(AccessPolicy policy, String requester, String key) {
-    return policy
-        .requester(requester)
-        .filter(rights -> !rights.keys().contains(key))
-        .map(
-            rights ->
-                policy.with(
-                    new AccessPolicy.Requester(
-                        requester,
-                        rights.person(),
-                        Stream.concat(rights.keys().stream(), Stream.of(key)).toList())))
-        .orElse(policy);
   }
 }

@@ -6,6 +6,13 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.FormatsCommand;
 import io.countersign.deploy.cli.internal.change.RecordDelivery;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
+import io.countersign.deploy.cli.internal.history.DiffCommand;
+import io.countersign.deploy.cli.internal.history.HistoryCommand;
+import io.countersign.deploy.cli.internal.member.AddNodeCommand;
+import io.countersign.deploy.cli.internal.member.AddRequesterCommand;
+import io.countersign.deploy.cli.internal.member.AddressCommand;
+import io.countersign.deploy.cli.internal.member.ReplaceNodeCommand;
+import io.countersign.deploy.cli.internal.member.WelcomeCommand;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.policy.AddAgentCommand;
@@ -55,6 +62,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     subcommands = {
       MembersCommand.class,
+      HistoryCommand.class,
+      DiffCommand.class,
       AddAgentCommand.class,
       ReplaceCardCommand.class,
       RightsCommand.class,
@@ -64,6 +73,11 @@ import picocli.CommandLine.Parameters;
       ManufacturerCommands.class,
       ClassCommands.class,
       CertificateCommand.class,
+      AddRequesterCommand.class,
+      AddNodeCommand.class,
+      AddressCommand.class,
+      ReplaceNodeCommand.class,
+      WelcomeCommand.class,
       AddKeyCommand.class,
       RenewCommand.class,
       PurposesCommand.class,

@@ -46,6 +46,16 @@ public final class ChangeOptions {
       description = "Cancel this requester's other changes that still wait for approval.")
   private boolean replacePending;
 
+  @Option(
+      names = "--not-local",
+      description =
+          "Ask the admin key's usual quorums, even if the change concerns only a local class.")
+  private boolean notLocal;
+
+  boolean isNotLocal() {
+    return notLocal;
+  }
+
   Duration timeout() {
     return wait;
   }

@@ -298,9 +298,9 @@ public final class RingUpdater implements AutoCloseable {
           "this change is too large for one record: record %s and %s more have to be approved"
               .formatted(content.record().sequence(), draft.remaining()));
     }
+    String name = asked.isNotLocal() ? RecordName.ordinary(ring()) : RecordName.of(ring(), draft);
     Requests.Wish wish =
-        signatures.ofAdminKey(
-            RecordName.of(ring(), draft), draft.unsigned().octets(), Purposes.ADMIN, validity);
+        signatures.ofAdminKey(name, draft.unsigned().octets(), Purposes.ADMIN, validity);
     settleCompetitors(wish);
     delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
     return draft.remaining();

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.policy;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.Ring;
@@ -110,6 +111,13 @@ public final class AddAgentCommand implements Callable<Integer> {
             .forEach(leaving::add);
       }
       RingChange made = new ApproverChanges(ring).revoke(leaving).add(files, post, until).change();
+      node.ifPresent(
+          host ->
+              updater.whenSigned(
+                  () ->
+                      Console.say(
+                          "next, where %s runs: countersign node configure %s --card FILE --pin-file FILE"
+                              .formatted(host, host))));
       return enrolment.enrol(
           updater, options, paths, files, made, String.join(", ", names) + " can approve");
     }
