@@ -1,6 +1,7 @@
 package io.countersign.protocol.ceremony;
 
 import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.internal.PlanSigners;
 import io.countersign.protocol.ceremony.internal.PlanV2;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -9,6 +10,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.LookAlikes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The plan of a ceremony: a new ring, or keys to add to an existing one. People review it before
@@ -233,7 +236,12 @@ public record Plan(
   /** Returns one sentence for each reason why {@link #requireRunnable} rejects this plan. */
   public List<String> obstacles() {
     List<String> wrong = new ArrayList<>(AddressCheck.problems(ring, seats, before));
-    Map<String, Attestation> made = new HashMap<>();
+    if (v != VERSION) {
+   wrong.addAll(PlanSigners.alone(this));
+   List<String> names = Stream.concat(seats.stream().map(Seat::name), distinctAgents().stream().map(Agent::name)).toList();
+   LookAlikes.problem(names, names).ifPresent(wrong::add);
+ }
+ Map<String, Attestation> made = new HashMap<>();
     for (Enrolment card : PlanAccess.of(this).people()) {
       try {
         Members.attest(this, card, made);

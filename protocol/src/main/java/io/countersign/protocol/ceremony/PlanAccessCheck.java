@@ -7,7 +7,9 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.PolicyForm;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,12 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of {@link PlanCheck} that looks at a plan's access policy: enrolments, the names that
- * the policy refers to, and the temporary administrator.
+ * The part of {@link PlanCheck} that looks at a plan's access policy: its form, the enrolments, the
+ * temporary administrator, and that every key can be used. Record 0 is checked only once it is
+ * signed, so this must refuse all that it would.
  */
 final class PlanAccessCheck {
   private static final Duration SHORTEST = Duration.ofHours(1);
@@ -32,8 +36,7 @@ final class PlanAccessCheck {
   private final PlanAccess access;
   private final AccessPolicy policy;
   private final List<Plan.Agent> agents;
-  private final List<PlanKey> planned;
-  private final List<String> keys;
+  private final List<PlanKey> keys;
   private final Consumer<String> problems;
 
   /** The owner of each enrolled key. */
@@ -44,84 +47,61 @@ final class PlanAccessCheck {
     this.access = access;
     this.policy = access.policy();
     this.agents = agents;
-    this.planned = keys;
-    this.keys = keys.stream().map(PlanKey::name).toList();
+    this.keys = keys;
     this.problems = problems;
   }
 
   void check(List<String> requesters) {
     administrator();
+    PolicyForm.Scope scope = new PolicyForm.Scope(
+        agents.stream().collect(Collectors.toMap(Plan.Agent::name, agent -> false, (one, same) -> one)),
+        Set.copyOf(requesters),
+        keys.stream().collect(Collectors.toMap(PlanKey::name, PlanKey::devices, (one, twice) -> one)));
+    PolicyForm.problems(policy, scope).forEach(e -> problems.accept(String.valueOf(e.getMessage()).replaceFirst("^ring-record: ", "")));
     policy.people().forEach(this::person);
-    for (AccessPolicy.Machine machine : policy.machines()) {
-      String named = "rules of " + Name.printable(machine.name());
-      require(
-          agents.stream().anyMatch(a -> a.name().equals(machine.name()) && !a.node().isEmpty()),
-          named + ": no agents' node has a card of that name");
-      for (MachineRule rule : machine.rules()) {
-        known(named, "key", rule.keys(), keys);
-        known(named, "requester", rule.requesters(), requesters);
-      }
+    policy.classes().forEach(this::localClass);
+    keys.forEach(this::usable);
+    for (String name : requesters) {
+      require(policy.requester(name).isPresent(), "requester " + Name.printable(name) + " has no list of keys");
     }
-    for (AccessPolicy.Requester requester : policy.requesters()) {
-      String named = "requester " + Name.printable(requester.name());
-      known(named, "requester", List.of(requester.name()), requesters);
-      known(named, "key", requester.keys(), keys);
-      require(
-          requester.person().isEmpty() || policy.person(requester.person()).isPresent(),
-          named + ": '" + Name.printable(requester.person()) + "' is not one of the people");
-    }
-    planned.forEach(this::usable);
-    requesters.forEach(
-        name ->
-            require(
-                policy.requester(name).isPresent(),
-                "requester " + Name.printable(name) + " has no list of keys"));
-    agents.stream()
-        .filter(agent -> !agent.node().isEmpty() && policy.machine(agent.name()).isEmpty())
-        .forEach(
-            agent ->
-                problems.accept(
-                    "machine "
-                        + Name.printable(agent.name())
-                        + " has no rules: list it, or its node, under 'machines'"));
-    known(
-        "approval settings",
-        "key",
-        policy.keys().stream().map(AccessPolicy.Key::name).toList(),
-        keys);
-    Set<String> classes = new HashSet<>();
-    for (AccessPolicy.LocalClass one : policy.classes()) {
-      require(classes.add(one.name()), "class " + Name.printable(one.name()) + " twice");
-      localClass(one);
+    for (Plan.Agent agent : agents) {
+      Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());
+      String named = "machine " + Name.printable(agent.name());
+      require(agent.node().isEmpty() || machine.isPresent(), named + " has no rules: list it, or its node, under 'machines'");
+      require(machine.isEmpty() || agent.keys().stream().allMatch(key -> machine.get().rules().stream().anyMatch(rule -> rule.allowsKey(key))),
+          named + " has a key that none of its rules covers");
     }
   }
 
-  /** Requires that some requester can get a signature from a key. */
+  /** Requires that some requester can get a signature from a key, and that its owners can consent. */
   private void usable(PlanKey key) {
     String named = "key " + Name.printable(key.name());
-    List<AccessPolicy.Requester> asking =
-        policy.requesters().stream().filter(one -> one.keys().contains(key.name())).toList();
+    Optional<AccessPolicy.Key> settings = policy.key(key.name());
+    require(settings.filter(one -> !one.quorums().isEmpty()).isEmpty(), named + ": its quorums belong with the key, not in the policy");
+    List<AccessPolicy.Requester> asking = policy.requesters().stream().filter(one -> one.keys().contains(key.name())).toList();
     require(!asking.isEmpty(), named + ": no requester may use it: add it to the keys of one");
-    boolean ownCounts = policy.key(key.name()).filter(AccessPolicy.Key::selfApproval).isPresent();
-    require(
-        asking.isEmpty()
-            || ownCounts
-            || asking.stream()
-                .anyMatch(one -> one.person().isEmpty() || signsWithout(key, one.person())),
-        named
-            + ": too few approvers remain without the person who asks: add people, or set"
-            + " self-approval");
+    if (asking.isEmpty() || !signs(key, name -> true)) {
+      return; // PlanKeyCheck reports a device without its quorum.
+    }
+    require(settings.filter(AccessPolicy.Key::selfApproval).isPresent()
+            || asking.stream().anyMatch(one -> signs(key, name -> !name.equals(one.person()))),
+        named + ": too few approvers remain without the person who asks: add people, or set self-approval");
+    require(settings.filter(AccessPolicy.Key::ownerConsent).isEmpty() || signs(key, name -> mayConsent(name, key)),
+        named + " could never consent to a change: give it people, or machines with a rule for the purpose admin, or set owner-consent = false");
   }
 
-  private boolean signsWithout(PlanKey key, String person) {
-    Map<String, Long> others =
-        agents.stream()
-            .filter(agent -> agent.keys().contains(key.name()) && !agent.name().equals(person))
-            .collect(Collectors.groupingBy(Plan.Agent::device, Collectors.counting()));
-    return key.quorums().entrySet().stream()
-            .filter(need -> others.getOrDefault(need.getKey(), 0L) >= need.getValue())
-            .count()
-        >= key.threshold();
+  private boolean mayConsent(String approver, PlanKey key) {
+    return policy.machine(approver)
+        .map(one -> one.rules().stream().anyMatch(rule -> rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN)))
+        .orElse(true);
+  }
+
+  /** Returns true if those of a key's approvers who count reach the quorum at enough devices. */
+  private boolean signs(PlanKey key, Predicate<String> counts) {
+    Map<String, Long> counted = agents.stream()
+        .filter(agent -> agent.keys().contains(key.name()) && counts.test(agent.name()))
+        .collect(Collectors.groupingBy(Plan.Agent::device, Collectors.counting()));
+    return key.quorums().entrySet().stream().filter(need -> counted.getOrDefault(need.getKey(), 0L) >= need.getValue()).count() >= key.threshold();
   }
 
   private void administrator() {
@@ -140,8 +120,6 @@ final class PlanAccessCheck {
   private void person(AccessPolicy.Person person) {
     String name = person.name();
     String named = "person " + Name.printable(name);
-    require(
-        agents.stream().anyMatch(agent -> agent.name().equals(name)), named + " serves no device");
     if (!person.agentClass().isEmpty()) {
       member(named, person);
     }
@@ -171,9 +149,7 @@ final class PlanAccessCheck {
   /** Requires a member of a class to serve only its device, and only for its keys. */
   private void member(String named, AccessPolicy.Person person) {
     Optional<AccessPolicy.LocalClass> own = policy.localClass(person.agentClass());
-    require(
-        own.isPresent(),
-        named + ": there is no class '" + Name.printable(person.agentClass()) + "'");
+    
     own.ifPresent(
         one ->
             require(
@@ -191,26 +167,16 @@ final class PlanAccessCheck {
 
   private void localClass(AccessPolicy.LocalClass one) {
     String named = "class " + Name.printable(one.name());
-    require(Name.isValid(one.name()), named + ": a name is 1 to 32 of a-z, 0-9 and '-'");
-    known(named, "key", one.keys(), keys);
-    require(!one.keys().contains(RingRecord.SWA), named + ": a class cannot have the key swa");
     long managers =
         agents.stream()
             .filter(agent -> agent.device().equals(one.device()) && agent.node().isEmpty())
             .filter(agent -> agent.keys().contains(RingRecord.SWA))
             .count();
     require(
-        one.quorum() >= KeyRecord.MIN_QUORUM && one.quorum() <= managers,
-        "%s: its quorum is %d, want at least %d and at most the %d people who approve for swa at '%s'"
+        one.quorum() <= managers,
+        "%s: its quorum is %d, and only %d people approve for swa at '%s'"
             .formatted(
-                named, one.quorum(), KeyRecord.MIN_QUORUM, managers, Name.printable(one.device())));
-  }
-
-  private void known(String named, String kind, List<String> given, List<String> all) {
-    for (String name : given) {
-      require(
-          all.contains(name), named + ": there is no " + kind + " '" + Name.printable(name) + "'");
-    }
+                named, one.quorum(), managers, Name.printable(one.device())));
   }
 
   private void require(boolean holds, String otherwise) {

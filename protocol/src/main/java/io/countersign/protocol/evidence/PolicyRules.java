@@ -1,199 +1,37 @@
 package io.countersign.protocol.evidence;
 
-import java.security.cert.X509Certificate;
-import java.util.HashSet;
+import io.countersign.protocol.evidence.internal.PolicyForm;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * The form of an {@link AccessPolicy}: its entries are unique and bounded, and refer only to what
- * the record has. Failures use the check code {@code ring-record}.
+ * Checks a record's {@link AccessPolicy}: its {@link PolicyForm}, and that each enrolment is that
+ * of the registered card. Failures use the check code {@code ring-record}.
  */
 final class PolicyRules {
-  private static final int MAX_TEXT = 128;
-  private static final int MAX_PATTERN = 255;
-  private static final int MAX_RULES = 64;
-  private static final int MAX_LIST = 256;
-
-  private final RingView ring;
-  private final AccessPolicy policy;
-
-  private PolicyRules(RingView ring) {
-    this.ring = ring;
-    this.policy = ring.policy;
-  }
+  private PolicyRules() {}
 
   static void check(RingView ring) {
-    PolicyRules rules = new PolicyRules(ring);
-    AccessPolicy policy = ring.policy;
-    each("person", policy.people(), AccessPolicy.Person::name, rules::person);
-    each("machine", policy.machines(), AccessPolicy.Machine::name, rules::machine);
-    each("requester", policy.requesters(), AccessPolicy.Requester::name, rules::requester);
-    each("key", policy.keys(), AccessPolicy.Key::name, rules::key);
-    each(
-        "manufacturer",
-        policy.manufacturers(),
-        AccessPolicy.Manufacturer::name,
-        PolicyRules::manufacturer);
-    each("class", policy.classes(), AccessPolicy.LocalClass::name, rules::localClass);
-    ring.enrolments.forEach(rules::enrolment);
-  }
-
-  private static <T> void each(
-      String what, List<T> entries, Function<T, String> name, Consumer<T> check) {
-    Set<String> names = new HashSet<>();
-    for (T entry : entries) {
-      String named = Name.require(what, name.apply(entry));
-      require(names.add(named), "the policy lists the " + what + " " + named + " twice");
-      check.accept(entry);
+    List<EvidenceException> problems = PolicyForm.problems(ring.policy, scope(ring));
+    if (!problems.isEmpty()) {
+      throw problems.get(0);
     }
+    ring.enrolments.forEach((name, card) -> enrolment(ring, name, card.enrolment()));
   }
 
-  private void person(AccessPolicy.Person person) {
-    boolean revoked = agent(person.name()).revoked();
-    text("the title of " + person.name(), person.title(), MAX_TEXT);
-    String managed = person.agentClass();
-    require(
-        managed.isEmpty()
-            || (revoked && Name.isValid(managed))
-            || policy.localClass(managed).isPresent(),
-        "%s is in the class '%s', which the ring lacks"
-            .formatted(person.name(), Name.printable(managed)));
+  private static PolicyForm.Scope scope(RingView ring) {
+    return new PolicyForm.Scope(
+        ring.agents.values().stream().collect(Collectors.toMap(Ring.Agent::name, Ring.Agent::revoked)),
+        ring.parties.keySet().stream().filter(name -> ring.hasRole(name, Role.REQUESTER)).collect(Collectors.toSet()),
+        ring.keys.values().stream().collect(Collectors.toMap(Ring.KeySet::name,
+            key -> key.record().devices().stream().map(KeyRecord.Device::name).toList())));
   }
 
-  private void enrolment(String name, EnrolledCard card) {
-    require(
-        card.enrolment().name().equals(name),
-        "the enrolment given for " + name + " is that of " + card.enrolment().name());
-    require(
-        Ring.serial(card.enrolment().publicKey()).equals(agent(name).serial()),
-        "the enrolment of " + name + " is for another card than the one registered");
-  }
-
-  private void machine(AccessPolicy.Machine machine) {
-    String name = agent(machine.name()).name();
-    require(policy.person(name).isEmpty(), name + " is listed as a person and as a machine");
-    require(machine.rules().size() <= MAX_RULES, name + " has more than " + MAX_RULES + " rules");
-    String whose = "a rule of " + name;
-    for (MachineRule rule : machine.rules()) {
-      list(whose, "requester", rule.requesters(), one -> ring.hasRole(one, Role.REQUESTER));
-      list(whose, "key", rule.keys(), ring.keys::containsKey);
-      list(whose, "purpose", rule.purposes(), Purposes.KNOWN::contains);
-      require(rule.names().size() <= MAX_LIST, whose + " has more than " + MAX_LIST + " patterns");
-      rule.names().forEach(pattern -> text("a pattern in " + whose, pattern, MAX_PATTERN));
-      require(rule.perHour() >= 0, whose + " has a negative hourly limit");
-    }
-  }
-
-  private void requester(AccessPolicy.Requester requester) {
-    String whose = "the requester " + requester.name();
-    require(ring.hasRole(requester.name(), Role.REQUESTER), "the ring lacks " + whose);
-    require(
-        requester.person().isEmpty() || ring.agents.containsKey(requester.person()),
-        "%s is linked to '%s', who is not an approver"
-            .formatted(whose, Name.printable(requester.person())));
-    list(whose, "key", requester.keys(), ring.keys::containsKey);
-  }
-
-  private void key(AccessPolicy.Key settings) {
-    String name = settings.name();
-    require(ring.keys.containsKey(name), "the ring lacks the key " + name);
-    new TreeMap<>(settings.quorums())
-        .forEach(
-            (device, quorum) -> {
-              requireShare(device, name);
-              quorum("key " + name + " at " + device, quorum);
-            });
-    if (name.equals(RingRecord.SWA)) {
-      require(
-          !settings.ownerConsent(),
-          "the admin key swa signs every change, so it takes no owner consent");
-      require(
-          !settings.veto(),
-          "the admin key swa takes no veto: a stolen card could block its own revocation");
-    }
-  }
-
-  private static void manufacturer(AccessPolicy.Manufacturer maker) {
-    String whose = "the manufacturer " + maker.name();
-    require(
-        maker.certificate().length() <= Enrolment.MAX_CHARS, whose + " has too long a certificate");
-    try {
-      X509Certificate unused = RecordKeys.certificate(maker.name(), maker.certificate());
-    } catch (EvidenceException e) {
-      throw new EvidenceException(
-          "ring-record", "the certificate of " + whose + " is not X.509 in DER");
-    }
-    require(
-        !maker.cards().isEmpty() || !maker.devices().isEmpty(), whose + " has no approved model");
-    for (List<AccessPolicy.Model> models : List.of(maker.cards(), maker.devices())) {
-      list(
-          whose,
-          "model",
-          models.stream().map(AccessPolicy.Model::name).toList(),
-          one -> !one.isEmpty());
-      for (AccessPolicy.Model model : models) {
-        text("a model of " + whose, model.name(), MAX_TEXT);
-        text("a standard of " + whose, model.standard(), MAX_TEXT);
-      }
-    }
-  }
-
-  private void localClass(AccessPolicy.LocalClass managed) {
-    String whose = "the class " + managed.name();
-    quorum(whose, managed.quorum());
-    require(
-        !managed.keys().isEmpty() && !managed.keys().contains(RingRecord.SWA),
-        whose + " must have at least one key, and never the admin key swa");
-    list(whose, "key", managed.keys(), ring.keys::containsKey);
-    managed.keys().forEach(key -> requireShare(managed.device(), key));
-  }
-
-  private Ring.Agent agent(String name) {
+  private static void enrolment(RingView ring, String name, Enrolment card) {
+    require(card.name().equals(name), "the enrolment given for " + name + " is that of " + card.name());
     Ring.Agent agent = ring.agents.get(name);
-    if (agent == null) {
-      throw new EvidenceException(
-          "ring-record", "the policy lists " + name + ", who is registered at no device");
-    }
-    return agent;
-  }
-
-  private void requireShare(String device, String key) {
-    Ring.KeySet set = ring.keys.get(key);
-    require(
-        set != null && set.indexOf(device).isPresent(),
-        "'%s' is not a device of key %s".formatted(Name.printable(device), key));
-  }
-
-  private static void quorum(String whose, int quorum) {
-    require(
-        quorum >= KeyRecord.MIN_QUORUM && quorum <= KeyRecord.MAX_QUORUM,
-        "the quorum of %s must be %d to %d, got %d"
-            .formatted(whose, KeyRecord.MIN_QUORUM, KeyRecord.MAX_QUORUM, quorum));
-  }
-
-  private static void list(
-      String whose, String what, List<String> names, Predicate<String> exists) {
-    require(names.size() <= MAX_LIST, "%s names more than %d %ss".formatted(whose, MAX_LIST, what));
-    Set<String> seen = new HashSet<>();
-    for (String name : names) {
-      require(
-          exists.test(name),
-          "%s names the unknown %s '%s'".formatted(whose, what, Name.printable(name)));
-      require(
-          seen.add(name),
-          "%s names the %s '%s' twice".formatted(whose, what, Name.printable(name)));
-    }
-  }
-
-  private static void text(String what, String text, int most) {
-    require(
-        text.length() <= most && text.codePoints().noneMatch(Name::isControl),
-        what + " must have at most " + most + " characters, and no control characters");
+    require(agent != null && Ring.serial(card.publicKey()).equals(agent.serial()),
+        "the enrolment of " + name + " is for another card than the one registered");
   }
 
   private static void require(boolean holds, String detail) {
