@@ -5,7 +5,7 @@ RANDOM=$seed
 say "seed $seed"
 
 # The shipped example with a smaller key, and ports of its own.
-example="$root/deploy/docs/examples/ring.conf"
+example="$root/deploy/docs/examples/machines.conf"
 ring="$work/ring.conf"
 sed -e 's/bits = 3072/bits = 2048/' -e "s/127\.0\.0\.1:204/127.0.0.1:$((210 + RANDOM % 100))/" "$example" >"$ring"
 rings="$COUNTERSIGN_HOME/rings"

@@ -16,7 +16,7 @@ refuses() {
   grep -qF "$2" err || fail "the refusal of $1 does not say: $2"
 }
 
-sed "s/bits = 3072/bits = ${BITS:-2048}/" "$root/deploy/docs/examples/ring.conf" >ring.conf
+sed "s/bits = 3072/bits = ${BITS:-2048}/" "$root/deploy/docs/examples/machines.conf" >ring.conf
 expect 0 "$countersign" ceremony run ring.conf --accept-roster >/dev/null 2>err
 expect 0 cs up >/dev/null 2>err
 cs key public main >main.pem

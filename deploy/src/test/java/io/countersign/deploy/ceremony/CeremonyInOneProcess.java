@@ -8,6 +8,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.ScryptCost;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SafePrimes;
@@ -33,6 +34,23 @@ final class CeremonyInOneProcess {
 
   /** Creates the ring of a plan with at most three 2048-bit keys, from well-known primes. */
   static Optional<Fault> make(Path home, Plan plan) throws IOException, InterruptedException {
+    return make(home, plan, Optional.empty());
+  }
+
+  /** Like {@link #make(Path, Plan)}, with the card of the temporary administrator. */
+  static Optional<Fault> make(Path home, Plan plan, Optional<Jws.Signer> card)
+      throws IOException, InterruptedException {
+    InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
+    CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
+    try (TableRun table =
+        TableRun.begin(plan, card, folder, any, roster -> {}, line -> {}, Clock.systemUTC())) {
+      return join(home, plan, table.port());
+    }
+  }
+
+  /** Takes all seats at a table that has begun the ceremony in the same home directory. */
+  static Optional<Fault> join(Path home, Plan plan, int port)
+      throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
     List<String> keys = plan.keys().stream().map(PlanKey::name).toList();
@@ -45,20 +63,18 @@ final class CeremonyInOneProcess {
                     new SecureRandom(),
                     (key, bits, mixed) -> PRIMES.get(keys.indexOf(key)).get())
                 .run(task);
-    InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
-    try (TableRun table = TableRun.begin(plan, folder, any, roster -> {}, line -> {}, clock);
-        SeatProcess seats =
-            new SeatProcess(
-                Board.of(plan),
-                folder,
-                roster -> CompletableFuture.completedFuture(Optional.empty()),
-                here,
-                line -> {},
-                clock,
-                Duration.ofMinutes(1),
-                SOFTWARE,
-                ScryptCost.DEFAULT)) {
-      return seats.run(plan.seats(), new Endpoint("127.0.0.1", table.port()));
+    try (SeatProcess seats =
+        new SeatProcess(
+            Board.of(plan),
+            folder,
+            roster -> CompletableFuture.completedFuture(Optional.empty()),
+            here,
+            line -> {},
+            clock,
+            Duration.ofMinutes(1),
+            SOFTWARE,
+            ScryptCost.DEFAULT)) {
+      return seats.run(plan.seats(), new Endpoint("127.0.0.1", port));
     }
   }
 }

@@ -9,9 +9,9 @@ public final class ExampleRing {
 
   private ExampleRing() {}
 
-  /** Returns the file of the single-owner ring. */
+  /** Returns the file of the single-owner ring of machines. */
   public static Path file() {
-    return file("ring.conf");
+    return file("machines.conf");
   }
 
   static Path file(String name) {

@@ -92,7 +92,7 @@ class ReleasedSamplesTest {
     Path record = resaved(folder.resolve("home/rings/embedded/ring.jws"), encoding);
     Path original = list(folder.resolve("home/ceremonies")).get(0).resolve("transcript");
     Path plan = Files.writeString(file("plan"), Files.readAllLines(original).get(0) + "\n");
-    Path example = Path.of("docs/examples/ring.conf");
+    Path example = Path.of("docs/examples/machines.conf");
 
     assertThat(
             run(

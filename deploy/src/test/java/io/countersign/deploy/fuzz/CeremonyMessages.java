@@ -23,7 +23,7 @@ final class CeremonyMessages implements Entry {
   private static final int V = CeremonyMessage.VERSION;
   private static final Kind[] KINDS = Kind.values();
 
-  private final Plan plan = Plans.good("ring.conf");
+  private final Plan plan = Plans.good("machines.conf");
   private final String serial = Scene.MEMORY.identity(TestRing.COORDINATOR).publicKey().serial();
 
   @Override

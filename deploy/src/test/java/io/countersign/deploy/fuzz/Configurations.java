@@ -40,7 +40,7 @@ final class Configurations implements Entry {
   @Override
   public List<byte[]> samples() throws IOException {
     List<byte[]> all = new ArrayList<>();
-    for (String name : List.of("ring.conf", "leased.conf")) {
+    for (String name : List.of("machines.conf", "leased.conf")) {
       all.add(Files.readAllBytes(ExampleFiles.of(name)));
     }
     all.add(Scene.utf8(NODE));

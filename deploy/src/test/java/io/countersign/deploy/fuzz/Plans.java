@@ -19,7 +19,7 @@ final class Plans implements Entry {
 
   @Override
   public List<byte[]> samples() {
-    return List.of(good("ring.conf").octets(), good("leased.conf").octets());
+    return List.of(good("machines.conf").octets(), good("leased.conf").octets());
   }
 
   /** Re-encodes the mutated input canonically before parsing it. */

@@ -237,11 +237,13 @@ public record Plan(
   public List<String> obstacles() {
     List<String> wrong = new ArrayList<>(AddressCheck.problems(ring, seats, before));
     if (v != VERSION) {
-   wrong.addAll(PlanSigners.alone(this));
-   List<String> names = Stream.concat(seats.stream().map(Seat::name), distinctAgents().stream().map(Agent::name)).toList();
-   LookAlikes.problem(names, names).ifPresent(wrong::add);
- }
- Map<String, Attestation> made = new HashMap<>();
+      wrong.addAll(PlanSigners.alone(this));
+      List<String> names =
+          Stream.concat(seats.stream().map(Seat::name), distinctAgents().stream().map(Agent::name))
+              .toList();
+      LookAlikes.problem(names, names).ifPresent(wrong::add);
+    }
+    Map<String, Attestation> made = new HashMap<>();
     for (Enrolment card : PlanAccess.of(this).people()) {
       try {
         Members.attest(this, card, made);

@@ -4,8 +4,6 @@ import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.KeyRecord;
-import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
@@ -13,7 +11,6 @@ import io.countersign.protocol.evidence.internal.PolicyForm;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,55 +50,91 @@ final class PlanAccessCheck {
 
   void check(List<String> requesters) {
     administrator();
-    PolicyForm.Scope scope = new PolicyForm.Scope(
-        agents.stream().collect(Collectors.toMap(Plan.Agent::name, agent -> false, (one, same) -> one)),
-        Set.copyOf(requesters),
-        keys.stream().collect(Collectors.toMap(PlanKey::name, PlanKey::devices, (one, twice) -> one)));
-    PolicyForm.problems(policy, scope).forEach(e -> problems.accept(String.valueOf(e.getMessage()).replaceFirst("^ring-record: ", "")));
+    PolicyForm.Scope scope =
+        new PolicyForm.Scope(
+            agents.stream()
+                .collect(Collectors.toMap(Plan.Agent::name, agent -> false, (one, same) -> one)),
+            Set.copyOf(requesters),
+            keys.stream()
+                .collect(Collectors.toMap(PlanKey::name, PlanKey::devices, (one, twice) -> one)));
+    PolicyForm.problems(policy, scope)
+        .forEach(
+            e ->
+                problems.accept(String.valueOf(e.getMessage()).replaceFirst("^ring-record: ", "")));
     policy.people().forEach(this::person);
     policy.classes().forEach(this::localClass);
     keys.forEach(this::usable);
     for (String name : requesters) {
-      require(policy.requester(name).isPresent(), "requester " + Name.printable(name) + " has no list of keys");
+      require(
+          policy.requester(name).isPresent(),
+          "requester " + Name.printable(name) + " has no list of keys");
     }
     for (Plan.Agent agent : agents) {
       Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());
       String named = "machine " + Name.printable(agent.name());
-      require(agent.node().isEmpty() || machine.isPresent(), named + " has no rules: list it, or its node, under 'machines'");
-      require(machine.isEmpty() || agent.keys().stream().allMatch(key -> machine.get().rules().stream().anyMatch(rule -> rule.allowsKey(key))),
+      require(
+          agent.node().isEmpty() || machine.isPresent(),
+          named + " has no rules: list it, or its node, under 'machines'");
+      require(
+          machine.isEmpty()
+              || agent.keys().stream()
+                  .allMatch(
+                      key -> machine.get().rules().stream().anyMatch(rule -> rule.allowsKey(key))),
           named + " has a key that none of its rules covers");
     }
   }
 
-  /** Requires that some requester can get a signature from a key, and that its owners can consent. */
+  /**
+   * Requires that some requester can get a signature from a key, and that its owners can consent.
+   */
   private void usable(PlanKey key) {
     String named = "key " + Name.printable(key.name());
     Optional<AccessPolicy.Key> settings = policy.key(key.name());
-    require(settings.filter(one -> !one.quorums().isEmpty()).isEmpty(), named + ": its quorums belong with the key, not in the policy");
-    List<AccessPolicy.Requester> asking = policy.requesters().stream().filter(one -> one.keys().contains(key.name())).toList();
+    require(
+        settings.filter(one -> !one.quorums().isEmpty()).isEmpty(),
+        named + ": its quorums belong with the key, not in the policy");
+    List<AccessPolicy.Requester> asking =
+        policy.requesters().stream().filter(one -> one.keys().contains(key.name())).toList();
     require(!asking.isEmpty(), named + ": no requester may use it: add it to the keys of one");
     if (asking.isEmpty() || !signs(key, name -> true)) {
       return; // PlanKeyCheck reports a device without its quorum.
     }
-    require(settings.filter(AccessPolicy.Key::selfApproval).isPresent()
+    require(
+        settings.filter(AccessPolicy.Key::selfApproval).isPresent()
             || asking.stream().anyMatch(one -> signs(key, name -> !name.equals(one.person()))),
-        named + ": too few approvers remain without the person who asks: add people, or set self-approval");
-    require(settings.filter(AccessPolicy.Key::ownerConsent).isEmpty() || signs(key, name -> mayConsent(name, key)),
-        named + " could never consent to a change: give it people, or machines with a rule for the purpose admin, or set owner-consent = false");
+        named
+            + ": too few approvers remain without the person who asks: add people, or set"
+            + " self-approval");
+    require(
+        settings.filter(AccessPolicy.Key::ownerConsent).isEmpty()
+            || signs(key, name -> mayConsent(name, key)),
+        named
+            + " could never consent to a change: give it people, or machines with a rule for the"
+            + " purpose admin, or set owner-consent = false");
   }
 
   private boolean mayConsent(String approver, PlanKey key) {
-    return policy.machine(approver)
-        .map(one -> one.rules().stream().anyMatch(rule -> rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN)))
+    return policy
+        .machine(approver)
+        .map(
+            one ->
+                one.rules().stream()
+                    .anyMatch(
+                        rule ->
+                            rule.allowsKey(key.name()) && rule.purposes().contains(Purposes.ADMIN)))
         .orElse(true);
   }
 
   /** Returns true if those of a key's approvers who count reach the quorum at enough devices. */
   private boolean signs(PlanKey key, Predicate<String> counts) {
-    Map<String, Long> counted = agents.stream()
-        .filter(agent -> agent.keys().contains(key.name()) && counts.test(agent.name()))
-        .collect(Collectors.groupingBy(Plan.Agent::device, Collectors.counting()));
-    return key.quorums().entrySet().stream().filter(need -> counted.getOrDefault(need.getKey(), 0L) >= need.getValue()).count() >= key.threshold();
+    Map<String, Long> counted =
+        agents.stream()
+            .filter(agent -> agent.keys().contains(key.name()) && counts.test(agent.name()))
+            .collect(Collectors.groupingBy(Plan.Agent::device, Collectors.counting()));
+    return key.quorums().entrySet().stream()
+            .filter(need -> counted.getOrDefault(need.getKey(), 0L) >= need.getValue())
+            .count()
+        >= key.threshold();
   }
 
   private void administrator() {
@@ -149,7 +182,7 @@ final class PlanAccessCheck {
   /** Requires a member of a class to serve only its device, and only for its keys. */
   private void member(String named, AccessPolicy.Person person) {
     Optional<AccessPolicy.LocalClass> own = policy.localClass(person.agentClass());
-    
+
     own.ifPresent(
         one ->
             require(
@@ -175,8 +208,7 @@ final class PlanAccessCheck {
     require(
         one.quorum() <= managers,
         "%s: its quorum is %d, and only %d people approve for swa at '%s'"
-            .formatted(
-                named, one.quorum(), managers, Name.printable(one.device())));
+            .formatted(named, one.quorum(), managers, Name.printable(one.device())));
   }
 
   private void require(boolean holds, String otherwise) {

@@ -21,16 +21,24 @@ final class PolicyRules {
 
   private static PolicyForm.Scope scope(RingView ring) {
     return new PolicyForm.Scope(
-        ring.agents.values().stream().collect(Collectors.toMap(Ring.Agent::name, Ring.Agent::revoked)),
-        ring.parties.keySet().stream().filter(name -> ring.hasRole(name, Role.REQUESTER)).collect(Collectors.toSet()),
-        ring.keys.values().stream().collect(Collectors.toMap(Ring.KeySet::name,
-            key -> key.record().devices().stream().map(KeyRecord.Device::name).toList())));
+        ring.agents.values().stream()
+            .collect(Collectors.toMap(Ring.Agent::name, Ring.Agent::revoked)),
+        ring.parties.keySet().stream()
+            .filter(name -> ring.hasRole(name, Role.REQUESTER))
+            .collect(Collectors.toSet()),
+        ring.keys.values().stream()
+            .collect(
+                Collectors.toMap(
+                    Ring.KeySet::name,
+                    key -> key.record().devices().stream().map(KeyRecord.Device::name).toList())));
   }
 
   private static void enrolment(RingView ring, String name, Enrolment card) {
-    require(card.name().equals(name), "the enrolment given for " + name + " is that of " + card.name());
+    require(
+        card.name().equals(name), "the enrolment given for " + name + " is that of " + card.name());
     Ring.Agent agent = ring.agents.get(name);
-    require(agent != null && Ring.serial(card.publicKey()).equals(agent.serial()),
+    require(
+        agent != null && Ring.serial(card.publicKey()).equals(agent.serial()),
         "the enrolment of " + name + " is for another card than the one registered");
   }
 

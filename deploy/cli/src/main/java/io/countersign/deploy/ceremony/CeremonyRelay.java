@@ -89,6 +89,7 @@ final class CeremonyRelay implements AutoCloseable {
     this.core = new TableCore(empty, administrator, card);
     TableStep begun = core.begin(lines.isEmpty() ? lines : lines.subList(1, lines.size()));
     this.state = begun.state();
+    mail.add(PlanFetch.line(plan));
     state.texts().forEach(mail::add);
     this.listener =
         new RelayListener(listen, plan.seats().size(), mail, this::heard, say, clock.instant());

@@ -1,11 +1,17 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.local.CertificateFiles;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +21,8 @@ import java.util.function.Function;
 
 /**
  * The archive of a finished ceremony, in {@code ceremonies/RING-ID}: the transcript and, for a new
- * ring, its first configuration record and certificates. It holds no secrets.
+ * ring, its first configuration record and certificates, and the connection file for its people. It
+ * holds no secrets.
  */
 public final class Records {
   private static final int ID_DIGITS = 8;
@@ -26,6 +33,20 @@ public final class Records {
   public static Path folder(Path home, Plan plan) {
     return home.resolve("ceremonies")
         .resolve(plan.ring() + "-" + plan.id().substring(0, ID_DIGITS));
+  }
+
+  /** Returns the connection file of a new ring, which its people need beside their cards. */
+  public static Path connection(Path home, Plan plan) {
+    return folder(home, plan).resolve(plan.ring() + ".connection");
+  }
+
+  private static String connection(Plan plan, Outcome made) {
+    return ConnectionFile.of(
+            Ring.pinned(made.record(), made.pin()),
+            plan.seats(Role.COORDINATOR).stream()
+                .map(one -> new ClientConfig.Coordinator(one.name(), Endpoint.parse(one.door())))
+                .toList())
+        .text();
   }
 
   /**
@@ -46,6 +67,10 @@ public final class Records {
     if (made.isPresent() && !made.get().record().isEmpty()) {
       CertificateFiles.write(folder.resolve("certificates"), made.get().certificates());
       PrivateFiles.replace(folder.resolve("ring.jws"), made.get().record());
+      Plan plan = transcript.plan();
+      if (!PlanAccess.of(plan).policy().people().isEmpty()) {
+        PrivateFiles.replace(connection(home, plan), connection(plan, made.get()));
+      }
     }
     PrivateFiles.sync(folder);
     return made;

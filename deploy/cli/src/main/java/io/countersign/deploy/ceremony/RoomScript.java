@@ -4,6 +4,9 @@ import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.ceremony.internal.PlanSigners;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Role;
@@ -11,8 +14,10 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -25,11 +30,13 @@ public final class RoomScript {
   private static final String FILE = "ring.plan";
 
   private final Plan plan;
+  private final PlanAccess access;
   private final List<String> lines = new ArrayList<>();
   private int step;
 
   private RoomScript(Plan plan) {
     this.plan = plan;
+    this.access = PlanAccess.of(plan);
   }
 
   /**
@@ -42,6 +49,37 @@ public final class RoomScript {
     script.header();
     script.steps(written);
     return script.lines;
+  }
+
+  /** Returns the first part of the runbook, which describes the ring. */
+  public static List<String> summary(Plan plan) {
+    RoomScript script = new RoomScript(plan);
+    script.header();
+    return script.lines;
+  }
+
+  /** Returns the command of each party, which fetches the plan from the table at this address. */
+  public static List<String> joinCommands(Plan plan, String table) {
+    return joinCommands(plan, plan.id(), table);
+  }
+
+  private static List<String> joinCommands(Plan plan, String hash, String table) {
+    return plan.seats().stream()
+        .map(
+            seat ->
+                "countersign join --plan " + hash + " --seat " + seat.name() + " --table " + table)
+        .toList();
+  }
+
+  /** Returns the weaknesses that a plan of version 1 may have, and one of version 2 may not. */
+  public static List<String> warnings(Plan plan) {
+    List<String> warnings = new ArrayList<>(PlanSigners.alone(plan));
+    if (plan.v() == Plan.VERSION && !plan.addsKeys()) {
+      warnings.add(
+          "the cards of a version 1 ring file are made on nodes and APPROVE EVERYTHING, including"
+              + " changes to the ring. Version 2 has people and rules: see docs/ceremony.md");
+    }
+    return warnings.stream().map("warning: "::concat).toList();
   }
 
   private void header() {
@@ -62,6 +100,12 @@ public final class RoomScript {
                       ? "; SIGNS ANY BYTES, ALSO BY DIGEST"
                       : "",
                   key.existed() ? existed(key) : ""));
+      lines.add("    " + PlanSigners.of(plan, key).text());
+      access
+          .policy()
+          .key(key.name())
+          .map(PolicyLines::settings)
+          .ifPresent(one -> lines.add("    " + one));
     }
     for (Plan.Seat device : plan.seats(Role.DEVICE)) {
       lines.add(
@@ -74,10 +118,12 @@ public final class RoomScript {
                       .collect(Collectors.joining(", "))));
     }
     for (Plan.Seat seat : plan.seats()) {
-      if (seat.kind() != Role.DEVICE) {
+      if (seat.kind() != Role.DEVICE && access.policy().requester(seat.name()).isEmpty()) {
         lines.add("  " + seat.role() + " " + seat.name() + at(seat.address()));
       }
     }
+    PolicyLines.of(access.policy()).forEach(line -> lines.add("  " + line));
+    warnings(plan).forEach(line -> lines.add("  " + line));
     if (plan.addsKeys()) {
       lines.add(
           "  FURTHER KEYS for the ring after its record %d, %s"
@@ -129,10 +175,10 @@ public final class RoomScript {
   }
 
   private static String agent(Plan.Agent agent) {
-    return "%s (card in %s, for %s)"
+    return "%s (%s, for %s)"
         .formatted(
             agent.name(),
-            agent.node(),
+            agent.node().isEmpty() ? "person" : "card in " + agent.node(),
             agent.keys().isEmpty() ? "no key" : String.join(" and ", agent.keys()));
   }
 
@@ -151,23 +197,19 @@ public final class RoomScript {
 
   private void steps(boolean written) {
     if (written) {
-      step("EVERYBODY runs: countersign ceremony plan " + FILE);
+      step(
+          "EVERYBODY reviews the plan, with 'countersign ceremony plan " + FILE + "' or on paper,");
       more("and reads the plan's fingerprint aloud. Anyone who sees different words says stop:");
-      words(plan.id());
+      words(Octets.ofHex(plan.id()));
     } else {
       step("THE ORGANIZER runs: countersign ceremony plan FILE --output " + FILE);
-      more(
-          "and gives "
-              + FILE
-              + " to everybody. All read it with: countersign ceremony plan "
-              + FILE);
+      more("and gives everybody the script that it prints, which has the plan's HASH.");
     }
+    enrolments();
     step("AT THE TABLE (the relay: any machine that all parties reach; it learns no secret):");
-    more("countersign ceremony table " + FILE + " --listen 0.0.0.0:7400");
+    more("countersign ceremony table " + FILE + " --listen 0.0.0.0:7400" + card());
     step("AT EACH PARTY, on its own machine, its operator runs:");
-    for (Plan.Seat seat : plan.seats()) {
-      more("countersign join " + FILE + " --seat " + seat.name() + " --table TABLE:7400");
-    }
+    joinCommands(plan, written ? plan.id() : "HASH", "TABLE:7400").forEach(this::more);
     step("EVERYBODY sees the roster: parties, their keys, the hash of the software, 16 words.");
     more(
         lead()
@@ -184,18 +226,53 @@ public final class RoomScript {
     step(
         "EACH SCREEN shows that its party is installed, and the hash of the configuration record:"
             + " compare it.");
+    int installed = step;
     step("AUDITORS take the transcript from the table and run, offline:");
     more("countersign ceremony verify TRANSCRIPT");
-    step(
-        "EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and"
-            + " keys/AGENT.pin,");
-    more("from their agents' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
-    more("A card left on the node approves every request, including changes to the ring.");
-    step("EACH PARTY starts its node: countersign node run --conf .../nodes/NAME/node.conf");
+    if (plan.v() == Plan.VERSION) {
+      step(
+          "EACH APPROVER who decides in person removes their card and PIN, keys/AGENT.p12 and"
+              + " keys/AGENT.pin,");
+      more("from their agents' node, and sets in its node.conf: { agent = AGENT, policy = ask }");
+      more("A card left on the node approves every request, including changes to the ring.");
+    } else if (!access.policy().people().isEmpty()) {
+      step(
+          "EACH PERSON takes " + plan.ring() + ".connection and their certificate from the table.");
+    }
+    step("EACH PARTY starts its node with the command that join has printed.");
     lines.add("");
     lines.add(
-        "To cancel before step " + (step - 3) + ", run at the table: countersign ceremony abort");
-    lines.add("All on one machine instead: countersign ceremony run FILE --home DIR");
+        "To cancel before step " + installed + ", run at the table: countersign ceremony abort");
+    lines.add("All on one machine instead: countersign ceremony run FILE --home DIR" + card());
+  }
+
+  /** Adds the step in which the holders of cards confirm their enrolments. */
+  private void enrolments() {
+    Map<String, Enrolment> cards = new LinkedHashMap<>();
+    access.people().forEach(card -> cards.put(card.name(), card));
+    access
+        .administratorCard()
+        .ifPresent(
+            card ->
+                cards.put(
+                    "%s, temporary administrator for %s"
+                        .formatted(
+                            card.name(),
+                            Durations.text(Duration.ofSeconds(access.temporarySeconds()))),
+                    card));
+    if (!cards.isEmpty()) {
+      step("EACH PERSON reads their card's words aloud, from: countersign card show --card CARD");
+      more("Everybody checks them here. Anyone who hears different words says stop.");
+      cards.forEach(
+          (who, card) -> {
+            more(who + ":");
+            words(card.fingerprint());
+          });
+    }
+  }
+
+  private String card() {
+    return access.administrator().isEmpty() ? "" : " --card ADMINISTRATOR-CARD";
   }
 
   /** Adds the closing steps of a ceremony that adds keys. */
@@ -213,8 +290,8 @@ public final class RoomScript {
     return "THE PERSON OF " + plan.lead();
   }
 
-  private void words(String hex) {
-    List<String> words = HashWords.of(Octets.ofHex(hex));
+  private void words(Octets hash) {
+    List<String> words = HashWords.of(hash);
     for (int i = 0; i < words.size(); i += 8) {
       more("   " + String.join(" ", words.subList(i, Math.min(words.size(), i + 8))));
     }

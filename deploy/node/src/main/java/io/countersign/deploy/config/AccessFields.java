@@ -124,6 +124,9 @@ final class AccessFields {
     boolean isNew = people.stream().noneMatch(one -> one.name().equals(name));
     people.add(new AccessPolicy.Person(name, title, agentClass, enrolment(named, fields)));
     fields.close();
+    if (served.isEmpty()) {
+      problems.add(named + " serves no device: leave out devices for all");
+    }
     if (!isNew) {
       problems.add(named + " is listed twice: list all their devices in one entry");
     }
@@ -152,7 +155,8 @@ final class AccessFields {
     if (everything == fields.has("rules")) {
       problems.add(named + ": give it either rules or " + EVERYTHING + " = true");
     }
-    List<MachineRule> rules = fields.has("rules") ? List.of() : ALL_RULES;
+    List<MachineRule> rules =
+        fields.has("rules") ? MachineRulesReader.read(fields, problems) : ALL_RULES;
     fields.close();
     List<String> meant =
         hosted.stream()
@@ -234,10 +238,6 @@ final class AccessFields {
     for (int i = 0; i < keys.size(); i++) {
       PlanKey key = keys.get(i);
       Settings one = settings.get(i);
-      if (key.name().equals(RingRecord.SWA) && one.consent().isPresent()) {
-        problems.add(
-            "key swa: " + CONSENT + " is for other keys; this one signs every change anyway");
-      }
       entries.add(
           new AccessPolicy.Key(
               key.name(),
@@ -263,9 +263,9 @@ final class AccessFields {
     return new PlanAccess(policy, administrator, temporary.toSeconds());
   }
 
-  /** Returns true if some approver of the admin key may not approve for this key. */
+  /** Returns true if the key's approvers differ from the admin key's. */
   private static boolean isSetApart(PlanKey key, List<Plan.Agent> agents) {
-    return !approversOf(key.name(), agents).containsAll(approversOf(RingRecord.SWA, agents));
+    return !approversOf(key.name(), agents).equals(approversOf(RingRecord.SWA, agents));
   }
 
   private static Set<String> approversOf(String key, List<Plan.Agent> agents) {

@@ -7,6 +7,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.ceremony.internal.PlanSigners;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -111,8 +112,25 @@ public final class FurtherKeysReader {
           .forEach(problems::add);
     }
     problems.throwIfAny(heading);
-    return new Plan(
-        Plan.VERSION, name, nonce, from, to, lead, seats, entitled, keys, none, List.of(), before);
+    Plan plan =
+        new Plan(
+            Plan.VERSION,
+            name,
+            nonce,
+            from,
+            to,
+            lead,
+            seats,
+            entitled,
+            keys,
+            none,
+            List.of(),
+            before);
+    if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
+      PlanSigners.alone(plan).forEach(problems::add);
+      problems.throwIfAny(heading);
+    }
+    return plan;
   }
 
   /** Returns true if some agent may not approve for a key of which their device holds a share. */

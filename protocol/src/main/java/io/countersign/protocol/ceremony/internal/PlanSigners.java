@@ -11,9 +11,13 @@ public final class PlanSigners {
   private PlanSigners() {}
 
   public static SmallestSets of(Plan plan, PlanKey key) {
-    return SmallestSets.of(key.threshold(), key.quorums(),
-        plan.agents().stream().filter(agent -> agent.keys().contains(key.name()))
-            .map(agent -> new SmallestSets.Approver(agent.name(), agent.device(), agent.node())).toList());
+    return SmallestSets.of(
+        key.threshold(),
+        key.quorums(),
+        plan.agents().stream()
+            .filter(agent -> agent.keys().contains(key.name()))
+            .map(agent -> new SmallestSets.Approver(agent.name(), agent.device(), agent.node()))
+            .toList());
   }
 
   /** Returns one sentence for each key with which one person or one node could sign. */
@@ -22,7 +26,9 @@ public final class PlanSigners {
     for (PlanKey key : plan.keys()) {
       SmallestSets sets = of(plan, key);
       if (sets.isOne()) {
-        sentences.add("key %s: one alone could sign (%s): spread its approvers over more people and nodes".formatted(key.name(), sets.text()));
+        sentences.add(
+            "key %s: one alone could sign (%s): spread its approvers over more people and nodes"
+                .formatted(key.name(), sets.text()));
       }
     }
     return sentences;

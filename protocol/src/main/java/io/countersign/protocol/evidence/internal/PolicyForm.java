@@ -40,21 +40,28 @@ public final class PolicyForm {
    * @param approvers whether each approver is revoked, by name
    * @param keys the devices of each key, by name
    */
-  public record Scope(Map<String, Boolean> approvers, Set<String> requesters, Map<String, List<String>> keys) {}
+  public record Scope(
+      Map<String, Boolean> approvers, Set<String> requesters, Map<String, List<String>> keys) {}
 
   private PolicyForm(AccessPolicy policy, Scope ring) {
     this.policy = policy;
     this.ring = ring;
   }
 
-  /** Returns the first problem of each entry that has one, with the check code {@code ring-record}. */
+  /**
+   * Returns the first problem of each entry that has one, with the check code {@code ring-record}.
+   */
   public static List<EvidenceException> problems(AccessPolicy policy, Scope ring) {
     PolicyForm form = new PolicyForm(policy, ring);
     form.each("person", policy.people(), AccessPolicy.Person::name, form::person);
     form.each("machine", policy.machines(), AccessPolicy.Machine::name, form::machine);
     form.each("requester", policy.requesters(), AccessPolicy.Requester::name, form::requester);
     form.each("key", policy.keys(), AccessPolicy.Key::name, form::key);
-    form.each("manufacturer", policy.manufacturers(), AccessPolicy.Manufacturer::name, PolicyForm::manufacturer);
+    form.each(
+        "manufacturer",
+        policy.manufacturers(),
+        AccessPolicy.Manufacturer::name,
+        PolicyForm::manufacturer);
     form.each("class", policy.classes(), AccessPolicy.LocalClass::name, form::localClass);
     return form.problems;
   }
@@ -74,7 +81,7 @@ public final class PolicyForm {
 
   private void person(AccessPolicy.Person person) {
     requireApprover(person.name());
- boolean revoked = ring.approvers().getOrDefault(person.name(), false);
+    boolean revoked = ring.approvers().getOrDefault(person.name(), false);
     text("the title of " + person.name(), person.title(), MAX_TEXT);
     String managed = person.agentClass();
     require(
@@ -87,7 +94,7 @@ public final class PolicyForm {
 
   private void machine(AccessPolicy.Machine machine) {
     String name = machine.name();
- requireApprover(name);
+    requireApprover(name);
     require(policy.person(name).isEmpty(), name + " is listed as a person and as a machine");
     require(machine.rules().size() <= MAX_RULES, name + " has more than " + MAX_RULES + " rules");
     String whose = "a rule of " + name;
@@ -166,11 +173,14 @@ public final class PolicyForm {
   }
 
   private void requireApprover(String name) {
-    require(ring.approvers().containsKey(name), "the policy lists " + name + ", who is registered at no device");
+    require(
+        ring.approvers().containsKey(name),
+        "the policy lists " + name + ", who is registered at no device");
   }
 
   private void requireShare(String device, String key) {
-    require(ring.keys().getOrDefault(key, List.of()).contains(device),
+    require(
+        ring.keys().getOrDefault(key, List.of()).contains(device),
         "'%s' is not a device of key %s".formatted(Name.printable(device), key));
   }
 

@@ -13,6 +13,7 @@ import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.StdinWatcher;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.ceremony.Fault;
@@ -22,11 +23,14 @@ import io.countersign.protocol.engine.internal.SecretProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,13 +114,31 @@ public final class CeremonyCommands {
                 roster -> Console.say("the roster is " + String.join(" ", roster.words())),
                 Console::say,
                 clock)) {
+      Console.say("Each party runs, on its own machine:");
+      RoomScript.joinCommands(plan, Shell.quote(reachable(at, run.port())))
+          .forEach(line -> Console.say("  " + line));
       fault = run.await(new CompletableFuture<>());
       run.farewell();
       run.leave(place.home());
     }
     Console.say("transcript and certificates: " + Records.folder(place.home(), plan));
     CeremonyResult.require(fault);
+    CeremonyResult.advice(place.home(), plan).forEach(Console::say);
     return ExitCode.DONE.code();
+  }
+
+  /**
+   * Returns the table's address for parties: this machine's name if it listens on all addresses.
+   */
+  private static String reachable(Endpoint listen, int port) {
+    if (!Set.of("0.0.0.0", "::", "[::]").contains(listen.host())) {
+      return new Endpoint(listen.host(), port).toString();
+    }
+    try {
+      return InetAddress.getLocalHost().getCanonicalHostName() + ":" + port;
+    } catch (UnknownHostException nameless) {
+      return "TABLE:" + port;
+    }
   }
 
   @Command(

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
 import io.countersign.deploy.ceremony.Records;
+import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -8,8 +9,11 @@ import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +45,19 @@ public final class CeremonyResult {
       Console.say(
           "Start it: "
               + Shell.line("countersign", "up", "--home", home.toString(), "--ring", plan.ring()));
+      advice(home, plan).forEach(Console::say);
     }
+  }
+
+  /** Returns what to tell the organizer about the approvers of a new ring. */
+  static List<String> advice(Path home, Plan plan) {
+    List<String> lines = new ArrayList<>(RoomScript.warnings(plan));
+    if (!PlanAccess.of(plan).policy().people().isEmpty()) {
+      lines.add(
+          "Give each person this public file, with which their card connects: "
+              + Records.connection(home, plan));
+    }
+    return lines;
   }
 
   /**

@@ -5,26 +5,37 @@ import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.Person;
+import io.countersign.deploy.ceremony.PlanFetch;
 import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.SeatProcess;
 import io.countersign.deploy.ceremony.TypedAnswer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.FastPrimitives;
+import io.countersign.protocol.evidence.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,19 +49,38 @@ import picocli.CommandLine.Parameters;
       "The command generates the party's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
-      "Example: countersign join ring.plan --seat amber --table 192.0.2.7:7400",
+      "Where the Debian package is installed, 'sudo countersign join' installs a node as the"
+          + " user countersign, where the systemd unit countersign@NAME looks for it.",
+      "Example: countersign join --plan HASH --seat amber --table 192.0.2.7:7400",
       "Exit codes: 0 the party is installed; 1 usage or local error; 3 a person stopped"
           + " the ceremony; 6 a party violated the protocol and is named."
     },
     mixinStandardHelpOptions = true)
 public final class JoinCommand implements Callable<Integer> {
+  /** How long to wait for the table's plan. */
+  private static final Duration PATIENCE = Duration.ofMinutes(30);
+
+  /** The heap of the process that joins as the service user, in MiB. */
+  private static final int HEAP = 256;
+
+  @SuppressWarnings("NullAway.Init") // Picocli injects it.
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec;
+
   @Mixin private HomeOptions place = new HomeOptions();
   @Mixin private RosterOptions roster = new RosterOptions();
 
   @Parameters(
+      arity = "0..1",
       paramLabel = "PLAN",
       description = "The plan that 'countersign ceremony plan FILE --output PLAN' wrote for all.")
-  private Path file = Path.of("");
+  private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--plan",
+      paramLabel = "HASH",
+      description = "In place of PLAN: fetch the plan with this hash from the table.")
+  private Optional<String> hash = Optional.empty();
 
   @Option(
       names = "--seat",
@@ -86,13 +116,79 @@ public final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
-    Clock clock = Clock.systemUTC();
-    Plan plan = PlanFile.readShared(file);
+    if (file.isPresent() == hash.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "name the plan once: either its file, or its hash with --plan");
+    }
+    String caller = System.getProperty("user.name");
+    SystemPlace system = SystemPlace.PACKAGED;
+    boolean packaged = !place.isHomeChosen() && system.isOpenTo(caller);
+    Plan plan =
+        file.isPresent()
+            ? PlanFile.readShared(file.get())
+            : PlanFetch.of(
+                hash.orElseThrow(),
+                packaged ? system.home() : place.home(),
+                Endpoint.parse(table),
+                PATIENCE,
+                Console::say);
     List<Plan.Seat> seats = names.stream().map(name -> seat(plan, name)).toList();
+    Path home = packaged && belongsToService(plan, seats) ? system.home() : place.home();
+    if (SystemPlace.forHome(home).isPresent()) {
+      Optional<List<String>> asService =
+          system.asUser(caller, JavaCommand.brief(HEAP, arguments(home)));
+      if (asService.isPresent()) {
+        return new ProcessBuilder(asService.get()).inheritIO().start().waitFor();
+      }
+    }
+    join(plan, seats, home);
+    return ExitCode.DONE.code();
+  }
+
+  /** Returns true unless a party is a requester, or the caller's own home has this ring already. */
+  private boolean belongsToService(Plan plan, List<Plan.Seat> seats) {
+    RingFolder own = RingFolder.of(place.home(), plan.ring());
+    return seats.stream().noneMatch(seat -> seat.kind() == Role.REQUESTER)
+        && Files.notExists(own.nodes())
+        && Files.notExists(own.ceremony());
+  }
+
+  /** Returns this command's arguments, with the home directory among them. */
+  private List<String> arguments(Path home) {
+    CommandLine.ParseResult parsed = spec.commandLine().getParseResult();
+    List<String> arguments = new ArrayList<>(parsed.originalArgs());
+    if (!parsed.hasMatchedOption("--home")) {
+      arguments.add(arguments.indexOf("join") + 1, "--home=" + home);
+    }
+    return arguments;
+  }
+
+  private void join(Plan plan, List<Plan.Seat> seats, Path home)
+      throws IOException, InterruptedException {
+    Clock clock = Clock.systemUTC();
     if (names.contains(plan.lead()) && !untilInputEnds) {
       ExistingKey.require(plan);
     }
-    CeremonyFolder folder = CeremonyFolder.of(place.home(), plan.ring());
+    CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
+    if (folder.known().isEmpty()) {
+      AdministratorCard.requireInTime(plan, clock.instant());
+    }
+    if (hash.isPresent()) {
+      RoomScript.summary(plan).forEach(Console::say);
+    }
+    List<String> nodes =
+        plan.addsKeys()
+            ? List.of()
+            : seats.stream()
+                .filter(seat -> seat.kind() != Role.REQUESTER)
+                .map(Plan.Seat::name)
+                .toList();
+    Optional<SystemPlace> system = SystemPlace.forHome(home);
+    if (system.isPresent()) {
+      for (String node : nodes) {
+        system.get().requireFree(plan.ring(), node);
+      }
+    }
     folder.begin(plan);
     if (made.isPresent()) {
       new BroughtKeys(made.get()).give(folder, plan, seats);
@@ -103,17 +199,33 @@ public final class JoinCommand implements Callable<Integer> {
             plan,
             folder,
             untilInputEnds ? program() : roster.person(),
-            new DealingProcess(place.home(), plan.ring()),
+            new DealingProcess(home, plan.ring()),
             Console::say,
             clock)) {
       fault = process.run(seats, Endpoint.parse(table));
     }
     if (untilInputEnds) {
-      return ExitCode.DONE.code(); // The parent process knows the outcome and cleans up.
+      return; // The parent process knows the outcome and cleans up.
+    }
+    if (fault.isEmpty()) {
+      for (String node : nodes) {
+        Console.say("Start it: " + startCommand(system, folder.ring(), plan.ring(), node));
+      }
     }
     folder.leave(seats);
     CeremonyResult.require(fault);
-    return ExitCode.DONE.code();
+  }
+
+  /** Prepares an installed node for systemd if that is to run it, and returns how it is started. */
+  private static String startCommand(
+      Optional<SystemPlace> system, RingFolder folder, String ring, String node)
+      throws IOException {
+    if (system.isEmpty()) {
+      return Shell.line(
+          "countersign", "node", "run", "--conf", folder.node(node).config().toString());
+    }
+    system.get().expose(ring, node);
+    return "sudo systemctl enable --now countersign@" + node;
   }
 
   private static Plan.Seat seat(Plan plan, String name) {

@@ -23,6 +23,12 @@ public final class HomeOptions {
     return RingOptions.home(home);
   }
 
+  /** Returns true if the option or the environment names the directory. */
+  public boolean isHomeChosen() {
+    return !home.toString().isEmpty()
+        || !System.getenv().getOrDefault("COUNTERSIGN_HOME", "").isBlank();
+  }
+
   public boolean json() {
     return format == RingOptions.Format.json;
   }

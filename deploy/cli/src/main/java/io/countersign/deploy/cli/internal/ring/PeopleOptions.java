@@ -4,9 +4,10 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
-import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.TrialCards;
@@ -15,6 +16,7 @@ import io.countersign.protocol.evidence.Enrolment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -76,13 +78,14 @@ final class PeopleOptions {
     }
   }
 
-  /** Tells the creator of a ring of people who they are, and how they approve. */
-  void announce(Session session, RingOptions options) throws IOException {
+  /** Writes a new ring's connection file, and returns lines that say who approves, and how. */
+  List<String> introduce(Session session, RingOptions options) throws IOException {
+    List<String> lines = new ArrayList<>();
     if (files.isEmpty()) {
-      return;
+      return lines;
     }
     for (AccessPolicy.Person person : session.ring().policy().people()) {
-      Console.say(
+      lines.add(
           "%s approves with the card whose words are: %s"
               .formatted(
                   person.name(), EnrolmentFile.words(Enrolment.verified(person.enrolment()))));
@@ -91,19 +94,21 @@ final class PeopleOptions {
     if (files.get().isEmpty()) {
       TrialCards cards = TrialCards.of(options.home(), options.ring());
       String first = TrialCards.NAMES.get(0);
-      Console.say("their cards are FOR TRIAL ONLY: each lies beside its PIN, in " + cards.folder());
+      lines.add("their cards are FOR TRIAL ONLY: each lies beside its PIN, in " + cards.folder());
       card =
           Shell.line(
               "--card", cards.card(first).toString(), "--pin-file", cards.pin(first).toString());
     }
     Path connection = options.folder().path().resolve(options.ring() + ".connection");
-    // CONNECTION
+    PrivateFiles.replace(
+        connection, ConnectionFile.of(session.ring(), session.config().coordinators()).text());
     String own = card + " " + Shell.line("--connection", connection.toString());
-    Console.say("Ask for a signature, then approve it as two of the people:");
-    Console.say(
+    lines.add("Ask for a signature, then approve it as two of the people:");
+    lines.add(
         "  countersign sign FILE"
             + (options.ring().equals(RingOptions.DEFAULT_RING) ? "" : " --ring " + options.ring()));
-    Console.say("  countersign inbox " + own);
-    Console.say("  countersign approve ID " + own);
+    lines.add("  countersign inbox " + own);
+    lines.add("  countersign approve ID " + own);
+    return lines;
   }
 }

@@ -51,7 +51,7 @@ final class RingCreateCommand implements Callable<Integer> {
       NewRingOptions.unguarded(session.ring()).ifPresent(Console::say);
       NewRingOptions.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
-      people.announce(session, options);
+      people.introduce(session, options).forEach(Console::say);
     }
     return report(ring, "is created");
   }

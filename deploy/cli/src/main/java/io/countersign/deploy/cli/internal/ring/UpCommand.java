@@ -107,13 +107,12 @@ public final class UpCommand implements Callable<Integer> {
       NewRingOptions.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
+      List<String> next = created ? people.introduce(session, options) : List.of();
       Readiness readiness = new Readiness(session.api(), stages::detail);
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
       stages.finish();
       Console.say("ring " + options.ring() + " is up");
-      if (created) {
-        people.announce(session, options);
-      }
+      next.forEach(Console::say);
       if (options.json()) {
         Console.json(status);
       }

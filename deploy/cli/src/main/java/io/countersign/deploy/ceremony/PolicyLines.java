@@ -1,0 +1,70 @@
+package io.countersign.deploy.ceremony;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.MachineRule;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Describes a planned access policy for the people who review it. A valid plan has no control
+ * characters.
+ */
+final class PolicyLines {
+  private PolicyLines() {}
+
+  /** Returns one line for each person, rule of a machine, requester and class. */
+  static List<String> of(AccessPolicy policy) {
+    List<String> lines = new ArrayList<>();
+    for (AccessPolicy.Person person : policy.people()) {
+      lines.add(
+          "person "
+              + person.name()
+              + after(", ", person.title())
+              + after(", in class ", person.agentClass()));
+    }
+    for (AccessPolicy.Machine machine : policy.machines()) {
+      machine
+          .rules()
+          .forEach(rule -> lines.add("machine " + machine.name() + " approves " + rule(rule)));
+    }
+    for (AccessPolicy.Requester one : policy.requesters()) {
+      lines.add(
+          "requester "
+              + one.name()
+              + " may ask for "
+              + list(one.keys(), "no key")
+              + after("; controlled by ", one.person()));
+    }
+    for (AccessPolicy.LocalClass one : policy.classes()) {
+      lines.add(
+          "class %s for %s: %d people of %s add and revoke its members"
+              .formatted(one.name(), list(one.keys(), "no key"), one.quorum(), one.device()));
+    }
+    return lines;
+  }
+
+  static String settings(AccessPolicy.Key key) {
+    return (key.veto() ? "one refusal is a veto" : "no veto")
+        + (key.selfApproval() ? "; PEOPLE COUNT FOR THEIR OWN REQUESTS" : "")
+        + (key.chained() ? "; approvals are chained" : "")
+        + (key.ownerConsent() ? "; its owners must consent to wider access" : "");
+  }
+
+  private static String rule(MachineRule rule) {
+    return "%s, for %s, from %s, named %s%s"
+        .formatted(
+            list(rule.purposes(), "ANY PURPOSE"),
+            list(rule.keys(), "ANY KEY but swa"),
+            list(rule.requesters(), "ANY REQUESTER"),
+            list(rule.names(), "anything"),
+            rule.perHour() == 0 ? "" : ", " + rule.perHour() + " per hour");
+  }
+
+  private static String list(List<String> names, String ifEmpty) {
+    return names.isEmpty() ? ifEmpty : String.join(", ", names);
+  }
+
+  private static String after(String prefix, String text) {
+    return text.isEmpty() ? "" : prefix + text;
+  }
+}

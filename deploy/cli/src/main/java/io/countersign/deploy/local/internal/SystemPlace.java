@@ -1,0 +1,87 @@
+package io.countersign.deploy.local.internal;
+
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The home directory of the service user on a machine with the Debian package. The systemd unit
+ * {@code countersign@NAME} runs {@code NAME/node.conf} in it.
+ */
+public record SystemPlace(Path home, String user) {
+  /** The directory and the user that the package creates. */
+  public static final SystemPlace PACKAGED =
+      new SystemPlace(Path.of("/var/lib/countersign"), "countersign");
+
+  private static final String ROOT = "root";
+
+  /** Returns the package's place if that is the given home directory. */
+  public static Optional<SystemPlace> forHome(Path home) {
+    return Optional.of(PACKAGED).filter(place -> place.home.equals(home));
+  }
+
+  /**
+   * Returns true if the directory is there and belongs to the service user, who is the caller or
+   * root.
+   */
+  public boolean isOpenTo(String caller) throws IOException {
+    return (caller.equals(ROOT) || caller.equals(user))
+        && Files.isDirectory(home)
+        && Files.getOwner(home).getName().equals(user);
+  }
+
+  /**
+   * Returns a command that runs another as the service user, or empty unless the caller is root.
+   * Root itself writes nothing here: the service user could redirect such writes with links.
+   */
+  public Optional<List<String>> asUser(String caller, List<String> command) throws IOException {
+    if (!caller.equals(ROOT) || user.equals(ROOT) || !isOpenTo(caller)) {
+      return Optional.empty();
+    }
+    List<String> whole =
+        new ArrayList<>(
+            List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--init-groups", "--"));
+    whole.addAll(command);
+    return Optional.of(whole);
+  }
+
+  /**
+   * Checks that {@link #expose} would replace nothing.
+   *
+   * @throws FileAlreadyExistsException if something else has the node's name
+   */
+  public void requireFree(String ring, String node) throws IOException {
+    Path link = home.resolve(node);
+    boolean taken =
+        Files.isSymbolicLink(link)
+            ? !Files.readSymbolicLink(link).equals(target(ring, node))
+            : Files.exists(link) || node.equals("rings");
+    if (taken) {
+      throw new FileAlreadyExistsException(
+          link.toString(),
+          null,
+          "the systemd unit of "
+              + node
+              + " needs this name: move what has it, or choose another --home");
+    }
+  }
+
+  /** Links an installed node to where its unit looks, unless that is done already. */
+  public void expose(String ring, String node) throws IOException {
+    requireFree(ring, node);
+    if (!Files.isSymbolicLink(home.resolve(node))) {
+      Files.createSymbolicLink(home.resolve(node), target(ring, node));
+      PrivateFiles.sync(home);
+    }
+  }
+
+  private Path target(String ring, String node) {
+    return home.relativize(RingFolder.of(home, ring).node(node).path());
+  }
+}
