@@ -60,7 +60,9 @@ final class Widening {
    */
   private boolean hasWiderRules(String machine) {
     if (before.policy().machine(machine).isEmpty()) {
-      return false;
+      // Its first rules could let a requester without the right for the key obtain a consent.
+      return rules(after, machine).stream()
+          .anyMatch(rule -> rule.purposes().contains(Purposes.ADMIN));
     }
     List<MachineRule> was = rules(before, machine);
     List<MachineRule> is = rules(after, machine);

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Quorum;
 import static io.countersign.protocol.evidence.RingRecord.SWA;
 import static io.countersign.protocol.testing.TestRing.MAIN;
 import static io.countersign.protocol.testing.TestRing.REQUESTER;
@@ -120,6 +121,34 @@ class OwnerConsentTest extends PeopleRingFixture {
         .keySet()
         .forEach(name -> mute.policy(p -> p.with(machine(name, limited))));
     refused("could never consent", mute);
+  }
+
+  @Test
+  void aMachinesFirstRulesCountIfTheyCouldGiveAConsent() {
+    take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
+    MachineRule consenting = new MachineRule(List.of(VISITOR), BOTH, List.of("admin"), List.of(), 0);
+
+    widens("other rules", policy(p -> p.with(machine("agent-1-1", consenting))));
+  }
+
+  @Test
+  void aMachineConsentsForARequesterWithoutTheKeyOnlyIfItsRuleNamesThem() {
+    MachineRule anyone = new MachineRule(List.of(), BOTH, List.of("admin"), List.of(), 0);
+    MachineRule named = new MachineRule(List.of(VISITOR), BOTH, List.of("admin"), List.of(), 0);
+    take(
+        policy(
+            p ->
+                p.with(machine("agent-1-1", anyone))
+                    .with(machine("agent-1-2", named))
+                    .with(new Requester(VISITOR, "", List.of(SWA)))));
+    SigningRequest consent =
+        new SigningRequest(
+            1, MAIN, "admin", "RSASSA-PKCS1-v1_5-SHA256", "any", "00".repeat(32), 1, "consent",
+            "content", VISITOR, 1, 2, "00".repeat(16));
+
+    assertThat(Quorum.of(ring, consent, "device-1").entitled())
+        .extracting(Ring.Agent::name)
+        .containsExactly("agent-1-2");
   }
 
   @Test

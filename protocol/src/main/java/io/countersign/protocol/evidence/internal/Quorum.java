@@ -107,12 +107,16 @@ public record Quorum(
     if (policy.machine(agent.name()).filter(m -> m.ruleFor(request).isEmpty()).isPresent()) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
-    boolean approvesAnything =
-        policy.kind(agent.name()) == AgentKind.MACHINE && policy.machine(agent.name()).isEmpty();
-    if (approvesAnything && !RequesterRights.hasKey(policy, request.requester(), request.key())) {
+    boolean namesRequester =
+        policy.machine(agent.name()).stream()
+            .flatMap(machine -> machine.rules().stream())
+            .anyMatch(rule -> rule.allows(request) && !rule.requesters().isEmpty());
+    if (policy.kind(agent.name()) == AgentKind.MACHINE
+        && !namesRequester
+        && !RequesterRights.hasKey(policy, request.requester(), request.key())) {
       return objection(
           "approval:rule",
-          " is a machine without rules, and the requester has no right to the key");
+          " is a machine, no rule names the requester, and the requester has no right to the key");
     }
     return Optional.empty();
   }
