@@ -148,6 +148,14 @@ public record AccessPolicy(
     return keys.stream().filter(entry -> entry.name().equals(name)).findFirst();
   }
 
+  /**
+   * Returns true if people count for their own requests to a key. By default only the admin key
+   * allows it: otherwise one lost card would leave a team of three unable ever to replace it.
+   */
+  public boolean selfApproval(String key) {
+    return key(key).map(Key::selfApproval).orElse(key.equals(RingRecord.SWA));
+  }
+
   public Optional<LocalClass> localClass(String name) {
     return classes.stream().filter(entry -> entry.name().equals(name)).findFirst();
   }

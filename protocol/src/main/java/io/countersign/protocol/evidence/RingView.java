@@ -433,7 +433,13 @@ final class RingView {
 
   /** Returns the settings that a key has without an entry in the policy. */
   AccessPolicy.Key defaults(String key) {
-    return new AccessPolicy.Key(key, Map.of(), false, false, false, past.setApart().contains(key));
+    return new AccessPolicy.Key(
+        key,
+        Map.of(),
+        AccessPolicy.NONE.selfApproval(key),
+        false,
+        false,
+        past.setApart().contains(key));
   }
 
   int quorum(Ring.KeySet key, String device) {

@@ -1,6 +1,5 @@
 package io.countersign.protocol.evidence;
 
-import io.countersign.protocol.evidence.internal.Quorum;
 import static io.countersign.protocol.evidence.RingRecord.SWA;
 import static io.countersign.protocol.testing.TestRing.MAIN;
 import static io.countersign.protocol.testing.TestRing.REQUESTER;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.evidence.AccessPolicy.LocalClass;
 import io.countersign.protocol.evidence.AccessPolicy.Requester;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestPurposes;
@@ -126,7 +126,8 @@ class OwnerConsentTest extends PeopleRingFixture {
   @Test
   void aMachinesFirstRulesCountIfTheyCouldGiveAConsent() {
     take(policy(p -> p.with(new AccessPolicy.Key(MAIN, Map.of(), false, false, false, true))));
-    MachineRule consenting = new MachineRule(List.of(VISITOR), BOTH, List.of("admin"), List.of(), 0);
+    MachineRule consenting =
+        new MachineRule(List.of(VISITOR), BOTH, List.of("admin"), List.of(), 0);
 
     widens("other rules", policy(p -> p.with(machine("agent-1-1", consenting))));
   }
@@ -143,8 +144,19 @@ class OwnerConsentTest extends PeopleRingFixture {
                     .with(new Requester(VISITOR, "", List.of(SWA)))));
     SigningRequest consent =
         new SigningRequest(
-            1, MAIN, "admin", "RSASSA-PKCS1-v1_5-SHA256", "any", "00".repeat(32), 1, "consent",
-            "content", VISITOR, 1, 2, "00".repeat(16));
+            1,
+            MAIN,
+            "admin",
+            "RSASSA-PKCS1-v1_5-SHA256",
+            "any",
+            "00".repeat(32),
+            1,
+            "consent",
+            "content",
+            VISITOR,
+            1,
+            2,
+            "00".repeat(16));
 
     assertThat(Quorum.of(ring, consent, "device-1").entitled())
         .extracting(Ring.Agent::name)

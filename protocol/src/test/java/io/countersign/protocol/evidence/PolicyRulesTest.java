@@ -115,6 +115,8 @@ class PolicyRulesTest extends PeopleRingFixture {
     take(policy(p -> p.with(new Requester(VISITOR, "", List.of(MAIN)))));
     refused("no requester", change().revoke(REQUESTER));
     take(policy(p -> p.with(new Requester(REQUESTER, "ada", BOTH))));
+    assertThat(ring.settings(SWA).selfApproval()).isTrue();
+    take(policy(p -> p.with(new AccessPolicy.Key(SWA, Map.of(), false, false, false, false))));
 
     refused("could approve another record", change().revoke("cy"));
     take(policy(p -> p.with(new AccessPolicy.Key(SWA, Map.of(), true, false, false, false))));

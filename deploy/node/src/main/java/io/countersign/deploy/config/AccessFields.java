@@ -58,7 +58,7 @@ final class AccessFields {
 
   /** A key's settings as written. */
   private record Settings(
-      boolean selfApproval, boolean veto, boolean chained, Optional<Boolean> consent) {}
+      Optional<Boolean> selfApproval, boolean veto, boolean chained, Optional<Boolean> consent) {}
 
   AccessFields(Problems problems) {
     this.problems = problems;
@@ -196,7 +196,9 @@ final class AccessFields {
   void key(Fields key) {
     settings.add(
         new Settings(
-            key.flag("self-approval", false),
+            key.has("self-approval")
+                ? Optional.of(key.flag("self-approval", false))
+                : Optional.empty(),
             key.flag("veto", false),
             key.flag("chained", false),
             key.has(CONSENT) ? Optional.of(key.flag(CONSENT, false)) : Optional.empty()));
@@ -242,7 +244,7 @@ final class AccessFields {
           new AccessPolicy.Key(
               key.name(),
               Map.of(),
-              one.selfApproval(),
+              one.selfApproval().orElse(AccessPolicy.NONE.selfApproval(key.name())),
               one.veto(),
               one.chained(),
               one.consent().orElseGet(() -> isSetApart(key, agents))));

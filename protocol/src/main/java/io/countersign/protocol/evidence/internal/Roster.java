@@ -120,7 +120,7 @@ public final class Roster {
             .requester(request.requester())
             .filter(r -> r.person().equals(agent.name()))
             .isPresent();
-    return (!own || policy.key(request.key()).filter(AccessPolicy.Key::selfApproval).isPresent())
+    return (!own || policy.selfApproval(request.key()))
         && passes(agent, rule -> rule.allows(request));
   }
 
