@@ -34,7 +34,7 @@ expect 5 cs admin add-node second --local --role coordinator
 say "an agents' node is added, and gets a machine's card"
 expect 0 cs admin add-node bots --local --role agents
 (umask 077 && echo "a long enough PIN" >bot.pin)
-echo 'rules = [{ keys = [main] }]' >bot.rules
+echo 'version = 1, rules = [{ keys = [main] }]' >bot.rules
 expect 0 cs card new bot --card bot.card --pin-file bot.pin --output bot.enrol
 expect 0 cs admin add-agent bot.enrol --device amber --key main --node bots --rules bot.rules
 until_true 60 cs node configure bots --card bot.card --pin-file bot.pin

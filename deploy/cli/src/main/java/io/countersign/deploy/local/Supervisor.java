@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import java.nio.file.Files;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.protocol.evidence.Role;
@@ -190,6 +191,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void poll(Watched watched) throws IOException {
+ if (!Files.isDirectory(ring.node(watched.node.name()).path())) { return; // Starting it would create the directory again.
+ }
     if (watched.node.held()) {
       watched.pause = FIRST_PAUSE;
       return;

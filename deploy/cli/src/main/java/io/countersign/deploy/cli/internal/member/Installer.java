@@ -108,7 +108,7 @@ final class Installer {
       Newcomer newcomer = Newcomer.of(home, party.name());
       if (newcomer.isIn(ring)) {
         Path place = place(party);
-        if (Files.exists(place)) {
+        if (Files.exists(place.resolve(configName(party.role())))) {
           new KeySwap(ring, party, welcome, newcomer, clock).in(place, settings);
         } else {
           create(party, newcomer, settings, place);
@@ -130,7 +130,9 @@ final class Installer {
     }
   }
 
-  private Path place(Ring.Party party) {
+  private static String configName(Role role) { return role == Role.REQUESTER ? "client.conf" : "node.conf"; }
+
+ private Path place(Ring.Party party) {
     if (party.role() != Role.REQUESTER) {
       return folder.node(party.name()).path();
     }
@@ -157,7 +159,7 @@ final class Installer {
     }
     PrivateFiles.replace(making.resolve("ring.jws"), welcome.records().get(0));
     welcome.copyTo(making.resolve("ring.jws"));
-    Path conf = making.resolve(role == Role.REQUESTER ? "client.conf" : "node.conf");
+    Path conf = making.resolve(configName(role));
     Map<String, Endpoint> apis =
         role == Role.COORDINATOR
             ? Map.of(party.name(), Endpoint.parse(newcomer.request().api()))
@@ -181,7 +183,11 @@ final class Installer {
     if (!folder.exists()) {
       PrivateFiles.create(folder.record(), welcome.records().get(0));
     }
-    PrivateFiles.move(making, place);
+    if (Files.exists(place)) {
+ Path remains = making.resolveSibling(party.name() + ".remains-" + ring.sequence());
+ PrivateFiles.move(place, remains);
+ Console.say("what was left of " + party.name() + " is kept in " + remains); }
+ PrivateFiles.move(making, place);
     Files.delete(place.resolve(Newcomer.REQUEST));
   }
 

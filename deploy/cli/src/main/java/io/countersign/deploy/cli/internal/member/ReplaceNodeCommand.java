@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
+import java.nio.file.Files;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -81,7 +82,7 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
               + " request");
     }
     settings.check(updater.ring());
-    if (!updater.folder().nodeNames().contains(file)) {
+    if (Files.notExists(updater.folder().node(file).config())) {
       settings.requireComplete(role, updater.ring().inForce(Role.COORDINATOR).size());
     }
     String api =

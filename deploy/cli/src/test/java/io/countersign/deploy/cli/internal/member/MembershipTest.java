@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.deploy.local.PrivateFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -163,9 +164,9 @@ class MembershipTest {
     sign(
         PartyChanges.addNodes(
             ring, List.of(newcomer("bots", Role.AGENTS, "a.example:7000", "")), List.of()));
-    sign(PartyChanges.move(ring, "bots", new Endpoint("a.example", 7001)));
+    sign(PartyChanges.move(ring, "bots", new Endpoint("a.example", 7001))); PrivateFiles.folder(folder().node("bots").path().resolve("log"));
     install("--fingerprint", ring.genesis().hex());
-    OwnEntry started = new OwnEntry(ring, "bots");
+    assertThat(home.resolve("joining/bots.remains-2/log")).exists(); OwnEntry started = new OwnEntry(ring, "bots");
     assertThat(started.change()).isEmpty();
     sign(PartyChanges.move(ring, "bots", new Endpoint("b.example", 7002)));
     install();
