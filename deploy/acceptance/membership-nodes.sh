@@ -2,11 +2,13 @@
 # A ring gains a requester and nodes, moves nodes and replaces keys, and signs after each step. No file is edited by hand.
 # shellcheck source=deploy/acceptance/lib.sh
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=deploy/acceptance/postgres.sh
+source "$root/deploy/acceptance/postgres.sh"
 cd "$work"
 cs() { "$countersign" "$@"; }
 signs() {
   date +%s%N >file
-  expect 0 cs sign file --force --wait 90 "$@"
+  expect 0 cs sign file --force --wait 150 "$@"
 }
 free_address() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print("127.0.0.1:%d" % s.getsockname()[1])'; }
 
@@ -58,4 +60,13 @@ bot_is_up() { cs status --format json | tr -d ' \n' | has_line '"name":"bot",[^}
 until_true 60 bot_is_up
 expect 0 cs doctor
 ! grep -l fork-seen "$nodes"/*/log/*.jsonl || fail "a witness took a new log for a fork"
+
+say "two coordinators are added, and serve without the first"
+expect 0 cs node configure coordinator --database-url "$db_url" --database-password-file "$db_password"
+has_database() { [ "$(pg_sql 'select count(*) from countersign_record')" -gt 0 ]; }
+until_true 120 has_database
+signs
+expect 0 cs admin add-node second third --local --role coordinator
+expect 0 cs node kill coordinator
+signs
 say "passed"

@@ -1,11 +1,11 @@
 package io.countersign.deploy.local;
 
-import java.nio.file.Files;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -191,8 +191,9 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void poll(Watched watched) throws IOException {
- if (!Files.isDirectory(ring.node(watched.node.name()).path())) { return; // Starting it would create the directory again.
- }
+    if (!Files.isDirectory(ring.node(watched.node.name()).path())) {
+      return; // Starting it would create the directory again.
+    }
     if (watched.node.held()) {
       watched.pause = FIRST_PAUSE;
       return;

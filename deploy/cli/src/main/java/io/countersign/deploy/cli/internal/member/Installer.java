@@ -130,9 +130,11 @@ final class Installer {
     }
   }
 
-  private static String configName(Role role) { return role == Role.REQUESTER ? "client.conf" : "node.conf"; }
+  private static String configName(Role role) {
+    return role == Role.REQUESTER ? "client.conf" : "node.conf";
+  }
 
- private Path place(Ring.Party party) {
+  private Path place(Ring.Party party) {
     if (party.role() != Role.REQUESTER) {
       return folder.node(party.name()).path();
     }
@@ -184,10 +186,11 @@ final class Installer {
       PrivateFiles.create(folder.record(), welcome.records().get(0));
     }
     if (Files.exists(place)) {
- Path remains = making.resolveSibling(party.name() + ".remains-" + ring.sequence());
- PrivateFiles.move(place, remains);
- Console.say("what was left of " + party.name() + " is kept in " + remains); }
- PrivateFiles.move(making, place);
+      Path remains = making.resolveSibling(party.name() + ".remains-" + ring.sequence());
+      PrivateFiles.move(place, remains);
+      Console.say("what was left of " + party.name() + " is kept in " + remains);
+    }
+    PrivateFiles.move(making, place);
     Files.delete(place.resolve(Newcomer.REQUEST));
   }
 

@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.nio.file.Files;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
@@ -9,6 +8,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.member;
 
-import io.countersign.deploy.local.PrivateFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.PartyFiles;
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
@@ -164,9 +164,11 @@ class MembershipTest {
     sign(
         PartyChanges.addNodes(
             ring, List.of(newcomer("bots", Role.AGENTS, "a.example:7000", "")), List.of()));
-    sign(PartyChanges.move(ring, "bots", new Endpoint("a.example", 7001))); PrivateFiles.folder(folder().node("bots").path().resolve("log"));
+    sign(PartyChanges.move(ring, "bots", new Endpoint("a.example", 7001)));
+    PrivateFiles.folder(folder().node("bots").path().resolve("log"));
     install("--fingerprint", ring.genesis().hex());
-    assertThat(home.resolve("joining/bots.remains-2/log")).exists(); OwnEntry started = new OwnEntry(ring, "bots");
+    assertThat(home.resolve("joining/bots.remains-2/log")).exists();
+    OwnEntry started = new OwnEntry(ring, "bots");
     assertThat(started.change()).isEmpty();
     sign(PartyChanges.move(ring, "bots", new Endpoint("b.example", 7002)));
     install();
