@@ -95,6 +95,13 @@ final class Messages {
             new AgentProtocol.AgentHalted(8, "desk-1", "its log cannot be written (Read-only)"),
             new ServerProtocol.ServerHalted("its log cannot be written (Read-only)"),
             new AskApproval(REQUEST, "legal-1", "amber", "header.payload.signature", filled(5, 5)),
+            new AgentProtocol.AskChainedApproval(
+                REQUEST,
+                "legal-1",
+                "amber",
+                "header.payload.signature",
+                filled(5, 5),
+                List.of("a.b.c")),
             new Approved(REQUEST, "legal-1", "amber", "a.b.c"),
             new Declined(
                 REQUEST, "legal-1", "amber", false, Refusal.busy("64 approvals under way", 250)),
