@@ -1,7 +1,6 @@
 package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.agent.ApproverCard;
-import io.countersign.agent.Card;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
 import io.countersign.agent.internal.CardLocation;
@@ -89,11 +88,6 @@ public final class CardOptions {
       files.add(pinFile);
     }
     return files;
-  }
-
-  /** Opens a PKCS#12 card of the ring. */
-  public Card open(Ring ring, RingOptions options) {
-    return (Card) unlock(ring, options);
   }
 
   /**
