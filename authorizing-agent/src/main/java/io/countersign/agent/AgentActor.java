@@ -25,7 +25,8 @@ final class AgentActor {
   sealed interface Message {}
 
   /** An approval request from an authenticated coordinator. */
-  record Ask(String from, AgentProtocol.AskApproval ask, Runnable release) implements Message {}
+  record Ask(String from, AgentProtocol.AskApproval ask, List<String> chain, Runnable release)
+      implements Message {}
 
   private record CardSigned(Octets request, Approval approval, String jws) implements Message {}
 
@@ -62,7 +63,7 @@ final class AgentActor {
             Ask.class,
             m -> {
               m.release().run();
-              return step(memory, new Input.Asked(m.from(), m.ask(), now()));
+              return step(memory, new Input.Asked(m.from(), m.ask(), m.chain(), now()));
             })
         .onMessage(
             CardSigned.class,
@@ -104,7 +105,7 @@ final class AgentActor {
 
   private void sign(Effect.SignWithCard sign) {
     context.pipeToSelf(
-        deps.signers().sign(deps.card(), deps.agent(), sign.approval()),
+        deps.signers().sign(deps.card(), deps.agent(), sign),
         (jws, failure) ->
             failure == null
                 ? new CardSigned(sign.request(), sign.approval(), jws)

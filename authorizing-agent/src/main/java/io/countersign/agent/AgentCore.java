@@ -3,6 +3,7 @@ package io.countersign.agent;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.AgentProtocol.Approved;
@@ -12,18 +13,20 @@ import io.countersign.protocol.wire.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * The state machine of one hosted agent: maps its state and an input to a new state and effects.
  *
  * <pre>
- * Asked       already approved   -> send the same approval again (I6)
+ * Asked       already approved   -> send the same approval again (I6), unless the chain differs
  *             in progress        -> add the sender to those who wait for it
  *             a check fails      -> Declined, naming the check (I8)
  *             a check or the policy throws -> Declined temporarily, message:unexpected
+ *             hourly limit       -> Declined temporarily, agent:rate
  *             policy refuses     -> Declined, agent:policy
- *             policy defers      -> no answer
+ *             policy defers      -> no answer; from record version 3, Declined temporarily
  *             too many pending   -> Declined temporarily
  *             policy approves    -> have the card sign
  * CardSigned                     -> append to the audit log; still in progress
@@ -37,14 +40,14 @@ final class AgentCore {
   private static final long RETRY_MILLIS = 250;
 
   private final String agent;
-  private final String device;
+  private final String serial;
   private final Ring ring;
   private final ApprovalPolicy policy;
   private final AgentLimits limits;
 
   AgentCore(Ring ring, Ring.Agent agent, ApprovalPolicy policy, AgentLimits limits) {
     this.agent = agent.name();
-    this.device = agent.device();
+    this.serial = agent.serial();
     this.ring = ring;
     this.policy = policy;
     this.limits = limits;
@@ -71,8 +74,11 @@ final class AgentCore {
     try {
       RequestCheck check = new RequestCheck(ring, agent);
       check.requireAddressed(ask, asked.now());
+      check.requireCard(serial);
       CachedApproval cached = memory.cached(ask.request());
-      if (cached != null && asked.now().getEpochSecond() <= cached.expires()) {
+      if (cached != null
+          && asked.now().getEpochSecond() <= cached.expires()
+          && check.stillFits(cached.approval(), asked.chain())) {
         return answer(memory, asked.from(), approved(ask.request(), cached.approval()));
       }
       PendingApproval pending = memory.pending(ask.request());
@@ -81,7 +87,14 @@ final class AgentCore {
       }
       ApprovalPolicy.VerifiedRequest request = check.verify(ask, asked.now());
       Approval approval = check.approvalOf(request);
-      return applyDecision(memory, asked, approval, policy.decide(request));
+      Optional<String> after =
+          check.isVersion2() ? Optional.of(check.after(request, asked.chain())) : Optional.empty();
+      HourlyCount counted =
+          memory
+              .counted()
+              .with(ask.request(), request.signed().request(), check.rules(), asked.now());
+      Effect.SignWithCard sign = new Effect.SignWithCard(ask.request(), approval, after);
+      return applyDecision(memory, asked, sign, counted, policy.decide(request));
     } catch (EvidenceException failed) {
       return declined(memory, asked, Refusals.of(ask, failed));
     } catch (RuntimeException lastResort) {
@@ -101,26 +114,30 @@ final class AgentCore {
   }
 
   private Step applyDecision(
-      AgentMemory memory, Input.Asked asked, Approval approval, ApprovalPolicy.Decision decision) {
+      AgentMemory memory,
+      Input.Asked asked,
+      Effect.SignWithCard sign,
+      HourlyCount counted,
+      ApprovalPolicy.Decision decision) {
     if (decision instanceof ApprovalPolicy.Approve) {
       return memory.pending().size() < limits.pendingPerAgent()
-          ? begin(memory, asked, approval)
+          ? begin(memory.withCounted(counted), asked, sign)
           : answer(memory, asked.from(), busy(asked.ask()));
     }
     if (decision instanceof ApprovalPolicy.Refuse refuse) {
       return declined(memory, asked, Refusals.byPolicy(asked.ask(), refuse));
     }
     if (decision instanceof ApprovalPolicy.Defer) {
-      return new Step(memory, List.of());
+      return sign.after().isPresent()
+          ? answer(memory, asked.from(), Refusals.deferred(asked.ask()))
+          : new Step(memory, List.of());
     }
     throw new IllegalStateException("no handler for decision " + decision);
   }
 
-  private static Step begin(AgentMemory memory, Input.Asked asked, Approval approval) {
+  private static Step begin(AgentMemory memory, Input.Asked asked, Effect.SignWithCard sign) {
     Octets request = asked.ask().request();
-    return new Step(
-        memory.withPending(request, PendingApproval.of(asked.from())),
-        List.of(new Effect.SignWithCard(request, approval)));
+    return new Step(memory.withPending(request, PendingApproval.of(asked.from())), List.of(sign));
   }
 
   private Declined busy(AskApproval ask) {
@@ -140,7 +157,7 @@ final class AgentCore {
     CachedApproval cached = new CachedApproval(signed.jws(), signed.approval().expires());
     return new Step(
         memory.withPending(request, pending.signed(cached)),
-        List.of(new Effect.Append(request, ApprovalEntry.of(signed.approval(), signed.jws()))));
+        List.of(new Effect.Append(request, entry(memory, signed))));
   }
 
   private Step onSynced(AgentMemory memory, Input.Synced synced) {
@@ -161,10 +178,19 @@ final class AgentCore {
     return new Step(after, effects);
   }
 
+  private static LogEntry entry(AgentMemory memory, Input.CardSigned signed) {
+    return ApprovalEntry.of(
+        signed.approval(), signed.jws(), memory.counted().uses().get(signed.request()));
+  }
+
+  private String device() {
+    return ring.agent(agent).orElseThrow().device();
+  }
+
   private Step onCardFailed(AgentMemory memory, Input.CardFailed failed) {
     String detail = "the card of " + agent + " could not sign: " + failed.detail();
     Refusal refusal = Refusal.of(Refusal.Code.NOT_READY, "card", detail);
-    Declined declined = new Declined(failed.request(), agent, device, false, refusal);
+    Declined declined = new Declined(failed.request(), agent, device(), false, refusal);
     List<Effect> effects = new ArrayList<>();
     effects.add(new Effect.Note(failed.request(), "card", detail));
     for (String asker : askers(memory, failed.request())) {
@@ -179,7 +205,7 @@ final class AgentCore {
   }
 
   private Approved approved(Octets request, String jws) {
-    return new Approved(request, agent, device, jws);
+    return new Approved(request, agent, device(), jws);
   }
 
   private static Step answer(AgentMemory memory, String to, AgentProtocol message) {

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cached the approvals already sent, oldest first, except for those in {@code recent}
  * @param recent the newest few, held apart so that adding one does not copy the whole cache
+ * @param counted what counts against hourly limits, pending approvals included
  */
 record AgentMemory(
     Map<Octets, CachedApproval> cached,
     Map<Octets, CachedApproval> recent,
-    Map<Octets, PendingApproval> pending) {
+    Map<Octets, PendingApproval> pending,
+    HourlyCount counted) {
   /** {@code recent} holds at most 1/64 of the limit. */
   private static final int RECENT_PART = 64;
 
@@ -28,7 +30,11 @@ record AgentMemory(
   }
 
   static AgentMemory of(Map<Octets, CachedApproval> cached) {
-    return new AgentMemory(new LinkedHashMap<>(cached), Map.of(), Map.of());
+    return new AgentMemory(new LinkedHashMap<>(cached), Map.of(), Map.of(), HourlyCount.NONE);
+  }
+
+  AgentMemory withCounted(HourlyCount count) {
+    return new AgentMemory(cached, recent, pending, count);
   }
 
   @Nullable CachedApproval cached(Octets request) {
@@ -43,13 +49,13 @@ record AgentMemory(
   AgentMemory withPending(Octets request, PendingApproval value) {
     Map<Octets, PendingApproval> more = new LinkedHashMap<>(pending);
     more.put(request, value);
-    return new AgentMemory(cached, recent, more);
+    return new AgentMemory(cached, recent, more, counted);
   }
 
   AgentMemory withoutPending(Octets request) {
     Map<Octets, PendingApproval> fewer = new LinkedHashMap<>(pending);
     fewer.remove(request);
-    return new AgentMemory(cached, recent, fewer);
+    return new AgentMemory(cached, recent, fewer, counted);
   }
 
   /**
@@ -60,7 +66,7 @@ record AgentMemory(
     Map<Octets, CachedApproval> latest = new LinkedHashMap<>(recent);
     latest.put(request, value);
     if (latest.size() <= most / RECENT_PART) {
-      return new AgentMemory(cached, latest, pending);
+      return new AgentMemory(cached, latest, pending, counted);
     }
     Map<Octets, CachedApproval> more = new LinkedHashMap<>(cached);
     more.values().removeIf(old -> old.expires() < nowSeconds);
@@ -71,6 +77,6 @@ record AgentMemory(
       oldest.next();
       oldest.remove();
     }
-    return new AgentMemory(more, Map.of(), pending);
+    return new AgentMemory(more, Map.of(), pending, counted);
   }
 }

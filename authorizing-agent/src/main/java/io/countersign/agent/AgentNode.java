@@ -196,8 +196,12 @@ public final class AgentNode {
     try {
       EnvelopeOpener.Opened opened = endpoint.open(wire.sealed());
       if (opened.message() instanceof AgentProtocol.AskApproval ask) {
-        forwarded = forward(opened.from(), ask, wire.release());
+        forwarded = forward(opened.from(), ask, List.of(), wire.release());
         return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), ask);
+      }
+      if (opened.message() instanceof AgentProtocol.AskChainedApproval next) {
+        forwarded = forward(opened.from(), next.ask(), next.chain(), wire.release());
+        return forwarded ? Behaviors.same() : onAskWithoutCard(opened.from(), next.ask());
       }
       if (opened.message() instanceof AgentProtocol.AgentProbe probe) {
         return send(opened.from(), state(probe.id()));
@@ -279,7 +283,8 @@ public final class AgentNode {
   /**
    * Forwards a request and returns true if its agent is hosted here. The agent releases its bytes.
    */
-  private boolean forward(String from, AgentProtocol.AskApproval ask, Runnable release) {
+  private boolean forward(
+      String from, AgentProtocol.AskApproval ask, List<String> chain, Runnable release) {
     if (ask.request().length() != REQUEST_ID_BYTES
         || !Name.isValid(ask.agent())
         || !Name.isValid(ask.device())) {
@@ -287,7 +292,7 @@ public final class AgentNode {
     }
     ActorRef<AgentActor.Message> agent = agents.get(ask.agent());
     if (agent != null) {
-      agent.tell(new AgentActor.Ask(from, ask, release));
+      agent.tell(new AgentActor.Ask(from, ask, chain, release));
     }
     return agent != null;
   }

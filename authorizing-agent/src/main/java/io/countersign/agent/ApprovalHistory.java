@@ -1,8 +1,6 @@
 package io.countersign.agent;
 
 import io.countersign.protocol.evidence.Approval;
-import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.log.LatestRecords;
@@ -31,11 +29,15 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   private final int most;
   private final Clock clock;
   private final Map<String, Map<Octets, LoggedApproval>> agents = new HashMap<>();
+  private final Map<String, Map<Octets, CountedApproval>> counted = new HashMap<>();
   private final LatestRecords notices = new LatestRecords(NodeNotices::topic);
   private HeadWitness heads = HeadWitness.NONE;
 
   /** An approval and its log entry. They share their strings, so holding both costs little. */
   private record LoggedApproval(CachedApproval approval, LogRecord record) {}
+
+  /** An approval that counts against an hourly limit, even after it has expired. */
+  private record CountedApproval(HourlyCount.Use use, LogRecord record) {}
 
   /** Creates an empty history that judges expiry by the given clock. */
   public ApprovalHistory(AgentLimits limits, Clock clock) {
@@ -62,7 +64,13 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
             .flatMap(cached -> cached.values().stream())
             .filter(known -> known.approval().expires() >= now.getEpochSecond())
             .map(LoggedApproval::record);
-    return Optional.of(Stream.concat(notices.stream(), approvals).toList().stream());
+    Stream<LogRecord> recent =
+        counted.values().stream()
+            .flatMap(uses -> uses.values().stream())
+            .filter(known -> known.use().countsAt(now))
+            .map(CountedApproval::record);
+    Stream<LogRecord> all = Stream.concat(recent, approvals).distinct();
+    return Optional.of(Stream.concat(notices.stream(), all).toList().stream());
   }
 
   /** Returns the peers' log heads that this node has logged. */
@@ -74,6 +82,7 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
    * Adds an approval. Expired ones are evicted only when space runs out: the clock may be ahead.
    */
   private void keep(ApprovalEntry entry, LogRecord record) {
+    entry.use().ifPresent(use -> count(entry, new CountedApproval(use, record)));
     Map<Octets, LoggedApproval> cached =
         agents.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
     cached.put(entry.request(), new LoggedApproval(entry.cached(), record));
@@ -85,6 +94,14 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
       oldest.next();
       oldest.remove();
     }
+  }
+
+  private void count(ApprovalEntry entry, CountedApproval latest) {
+    Map<Octets, CountedApproval> uses =
+        counted.computeIfAbsent(entry.agent(), name -> new LinkedHashMap<>());
+    Instant then = Instant.ofEpochSecond(latest.use().issued());
+    uses.values().removeIf(known -> !known.use().countsAt(then));
+    uses.put(entry.request(), latest);
   }
 
   private boolean isExpired(LoggedApproval known) {
@@ -105,13 +122,15 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
                 good.put(request, known.approval());
               }
             });
-    return AgentMemory.of(good);
+    Map<Octets, HourlyCount.Use> uses = new HashMap<>();
+    counted.getOrDefault(agent.name(), Map.of()).forEach((id, known) -> uses.put(id, known.use()));
+    return AgentMemory.of(good).withCounted(new HourlyCount(uses));
   }
 
   private static boolean matches(Ring ring, Ring.Agent agent, CachedApproval cached) {
-    Jws jws = Jws.parse(cached.approval(), Approval.TYPE, SignedApproval.MAX_CHARS);
-    Approval approval = Json.read("approval", jws.payload().toByteArray(), Approval.class);
-    return jws.keyId().equals(agent.serial())
+    SignedApproval signed = SignedApproval.again(cached.approval());
+    Approval approval = signed.approval();
+    return signed.jws().keyId().equals(agent.serial())
         && approval.device().equals(agent.device())
         && ring.party(agent.device())
             .filter(device -> device.serial().equals(approval.deviceSerial()))

@@ -50,6 +50,6 @@ public interface ApprovalPolicy {
    */
   record Refuse(String reason, boolean permanent) implements Decision {}
 
-  /** Leaves the request to a person: the node signs nothing and sends no answer. */
+  /** Leaves the request to a person: the node signs nothing. */
   record Defer() implements Decision {}
 }

@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface Effect {
 
-  /** Has the card sign, off the actor's thread. */
-  record SignWithCard(Octets request, Approval approval) implements Effect {}
+  /**
+   * Has the card sign, off the actor's thread.
+   *
+   * @param after the link that an approval of version 2 follows; absent for version 1
+   */
+  record SignWithCard(Octets request, Approval approval, Optional<String> after)
+      implements Effect {}
 
   /**
    * Appends an approval to the audit log (I7), and reports {@link Input.Synced} when it is durable.

@@ -89,6 +89,8 @@ final class HaltedAgentNode {
       Duration monotonic = NodeClock.monotonic(setup.clock());
       endpoint.send(
           to, new AgentProtocol.AgentHeadTold(speaker.state(setup.log().head(), monotonic)));
+    } else if (message instanceof AgentProtocol.AskChainedApproval next) {
+      answer(to, next.ask());
     } else if (message instanceof AgentProtocol.AskApproval ask) {
       Refusal refusal = halted.refusal(setup.name() + " approves nothing");
       endpoint.send(to, Refusals.declined(ask, false, refusal));

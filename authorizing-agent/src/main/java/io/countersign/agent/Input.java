@@ -4,12 +4,18 @@ import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import java.time.Instant;
+import java.util.List;
 
 /** An event that {@link AgentCore} reacts to. */
 sealed interface Input {
 
-  /** A coordinator requests an approval. */
-  record Asked(String from, AgentProtocol.AskApproval ask, Instant now) implements Input {}
+  /** A coordinator requests an approval that follows those in {@code chain}, if any. */
+  record Asked(String from, AgentProtocol.AskApproval ask, List<String> chain, Instant now)
+      implements Input {
+    Asked(String from, AgentProtocol.AskApproval ask, Instant now) {
+      this(from, ask, List.of(), now);
+    }
+  }
 
   /**
    * The card has signed.

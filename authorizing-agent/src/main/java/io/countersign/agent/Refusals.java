@@ -12,19 +12,38 @@ import java.util.Set;
 final class Refusals {
   private static final Map<String, Code> CODES =
       Map.of(
-          "request:expired", Code.EXPIRED,
-          "request:not-yet", Code.EXPIRED,
-          "request:digest-only", Code.NOT_AUTHORIZED,
-          "content:kind", Code.NOT_AUTHORIZED,
-          "agent:revoked", Code.NOT_AUTHORIZED,
-          "agent:expired", Code.NOT_AUTHORIZED);
+          "request:expired",
+          Code.EXPIRED,
+          "request:not-yet",
+          Code.EXPIRED,
+          "request:digest-only",
+          Code.NOT_AUTHORIZED,
+          "content:kind",
+          Code.NOT_AUTHORIZED,
+          "approval:rule",
+          Code.NOT_AUTHORIZED,
+          HourlyCount.CHECK,
+          Code.NOT_AUTHORIZED,
+          "card",
+          Code.NOT_READY,
+          "agent:revoked",
+          Code.NOT_AUTHORIZED,
+          "agent:expired",
+          Code.NOT_AUTHORIZED);
 
   /**
    * Checks that can pass later: the validity period begins, or this node catches up with the
-   * configuration record that adds the key or that precedes the one to be approved.
+   * configuration record that adds the key or that precedes the one to be approved; a chain is
+   * repaired, an hour passes, or the new card is installed.
    */
   private static final Set<String> TRANSIENT =
-      Set.of("request:not-yet", "request:key", "ring-record:sequence");
+      Set.of(
+          "request:not-yet",
+          "request:key",
+          "ring-record:sequence",
+          "approval:chain",
+          HourlyCount.CHECK,
+          "card");
 
   private Refusals() {}
 
@@ -64,6 +83,11 @@ final class Refusals {
             + (frames.length == 0 ? "" : " in " + frames[0])
             + "; its operator should report this line";
     return declined(ask, false, Refusal.of(Code.BAD_REQUEST, "message:unexpected", detail));
+  }
+
+  static Declined deferred(AskApproval ask) {
+    return declined(
+        ask, false, Refusal.of(Code.NOT_AUTHORIZED, Declined.DEFERRED, "left to a person"));
   }
 
   static Declined byPolicy(AskApproval ask, ApprovalPolicy.Refuse refuse) {

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies an approval request independently of the coordinator that sent it (I2). Immutable. */
@@ -111,6 +113,7 @@ final class RequestCheck {
     SigningRequest request = signed.request();
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
+    requireRule(request);
     quorum(request).requireEntitled(agent);
     requireDocument(signed, key, ask.content());
     ProposedRecord.check(request, ask.content(), ring, now, /* asIssued= */ true);
@@ -184,10 +187,53 @@ final class RequestCheck {
 
   /** Signs an approval in the version that the ring's records call for. */
   SignedApproval sign(Approval approval, String after, ApproverCard card) {
-    return ring.formatVersion() < AccessPolicy.RECORD_VERSION
+    return !isVersion2()
         ? SignedApproval.sign(approval, card.serial(), card::sign)
         : SignedApproval.sign(
             approval, ring.policy().kind(agent.name()), after, card.serial(), card::sign);
+  }
+
+  /** Says why each of a machine's rules fails, which {@link Quorum} does not. */
+  private void requireRule(SigningRequest request) {
+    List<MachineRule> rules = rules();
+    if (rules.isEmpty() || rules.stream().anyMatch(rule -> rule.allows(request))) {
+      return;
+    }
+    StringJoiner reasons = new StringJoiner("; ", agent.name() + " may not approve this: ", "");
+    for (int i = 0; i < rules.size(); i++) {
+      reasons.add("rule " + (i + 1) + " excludes " + rules.get(i).mismatch(request).orElseThrow());
+    }
+    throw new EvidenceException("approval:rule", reasons.toString());
+  }
+
+  /** Returns the agent's rules, if it is a machine that has any. */
+  List<MachineRule> rules() {
+    return ring.policy().machine(agent.name()).map(AccessPolicy.Machine::rules).orElse(List.of());
+  }
+
+  /** Returns true if the ring's approvals are of version 2. */
+  boolean isVersion2() {
+    return ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+  }
+
+  /**
+   * Checks that the record still lists the card that a node has unlocked.
+   *
+   * @throws EvidenceException {@code card}
+   */
+  void requireCard(String serial) {
+    check(agent.serial().equals(serial), "card", "the card of " + agent.name() + " was replaced");
+  }
+
+  /** Returns true if an earlier approval is for the agent's present device and fits this chain. */
+  boolean stillFits(String approval, List<String> chain) {
+    if (!isVersion2() || chain.contains(approval)) {
+      return true;
+    }
+    SignedApproval earlier = SignedApproval.again(approval);
+    String link = chain.isEmpty() ? "" : SignedApproval.again(chain.get(chain.size() - 1)).link();
+    return earlier.after().equals(link)
+        && earlier.approval().deviceSerial().equals(device.serial());
   }
 
   private Quorum quorum(SigningRequest request) {

@@ -1,6 +1,7 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -54,12 +55,17 @@ final class SigningPool implements AutoCloseable {
    *
    * @return the JWS; fails if the card fails or the queue is full
    */
-  CompletionStage<String> sign(ApproverCard card, Ring.Agent agent, Approval approval) {
+  CompletionStage<String> sign(ApproverCard card, Ring.Agent agent, Effect.SignWithCard sign) {
+    Jws.Signer signer = bytes -> signAndVerify(card, agent, bytes);
     try {
       return CompletableFuture.supplyAsync(
           () ->
-              SignedApproval.sign(
-                      approval, agent.serial(), bytes -> signAndVerify(card, agent, bytes))
+              sign.after()
+                  .map(
+                      after ->
+                          SignedApproval.sign(
+                              sign.approval(), AgentKind.MACHINE, after, agent.serial(), signer))
+                  .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
                   .jws()
                   .text(),
           executor);

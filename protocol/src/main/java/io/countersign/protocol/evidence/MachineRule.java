@@ -1,6 +1,8 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One rule by which a machine approves. A request must match every list. An empty list matches
@@ -26,10 +28,29 @@ public record MachineRule(
 
   /** Returns true if the request matches. The hourly limit is for the machine to count. */
   public boolean allows(SigningRequest request) {
-    return (requesters.isEmpty() || requesters.contains(request.requester()))
-        && allowsKey(request.key())
-        && allowsPurpose(request)
-        && (names.isEmpty() || names.stream().anyMatch(name -> matches(name, request.name())));
+    return mismatch(request).isEmpty();
+  }
+
+  /** Returns the first part of a request that the rule does not cover, such as "key main". */
+  public Optional<String> mismatch(SigningRequest request) {
+    if (!requesters.isEmpty() && !requesters.contains(request.requester())) {
+      return Optional.of("requester " + request.requester());
+    }
+    if (!allowsKey(request.key())) {
+      return Optional.of("key " + request.key());
+    }
+    if (!allowsPurpose(request)) {
+      return Optional.of("purpose " + request.purpose());
+    }
+    if (!names.isEmpty() && names.stream().noneMatch(name -> matches(name, request.name()))) {
+      return Optional.of("the document's name");
+    }
+    return Optional.empty();
+  }
+
+  /** Returns a hash of the four lists, in hex. It stays the same when only the limit changes. */
+  public String scope() {
+    return Octets.of(Json.write(List.of(requesters, keys, purposes, names))).sha256().hex();
   }
 
   /** Returns true if the rule covers a key. */

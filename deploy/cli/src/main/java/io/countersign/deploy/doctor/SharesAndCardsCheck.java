@@ -1,8 +1,8 @@
 package io.countersign.deploy.doctor;
 
-import io.countersign.agent.Card;
 import io.countersign.agent.CardException;
 import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.internal.ExpiryWarnings;
@@ -75,7 +75,7 @@ final class SharesAndCardsCheck {
     char[] pin = new char[0];
     try {
       pin = PinFile.read(files.pinFile());
-      Card.open(files.card(), files.agent(), pin).close();
+      CardLocation.of(files.card()).open(files.agent(), pin).close();
       return ring.agent(files.agent())
           .filter(agent -> !ring.revokes(agent) && agent.notAfter() < soon.getEpochSecond())
           .map(agent -> Instant.ofEpochSecond(agent.notAfter()))

@@ -6,8 +6,15 @@ import io.countersign.agent.AgentNode;
 import io.countersign.agent.AgentPolicy;
 import io.countersign.agent.AgentSetup;
 import io.countersign.agent.ApprovalHistory;
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.Card;
+import io.countersign.agent.HostedAgent;
+import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.RecordMark;
@@ -16,7 +23,10 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.LoggerFactory;
 
 /**
  * The role of a node that hosts approvers' cards. Opening it unlocks the cards, and verifies and
@@ -26,6 +36,7 @@ final class AgentsPart implements NodePart {
   private final String name;
   private final NodeKeys keys;
   private final List<AgentSetup.Seat> seats;
+  private final List<HostedAgent> enrolled;
   private final List<String> people;
   private final NodeLog log;
   private final ApprovalHistory history;
@@ -35,6 +46,7 @@ final class AgentsPart implements NodePart {
       String name,
       NodeKeys keys,
       List<AgentSetup.Seat> seats,
+      List<HostedAgent> enrolled,
       List<String> people,
       NodeLog log,
       ApprovalHistory history,
@@ -42,6 +54,7 @@ final class AgentsPart implements NodePart {
     this.name = name;
     this.keys = keys;
     this.seats = seats;
+    this.enrolled = enrolled;
     this.people = people;
     this.log = log;
     this.history = history;
@@ -56,10 +69,24 @@ final class AgentsPart implements NodePart {
       NodeConfig config, NodeConfig.AgentsPart agents, NodeKeys keys, Clock clock)
       throws IOException {
     List<AgentSetup.Seat> seats = new ArrayList<>();
+    List<HostedAgent> enrolled = new ArrayList<>();
+    Ring ring = keys.ring();
     for (NodeConfig.CardFiles files : agents.cards()) {
-      seats.add(new AgentSetup.Seat(files.open(), AgentPolicy.ofLabel(files.policy())));
+      ApproverCard card = unlock(files);
+      AgentPolicy policy = AgentPolicy.ofLabel(files.policy());
+      if (isOutdated(ring, config.node(), card.name(), card.serial()::equals)) {
+        card.close();
+      } else if (card instanceof Card pkcs12) {
+        seats.add(new AgentSetup.Seat(pkcs12, policy));
+      } else {
+        enrolled.add(new HostedAgent(card, policy));
+      }
     }
-    AgentSetup.requireFitting(config.node(), keys.ring(), keys.identity(), seats, agents.people());
+    List<String> people =
+        agents.people().stream()
+            .filter(person -> !isOutdated(ring, config.node(), person, serial -> true))
+            .toList();
+    AgentSetup.requireFitting(config.node(), keys.ring(), keys.identity(), seats, people);
     ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
     RecordMark records = new RecordMark();
     NodeLog log =
@@ -73,7 +100,39 @@ final class AgentsPart implements NodePart {
             });
     log.remember(history);
     records.agree(keys.ring(), log);
-    return new AgentsPart(config.node(), keys, seats, agents.people(), log, history, clock);
+    return new AgentsPart(config.node(), keys, seats, enrolled, people, log, history, clock);
+  }
+
+  private static ApproverCard unlock(NodeConfig.CardFiles files) {
+    char[] pin = PinFile.read(files.pinFile());
+    try {
+      return CardLocation.of(files.card()).open(files.agent(), pin);
+    } finally {
+      Arrays.fill(pin, '\0');
+    }
+  }
+
+  /**
+   * Returns true, with a warning, if node.conf and the record disagree about an agent in a ring
+   * whose members can change. The node must still start, to serve its other agents and to receive
+   * records.
+   */
+  private static boolean isOutdated(Ring ring, String node, String name, Predicate<String> serial) {
+    boolean outdated =
+        ring.formatVersion() >= AccessPolicy.RECORD_VERSION
+            && ring.agent(name)
+                .filter(agent -> agent.node().equals(node) && serial.test(agent.serial()))
+                .isEmpty();
+    if (outdated) {
+      LoggerFactory.getLogger(AgentsPart.class)
+          .warn(
+              "{} does not serve {}: record {} does not list that card here. Update node.conf, or"
+                  + " restart the node once it has the record that adds the card",
+              node,
+              name,
+              ring.sequence());
+    }
+    return outdated;
   }
 
   @Override
@@ -93,6 +152,7 @@ final class AgentsPart implements NodePart {
             new SecureRandom(),
             ProcessMemory::residentBytes,
             AgentLimits.DEFAULT,
-            keys.records()));
+            keys.records()),
+        enrolled);
   }
 }
