@@ -1,5 +1,8 @@
 package io.countersign.coordinator.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -18,6 +21,7 @@ import java.util.TreeMap;
  * @param imported true if an existing private key was split into shares
  * @param robust true if a wrong partial signature is always detected
  * @param pem SubjectPublicKeyInfo
+ * @param settings absent in a ring without an access policy
  */
 record KeyView(
     String name,
@@ -31,11 +35,11 @@ record KeyView(
     boolean digestOnly,
     boolean imported,
     boolean robust,
-    String pem) {
+    String pem, @JsonInclude(JsonInclude.Include.NON_NULL) PolicyDetails.@Nullable Settings settings) {
 
   private static final int LINE = 64;
 
-  static KeyView of(Ring.KeySet key) {
+  static KeyView of(Ring.KeySet key, Ring ring) {
     KeyRecord record = key.record();
     return new KeyView(
         key.name(),
@@ -45,11 +49,11 @@ record KeyView(
         record.devices().stream().map(KeyRecord.Device::name).toList(),
         new TreeMap<>(record.families()),
         new TreeMap<>(record.algorithms()),
-        new TreeMap<>(record.quorums()),
+        PolicyDetails.quorums(key, ring),
         record.digestOnly(),
         record.imported(),
         key.families().keySet().stream().allMatch(Family::robust),
-        pem(key));
+        pem(key), PolicyDetails.exist(ring) ? PolicyDetails.settings(key.name(), ring) : null);
   }
 
   static String pem(Ring.KeySet key) {

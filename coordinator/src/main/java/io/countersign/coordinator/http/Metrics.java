@@ -129,8 +129,7 @@ final class Metrics {
         gauge(
             "countersign_agent_up",
             "1 if an agent can be asked.",
-            status.agents(),
-            agent -> Labels.of("agent", agent.name(), "device", agent.device()),
+            eachOnce(status.agents()), agent -> Labels.of("agent", agent.name(), "device", agent.node().isEmpty() ? "" : agent.device()),
             agent -> agent.state().equals("up") ? 1 : 0));
     all.add(
         gauge(
@@ -148,6 +147,13 @@ final class Metrics {
             StatusView.KeyView::threshold));
     all.addAll(CountMetrics.of(counts));
     return new MetricSnapshots(all);
+  }
+
+  /** Returns one entry per approver, although a person may serve several devices. */
+  private static Collection<StatusView.AgentView> eachOnce(List<StatusView.AgentView> agents) {
+    Map<String, StatusView.AgentView> byName = new LinkedHashMap<>();
+    agents.forEach(agent -> byName.merge(agent.name(), agent, (one, other) -> one.state().equals("up") ? one : other));
+    return byName.values();
   }
 
   private static Labels device(StatusView.DeviceView device) {

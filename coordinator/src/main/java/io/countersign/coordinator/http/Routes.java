@@ -17,6 +17,7 @@ import static akka.http.javadsl.server.Directives.pathPrefix;
 import static akka.http.javadsl.server.Directives.post;
 import static akka.http.javadsl.server.PathMatchers.segment;
 
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -192,7 +193,7 @@ final class Routes {
         pathPrefix("keys", () -> pathPrefix(segment(), this::keyRoutes)),
         path("challenge", () -> get(() -> complete(inbox.challenge()))),
         path("formats", () -> onGet(this::formats)),
-        path("status", () -> onGet(() -> ask(requester).thenApply(Routes::ok))),
+        path("status", () -> onGet(() -> ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
         path("metrics", () -> onGet(() -> metrics(requester))),
         path("health", () -> onGet(() -> health(requester))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
@@ -201,7 +202,7 @@ final class Routes {
 
   private Route keyRoutes(String name) {
     return concat(
-        pathEnd(() -> get(() -> complete(ok(KeyView.of(key(name)))))),
+        pathEnd(() -> get(() -> complete(ok(KeyView.of(key(name), ring))))),
         path("public.pem", () -> get(() -> complete(pem(key(name))))));
   }
 

@@ -1,5 +1,5 @@
 /**
- * Read-only reports: {@code StatusViews} builds the ring's status, and {@code Counters} and {@code
+ * Read-only reports: {@code StatusViews} builds the ring's status, {@code PolicyDetails} adds its access policy, and {@code Counters} and {@code
  * Ages} supply the metrics.
  */
 @NullMarked

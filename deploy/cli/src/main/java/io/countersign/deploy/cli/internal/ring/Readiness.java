@@ -29,7 +29,7 @@ public final class Readiness {
   }
 
   /**
-   * Waits for all devices and approvers.
+   * Waits for all devices, and for the approvers whose cards are on nodes.
    *
    * @param held nodes not to wait for
    * @throws CommandFailure {@link ExitCode#REMOTE} naming those that were not up in time
@@ -75,7 +75,7 @@ public final class Readiness {
     }
     for (StatusView.AgentView agent : status.agents()) {
       boolean ready = !agent.state().equals("down");
-      if (!held.contains(agent.node())) {
+      if (!agent.node().isEmpty() && !held.contains(agent.node())) {
         note(ready, agent.name(), "agent " + agent.name() + " is up", held, announced, missing);
       }
     }

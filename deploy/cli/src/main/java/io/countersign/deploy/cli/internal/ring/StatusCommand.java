@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -33,10 +34,10 @@ public final class StatusCommand implements Callable<Integer> {
     RingFolder folder = NodeHost.requireRequester(options.existing());
     try (Session session = Session.open(folder)) {
       StatusView status = session.api().status();
-      if (options.json()) {
-        Console.json(status);
+      if (session.ring().sequence() < status.record()) { fetchRecords(session); }
+ if (options.json()) { Console.json(PolicyDetails.json(status, session.ring()));
       } else {
-        StatusText.lines(status).forEach(Console::print);
+        StatusText.lines(status, session.ring()).forEach(Console::print);
         if (session.config().coordinators().size() > 1) {
           Console.print("coordinators");
           session
@@ -46,9 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
-      if (session.ring().sequence() < status.record()) {
-        fetchRecords(session);
-      }
+      
       ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);
     }
@@ -56,7 +55,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /**
-   * Fetches newer configuration records, since another requester may have turned erasing on or off.
+   * Fetches newer configuration records, since another requester may have changed quorums or erasing.
    */
   private static void fetchRecords(Session session) throws InterruptedException {
     try {

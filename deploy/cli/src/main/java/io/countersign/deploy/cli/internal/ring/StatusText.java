@@ -1,5 +1,10 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.time.internal.Durations;
@@ -14,7 +19,7 @@ final class StatusText {
 
   private StatusText() {}
 
-  static List<String> lines(StatusView status) {
+  static List<String> lines(StatusView status, Ring ring) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "ring %s, record %d, coordinator %s%s"
@@ -26,7 +31,12 @@ final class StatusText {
     lines.add("devices");
     status.devices().forEach(device -> lines.add("  " + device(device)));
     lines.add("agents");
-    status.agents().forEach(agent -> lines.add("  " + agent(agent)));
+    boolean detailed = PolicyDetails.exist(ring);
+    if (detailed) {
+      approvers(status.agents()).forEach(line -> lines.add("  " + line));
+    } else {
+      status.agents().forEach(agent -> lines.add("  " + agent(agent)));
+    }
     lines.add("keys");
     for (StatusView.KeyView key : status.keys()) {
       lines.add(
@@ -39,6 +49,7 @@ final class StatusText {
                   key.of(),
                   key.text(),
                   key.imported() ? "  imported: existed whole once" : ""));
+ ring.key(key.name()).filter(known -> detailed && !known.deleted()).ifPresent(known -> lines.add("           " + approvals(known, ring)));
     }
     lines.add("requests (%d open)".formatted(status.open()));
     status.requests().forEach(request -> lines.add("  " + request(request)));
@@ -111,6 +122,37 @@ final class StatusText {
             because(agent.reason()),
             agent.policy(),
             agent.keys().isEmpty() ? "no key" : String.join(", ", agent.keys()));
+  }
+
+  /** Returns one line per approver, or several if a person's rights differ between devices. */
+  private static List<String> approvers(List<StatusView.AgentView> agents) {
+    Map<List<Object>, List<StatusView.AgentView>> alike = new LinkedHashMap<>();
+    for (StatusView.AgentView agent : agents) {
+      alike.computeIfAbsent(List.of(agent.name(), agent.state(), agent.keys()), same -> new ArrayList<>()).add(agent);
+    }
+    return alike.values().stream().map(StatusText::approver).toList();
+  }
+
+  private static String approver(List<StatusView.AgentView> registrations) {
+    StatusView.AgentView agent = registrations.get(0);
+    AgentKind kind = PolicyDetails.kind(agent.node());
+    String state = kind == AgentKind.PERSON
+        ? agent.state().equals("up") ? "enrolled" : agent.state()
+        : (agent.state() + because(agent.reason()) + " " + agent.policy()).strip();
+    return "%-10s %-7s at %s  %s  for %s".formatted(agent.name(), kind.label(),
+        registrations.stream().map(StatusView.AgentView::device).collect(Collectors.joining(", ")), state,
+        agent.keys().isEmpty() ? "no key" : String.join(", ", agent.keys()));
+  }
+
+  private static String approvals(Ring.KeySet key, Ring ring) {
+    PolicyDetails.Settings settings = PolicyDetails.settings(key.name(), ring);
+    return PolicyDetails.quorums(key, ring).entrySet().stream()
+            .map(quorum -> quorum.getValue() + " at " + quorum.getKey())
+            .collect(Collectors.joining(", ", "approvals: ", ""))
+        + (settings.veto() ? "; veto" : "")
+        + (settings.chained() ? "; chained" : "")
+        + (settings.selfApproval() ? "; self-approval" : "")
+        + (settings.ownerConsent() ? "; owner consent" : "");
   }
 
   private static String because(String reason) {
