@@ -26,6 +26,7 @@ import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.notice.QueuedListener;
 import io.countersign.coordinator.internal.request.RequestCore;
@@ -140,8 +141,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             AuditWriter.create(setup, log, auditLog.heads(), counters, fromAudit), "scribe");
     this.distributor =
         context.spawn(ConfigDistributor.create(setup, log, channel, fromDistributor), "registrar");
+    ActorRef<VetoForwarder.Message> vetoes =
+        context.spawn(VetoForwarder.create(setup, board, channel), "vetoes");
     this.arrivals =
-        new InboundRouter(ring, index, monitor, auditWriter, distributor, context.getLog());
+        new InboundRouter(ring, index, monitor, auditWriter, distributor, vetoes, context.getLog());
     CombineRunner combining =
         new CombineRunner(
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
@@ -164,6 +167,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             ReleasedSignature::stored,
             counters,
             new QueuedListener(listener),
+            vetoes,
             fromRequests);
     this.requests =
         new RequestActors<>(

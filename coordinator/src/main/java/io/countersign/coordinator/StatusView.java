@@ -98,8 +98,8 @@ public record StatusView(
    * @param state {@code up}, {@code down}, {@code halted} (their node is halted), {@code locked}
    *     (their node is up, but their card is locked), {@code revoked} or {@code expired}
    * @param reason why their node is halted; otherwise empty
-   * @param policy {@code ask} for a person, whose node is empty; else the policy that their node reports, such as {@code auto}; empty if
-   *     unknown
+   * @param policy {@code ask} for a person, whose node is empty; else the policy that their node
+   *     reports, such as {@code auto}; empty if unknown
    * @param keys the keys that they may approve for
    */
   public record AgentView(

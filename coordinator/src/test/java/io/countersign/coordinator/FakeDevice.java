@@ -73,6 +73,9 @@ public final class FakeDevice {
     if (message instanceof DeviceProtocol.Heads) {
       return new DeviceProtocol.HeadTold(HeadStatement.NONE);
     }
+    if (message instanceof DeviceProtocol.Veto m) {
+      return new DeviceProtocol.Vetoed(m.request(), name);
+    }
     if (message instanceof DeviceProtocol.Prepare m) {
       return voted(m);
     }

@@ -109,7 +109,7 @@ public final class FakeNet implements Outbox, AutoCloseable {
   }
 
   /** Registers an observer that sees each message to a node before the node replies. */
-  void watch(Consumer<WireMessage> consumer) {
+  public void watch(Consumer<WireMessage> consumer) {
     watcher = consumer;
   }
 

@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.token.TokenStore;
 import io.countersign.protocol.internal.node.Handlers;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,7 @@ class GuardianHandlersTest {
     Handlers.in(AuditWriter.class, "createReceive").assertCover(AuditWriter.Message.class);
     Handlers.in(ConfigDistributor.class, "createReceive")
         .assertCover(ConfigDistributor.Message.class);
+    Handlers.in(VetoForwarder.class, "createReceive").assertCover(VetoForwarder.Message.class);
     Handlers.in(TokenStore.class, "commandHandler").assertCover(TokenStore.Message.class);
   }
 }

@@ -1,7 +1,6 @@
 package io.countersign.coordinator.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.jspecify.annotations.Nullable;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
@@ -11,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response of {@code GET /v1/keys/{name}}.
@@ -35,7 +35,8 @@ record KeyView(
     boolean digestOnly,
     boolean imported,
     boolean robust,
-    String pem, @JsonInclude(JsonInclude.Include.NON_NULL) PolicyDetails.@Nullable Settings settings) {
+    String pem,
+    @JsonInclude(JsonInclude.Include.NON_NULL) PolicyDetails.@Nullable Settings settings) {
 
   private static final int LINE = 64;
 
@@ -53,7 +54,8 @@ record KeyView(
         record.digestOnly(),
         record.imported(),
         key.families().keySet().stream().allMatch(Family::robust),
-        pem(key), PolicyDetails.exist(ring) ? PolicyDetails.settings(key.name(), ring) : null);
+        pem(key),
+        PolicyDetails.exist(ring) ? PolicyDetails.settings(key.name(), ring) : null);
   }
 
   static String pem(Ring.KeySet key) {

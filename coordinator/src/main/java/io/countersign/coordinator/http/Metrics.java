@@ -129,7 +129,10 @@ final class Metrics {
         gauge(
             "countersign_agent_up",
             "1 if an agent can be asked.",
-            eachOnce(status.agents()), agent -> Labels.of("agent", agent.name(), "device", agent.node().isEmpty() ? "" : agent.device()),
+            eachOnce(status.agents()),
+            agent ->
+                Labels.of(
+                    "agent", agent.name(), "device", agent.node().isEmpty() ? "" : agent.device()),
             agent -> agent.state().equals("up") ? 1 : 0));
     all.add(
         gauge(
@@ -152,7 +155,10 @@ final class Metrics {
   /** Returns one entry per approver, although a person may serve several devices. */
   private static Collection<StatusView.AgentView> eachOnce(List<StatusView.AgentView> agents) {
     Map<String, StatusView.AgentView> byName = new LinkedHashMap<>();
-    agents.forEach(agent -> byName.merge(agent.name(), agent, (one, other) -> one.state().equals("up") ? one : other));
+    agents.forEach(
+        agent ->
+            byName.merge(
+                agent.name(), agent, (one, other) -> one.state().equals("up") ? one : other));
     return byName.values();
   }
 

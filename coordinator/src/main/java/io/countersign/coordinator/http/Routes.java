@@ -17,7 +17,6 @@ import static akka.http.javadsl.server.Directives.pathPrefix;
 import static akka.http.javadsl.server.Directives.post;
 import static akka.http.javadsl.server.PathMatchers.segment;
 
-import io.countersign.coordinator.internal.status.PolicyDetails;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -39,6 +38,7 @@ import akka.http.scaladsl.model.EntityStreamSizeException;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
@@ -193,7 +193,12 @@ final class Routes {
         pathPrefix("keys", () -> pathPrefix(segment(), this::keyRoutes)),
         path("challenge", () -> get(() -> complete(inbox.challenge()))),
         path("formats", () -> onGet(this::formats)),
-        path("status", () -> onGet(() -> ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
+        path(
+            "status",
+            () ->
+                onGet(
+                    () ->
+                        ask(requester).thenApply(status -> ok(PolicyDetails.json(status, ring))))),
         path("metrics", () -> onGet(() -> metrics(requester))),
         path("health", () -> onGet(() -> health(requester))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),

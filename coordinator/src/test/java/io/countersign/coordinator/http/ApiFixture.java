@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.AgentCall;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
@@ -21,6 +22,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.wire.WireMessage;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,6 +40,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -177,6 +180,29 @@ final class ApiFixture {
    * @param evidence the agent's signed decision; empty for a read
    */
   HttpResponse<String> call(String agent, String target, String evidence) throws Exception {
+    return call(
+        terminal,
+        agent,
+        made.ring().agent(agent).orElseThrow().serial(),
+        made.cardSigner(agent),
+        target,
+        evidence);
+  }
+
+  /** Shows each message to a device or agents' node. */
+  void watch(Consumer<WireMessage> watcher) {
+    net.watch(watcher);
+  }
+
+  /** An approver's call with the given client and card. */
+  HttpResponse<String> call(
+      HttpClient client,
+      String agent,
+      String serial,
+      Jws.Signer card,
+      String target,
+      String evidence)
+      throws Exception {
     byte[] nonce = new byte[16];
     new SecureRandom().nextBytes(nonce);
     String hash =
@@ -189,14 +215,13 @@ final class ApiFixture {
             made.ring().genesis().hex(),
             TestRing.COORDINATOR,
             agent,
-            json(send("/v1/challenge", "", "")).get("challenge").asText(),
+            json(send(client, "GET", "/v1/challenge", "", "")).get("challenge").asText(),
             HexFormat.of().formatHex(nonce),
             evidence.isEmpty() ? "GET" : "POST",
             target,
             hash);
-    String signed =
-        call.sign(made.ring().agent(agent).orElseThrow().serial(), made.cardSigner(agent));
-    return send(target, evidence.isEmpty() ? "" : "{\"evidence\": \"" + evidence + "\"}", signed);
+    String body = evidence.isEmpty() ? "" : "{\"evidence\": \"" + evidence + "\"}";
+    return send(client, call.method(), target, body, call.sign(serial, card));
   }
 
   /**
@@ -219,7 +244,7 @@ final class ApiFixture {
     return send(other, method, target, body, "");
   }
 
-  private HttpResponse<String> send(
+  HttpResponse<String> send(
       HttpClient client, String method, String target, String body, String call) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri(target))

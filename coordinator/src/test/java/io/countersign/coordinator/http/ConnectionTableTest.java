@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests which connection is evicted when there are too many. */
@@ -85,5 +86,23 @@ class ConnectionTableTest {
     }
 
     assertThat(ended).containsExactly(1, 2);
+  }
+
+  @Test
+  void strangersWhoWereAnsweredEvictOnlyEachOther() {
+    ConnectionTable small = new ConnectionTable(4);
+    AtomicInteger evictions = new AtomicInteger();
+    var member =
+        new ConnectionTable.Caller(InetAddress.getLoopbackAddress(), evictions::incrementAndGet);
+    small.accepted(member);
+    small.requestArrived(member);
+    small.answered(member);
+    for (int i = 0; i < 10; i++) {
+      var stranger = new ConnectionTable.Caller(InetAddress.getLoopbackAddress(), () -> {});
+      small.accepted(stranger);
+      small.requestArrived(stranger);
+      small.answeredStranger(stranger);
+    }
+    assertThat(evictions).hasValue(0);
   }
 }

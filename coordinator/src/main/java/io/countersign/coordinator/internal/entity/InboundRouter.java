@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.HealthMonitor;
+import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -25,6 +26,7 @@ public record InboundRouter(
     ActorRef<HealthMonitor.Message> monitor,
     ActorRef<AuditWriter.Message> auditWriter,
     ActorRef<ConfigDistributor.Message> distributor,
+    ActorRef<VetoForwarder.Message> vetoes,
     Logger log) {
 
   /** Routes one decrypted, authenticated message. */
@@ -42,6 +44,10 @@ public record InboundRouter(
       onHead(from, told.head());
     } else if (message instanceof AgentProtocol.AgentHeadTold told) {
       onHead(from, told.head());
+    } else if (message instanceof DeviceProtocol.Vetoed vetoed) {
+      vetoes.tell(new VetoForwarder.Answered(vetoed.request(), from));
+    } else if (message instanceof DeviceProtocol.Refused refused && refused.attempt() == 0) {
+      onVetoRefused(from, refused);
     } else if (message instanceof ServerProtocol server) {
       onServer(from, server);
     } else {
@@ -90,5 +96,18 @@ public record InboundRouter(
   private void onHead(String from, HeadStatement head) {
     monitor.tell(new HealthMonitor.HeadReported(from, head));
     auditWriter.tell(new AuditWriter.HeadReported(from, head));
+  }
+
+  /** Ends the resending of a veto, unless the device may accept it later. */
+  private void onVetoRefused(String device, DeviceProtocol.Refused refused) {
+    Refusal.Code code = refused.refusal().code();
+    if (code != Refusal.Code.BUSY && code != Refusal.Code.NOT_READY) {
+      log.warn(
+          "{} rejects the veto of request {}: {}",
+          device,
+          refused.request(),
+          refused.refusal().check());
+      vetoes.tell(new VetoForwarder.Answered(refused.request(), device));
+    }
   }
 }

@@ -4,13 +4,17 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.Announcer;
 import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.Optional;
 
 /**
@@ -69,6 +73,7 @@ final class RequestPublisher {
             .getLog()
             .info("request {} ({}): {} {}", id, view.name(), view.state(), view.reason());
       }
+      stored.veto().ifPresent(veto -> forward(stored.resolved(), veto));
       shown = Optional.of(view);
       long bytes = stored.isOpen() ? stored.resolved().content().map(Octets::length).orElse(0) : 0;
       parts.parent().tell(new RequestNotice.Updated(id, view, bytes));
@@ -110,5 +115,14 @@ final class RequestPublisher {
         shown.filter(RequestView::over).orElseGet(() -> views.of(stored, progress, quorumView));
     return new CoordinatorCommand.Found(
         view, released, resolved.signed(), stored.isOpen() ? resolved.content() : Optional.empty());
+  }
+
+  private void forward(ResolvedRequest resolved, RequestEvent.Dissented veto) {
+    parts
+        .vetoes()
+        .tell(
+            new VetoForwarder.Forward(
+                new DeviceProtocol.Veto(id, resolved.signed().jws().text(), veto.evidence()),
+                resolved.key().record().devices().stream().map(KeyRecord.Device::name).toList()));
   }
 }

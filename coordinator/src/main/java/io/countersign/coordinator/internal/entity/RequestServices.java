@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
@@ -43,6 +44,7 @@ public record RequestServices(
     Verifier verifier,
     Counters counters,
     ApprovalListener listener,
+    ActorRef<VetoForwarder.Message> vetoes,
     ActorRef<RequestNotice> parent) {
 
   /** Verifies a stored signature again before it is released (I4). */

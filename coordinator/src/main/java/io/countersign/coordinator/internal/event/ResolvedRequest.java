@@ -311,15 +311,18 @@ public final class ResolvedRequest {
   }
 
   /**
-   * Verifies a request from the journal again. That is impossible once its requester's identity key
-   * is replaced: such a request is only parsed, and {@link #whyOver} ends it if it is still open.
+   * Verifies a request from the journal again, under the identity key that its requester had then.
+   * If that key was replaced, {@link #whyOver} ends the request.
    */
   static SignedRequest reread(String text, Ring ring) {
     if (ring.formatVersion() >= AccessPolicy.RECORD_VERSION) {
       Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
       SigningRequest request = SignedRequest.again(text);
-      if (hasFormerKey(jws, request, ring)) {
-        return new SignedRequest(jws, request, jws.payloadSha256());
+      for (Ring.Party former : ring.history(request.requester())) {
+        if (hasFormerKey(jws, request, ring) && former.serial().equals(jws.keyId())) {
+          jws.verify(jws.algorithm(), former.serial(), former::verify, "request:signature");
+          return new SignedRequest(jws, request, jws.payloadSha256());
+        }
       }
     }
     return SignedRequest.verified(text, ring);

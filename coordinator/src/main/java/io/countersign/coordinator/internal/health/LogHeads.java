@@ -19,6 +19,7 @@ public final class LogHeads {
   private final Ring ring;
   private final Map<String, HeadStatement> heads = new TreeMap<>();
   private final Map<String, HeadStatement> greatest = new TreeMap<>();
+  private long checkedRecord = -1;
 
   /**
    * Starts from earlier heads.
@@ -32,6 +33,7 @@ public final class LogHeads {
 
   /** Stores a node's own head if its signature verifies. */
   public void reported(String from, HeadStatement head) {
+    forgetReplaced();
     HeadStatement before = heads.get(from);
     boolean same = before != null && before.sameHead(head);
     if (!same && ring.party(from).filter(head::saidBy).isPresent()) {
@@ -42,6 +44,7 @@ public final class LogHeads {
 
   /** Returns the highest head that the node ever reported, if any. */
   public List<HeadStatement> greatestOf(String node) {
+    forgetReplaced();
     return Stream.ofNullable(greatest.get(node)).toList();
   }
 
@@ -53,6 +56,7 @@ public final class LogHeads {
    * @param turn a counter that drives the rotation
    */
   public List<HeadStatement> forNode(String node, long turn) {
+    forgetReplaced();
     List<HeadStatement> others = new ArrayList<>(heads.values());
     others.removeIf(head -> head.node().equals(node));
     if (others.size() > HeadStatement.MOST) {
@@ -61,5 +65,19 @@ public final class LogHeads {
     return Stream.concat(greatestOf(node).stream(), others.stream())
         .limit(HeadStatement.MOST)
         .toList();
+  }
+
+  /** Drops the heads of nodes that have a new identity key, and with it a new log. */
+  private void forgetReplaced() {
+    if (checkedRecord != ring.sequence()) {
+      checkedRecord = ring.sequence();
+      heads.values().removeIf(this::isOfFormerKey);
+      greatest.values().removeIf(this::isOfFormerKey);
+    }
+  }
+
+  private boolean isOfFormerKey(HeadStatement head) {
+    return ring.history(head.node()).size() > 1
+        && ring.party(head.node()).filter(head::saidBy).isEmpty();
   }
 }

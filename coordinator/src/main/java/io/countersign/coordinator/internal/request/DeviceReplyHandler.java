@@ -181,6 +181,11 @@ final class DeviceReplyHandler {
       step.phase(new Phase.Idle());
     } else if (outcome instanceof CombineOutcome.Combined combined
         && phase instanceof Phase.Combining values) {
+      if (!Quorums.confirm(step)) {
+        Attempts.fail(
+            step, "approvals stopped counting while the devices signed", List.of(), List.of());
+        return;
+      }
       step.resolved()
           .ringRecord(combined.signature().octets())
           .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));

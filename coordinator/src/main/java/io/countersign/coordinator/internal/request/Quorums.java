@@ -2,12 +2,17 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.Quorum;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Persists a request's approvals, so that approvers are not asked again after a crash (I6). */
@@ -62,5 +67,42 @@ final class Quorums {
       }
     }
     step.progress(step.progress().withFlushAt(Optional.empty()));
+  }
+
+  /**
+   * Verifies the signers' approvals once more before a release, and stores only those that count
+   * now: the evidence is judged by the current record, which may be newer than the votes.
+   *
+   * @return false if a signer no longer has its quorum
+   */
+  static boolean confirm(TransitionBuilder step) {
+    if (step.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
+      return true;
+    }
+    List<RequestEvent> pruned = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
+    for (String signer : step.stored().signerNames()) {
+      Quorum quorum = QuorumView.of(step).quorum(signer);
+      String device = quorum.approvingDevice();
+      if (!seen.add(device)) {
+        continue;
+      }
+      List<String> stored =
+          texts(step.stored().approvals().getOrDefault(device, Map.of()).values());
+      List<String> counting =
+          texts(quorum.counting(stored, step.resolved().signed(), step.wallClock(), reason -> {}));
+      if (counting.size() < quorum.need()) {
+        return false;
+      }
+      if (counting.size() < stored.size()) {
+        pruned.add(new RequestEvent.ApprovalsGathered(device, counting, step.seconds()));
+      }
+    }
+    pruned.forEach(step::emit);
+    return true;
+  }
+
+  private static List<String> texts(Collection<SignedApproval> approvals) {
+    return approvals.stream().map(approval -> approval.jws().text()).toList();
   }
 }

@@ -87,6 +87,8 @@ import java.util.Optional;
  *  51    any open    a person refused, key has a veto   refused       Dissented, Failed; Veto to all devices
  *  52    any open    an approval lapsed, lost its card, same          it no longer counts; its agent is wanted again
  *                    its right or its link
+ *  53    combining   signature, but a signer has lost   collecting    AttemptFailed
+ *                    its quorum
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line

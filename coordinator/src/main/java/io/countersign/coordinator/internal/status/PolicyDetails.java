@@ -1,21 +1,22 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.AgentKind;
-import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Ring;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.TreeMap;
-import java.util.Map;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Adds what a ring's access policy says to the status, whose record types cannot gain fields. */
 public final class PolicyDetails {
   private PolicyDetails() {}
 
   /** A key's approval settings, as in {@link AccessPolicy.Key}. */
-  public record Settings(boolean selfApproval, boolean veto, boolean chained, boolean ownerConsent) {}
+  public record Settings(
+      boolean selfApproval, boolean veto, boolean chained, boolean ownerConsent) {}
 
   /** Returns true if the ring's records carry a policy. Other rings show no details. */
   public static boolean exist(Ring ring) {
@@ -25,13 +26,17 @@ public final class PolicyDetails {
   /** Returns the approvals that each of a key's devices needs now. */
   public static Map<String, Integer> quorums(Ring.KeySet key, Ring ring) {
     Map<String, Integer> quorums = new TreeMap<>();
-    key.record().quorums().keySet().forEach(device -> quorums.put(device, ring.quorum(key, device)));
+    key.record()
+        .quorums()
+        .keySet()
+        .forEach(device -> quorums.put(device, ring.quorum(key, device)));
     return quorums;
   }
 
   public static Settings settings(String key, Ring ring) {
     AccessPolicy.Key settings = ring.settings(key);
-    return new Settings(settings.selfApproval(), settings.veto(), settings.chained(), settings.ownerConsent());
+    return new Settings(
+        settings.selfApproval(), settings.veto(), settings.chained(), settings.ownerConsent());
   }
 
   /**
@@ -47,8 +52,12 @@ public final class PolicyDetails {
       ((ObjectNode) agent).put("kind", kind(agent.path("node").asText()).label());
     }
     for (JsonNode shown : tree.path("keys")) {
-      ring.key(shown.path("name").asText()).ifPresent(key ->
-          ((ObjectNode) shown).putPOJO("quorums", quorums(key, ring)).putPOJO("settings", settings(key.name(), ring)));
+      ring.key(shown.path("name").asText())
+          .ifPresent(
+              key ->
+                  ((ObjectNode) shown)
+                      .putPOJO("quorums", quorums(key, ring))
+                      .putPOJO("settings", settings(key.name(), ring)));
     }
     return tree;
   }

@@ -1,6 +1,6 @@
 /**
- * Read-only reports: {@code StatusViews} builds the ring's status, {@code PolicyDetails} adds its access policy, and {@code Counters} and {@code
- * Ages} supply the metrics.
+ * Read-only reports: {@code StatusViews} builds the ring's status, {@code PolicyDetails} adds its
+ * access policy, and {@code Counters} and {@code Ages} supply the metrics.
  */
 @NullMarked
 package io.countersign.coordinator.internal.status;

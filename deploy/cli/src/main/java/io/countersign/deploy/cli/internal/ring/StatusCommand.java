@@ -1,7 +1,7 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -34,8 +34,11 @@ public final class StatusCommand implements Callable<Integer> {
     RingFolder folder = NodeHost.requireRequester(options.existing());
     try (Session session = Session.open(folder)) {
       StatusView status = session.api().status();
-      if (session.ring().sequence() < status.record()) { fetchRecords(session); }
- if (options.json()) { Console.json(PolicyDetails.json(status, session.ring()));
+      if (session.ring().sequence() < status.record()) {
+        fetchRecords(session);
+      }
+      if (options.json()) {
+        Console.json(PolicyDetails.json(status, session.ring()));
       } else {
         StatusText.lines(status, session.ring()).forEach(Console::print);
         if (session.config().coordinators().size() > 1) {
@@ -47,7 +50,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
       }
       Consumer<String> out = options.json() ? Console::say : Console::print;
-      
+
       ErasingNotice.lines(session.ring(), folder).forEach(out);
       ExpiryNotice.print(session, folder);
     }
@@ -55,7 +58,8 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /**
-   * Fetches newer configuration records, since another requester may have changed quorums or erasing.
+   * Fetches newer configuration records, since another requester may have changed quorums or
+   * erasing.
    */
   private static void fetchRecords(Session session) throws InterruptedException {
     try {

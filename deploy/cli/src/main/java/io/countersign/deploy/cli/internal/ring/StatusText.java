@@ -1,16 +1,16 @@
 package io.countersign.deploy.cli.internal.ring;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.countersign.protocol.evidence.AgentKind;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.status.PolicyDetails;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats a ring's status as text. */
@@ -49,7 +49,9 @@ final class StatusText {
                   key.of(),
                   key.text(),
                   key.imported() ? "  imported: existed whole once" : ""));
- ring.key(key.name()).filter(known -> detailed && !known.deleted()).ifPresent(known -> lines.add("           " + approvals(known, ring)));
+      ring.key(key.name())
+          .filter(known -> detailed && !known.deleted())
+          .ifPresent(known -> lines.add("           " + approvals(known, ring)));
     }
     lines.add("requests (%d open)".formatted(status.open()));
     status.requests().forEach(request -> lines.add("  " + request(request)));
@@ -128,7 +130,10 @@ final class StatusText {
   private static List<String> approvers(List<StatusView.AgentView> agents) {
     Map<List<Object>, List<StatusView.AgentView>> alike = new LinkedHashMap<>();
     for (StatusView.AgentView agent : agents) {
-      alike.computeIfAbsent(List.of(agent.name(), agent.state(), agent.keys()), same -> new ArrayList<>()).add(agent);
+      alike
+          .computeIfAbsent(
+              List.of(agent.name(), agent.state(), agent.keys()), same -> new ArrayList<>())
+          .add(agent);
     }
     return alike.values().stream().map(StatusText::approver).toList();
   }
@@ -136,12 +141,19 @@ final class StatusText {
   private static String approver(List<StatusView.AgentView> registrations) {
     StatusView.AgentView agent = registrations.get(0);
     AgentKind kind = PolicyDetails.kind(agent.node());
-    String state = kind == AgentKind.PERSON
-        ? agent.state().equals("up") ? "enrolled" : agent.state()
-        : (agent.state() + because(agent.reason()) + " " + agent.policy()).strip();
-    return "%-10s %-7s at %s  %s  for %s".formatted(agent.name(), kind.label(),
-        registrations.stream().map(StatusView.AgentView::device).collect(Collectors.joining(", ")), state,
-        agent.keys().isEmpty() ? "no key" : String.join(", ", agent.keys()));
+    String state =
+        kind == AgentKind.PERSON
+            ? agent.state().equals("up") ? "enrolled" : agent.state()
+            : (agent.state() + because(agent.reason()) + " " + agent.policy()).strip();
+    return "%-10s %-7s at %s  %s  for %s"
+        .formatted(
+            agent.name(),
+            kind.label(),
+            registrations.stream()
+                .map(StatusView.AgentView::device)
+                .collect(Collectors.joining(", ")),
+            state,
+            agent.keys().isEmpty() ? "no key" : String.join(", ", agent.keys()));
   }
 
   private static String approvals(Ring.KeySet key, Ring ring) {

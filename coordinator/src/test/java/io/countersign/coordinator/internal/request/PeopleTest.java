@@ -1,0 +1,358 @@
+package io.countersign.coordinator.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedDissent;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.LocalChange;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.wire.AgentProtocol;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.Refusal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests requests in a 2-of-3 ring where two of ada, bo and cy decide every device. */
+class PeopleTest {
+  private static final List<String> ALL = List.of("device-1", "device-2", "device-3");
+
+  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final Ring ring = made.ring();
+  private final TestPeople people = new TestPeople(made);
+  private final RequestBench bench = new RequestBench(made);
+
+  @Test
+  void twoPeopleSignAndNoNodeIsAsked() {
+    start(false, false);
+    assertThat(bench.last.effects()).isEmpty();
+    assertThat(bench.view().missing())
+        .isEqualTo("people 0 of 2 (needs: 2 of ada, bo, cy); waits for ada, bo, cy");
+
+    approve("ada");
+    bench.restart();
+    assertThat(bench.view().people().text()).isEqualTo("people 1 of 2 (needs: bo or cy)");
+    assertThat(wanted()).containsExactly("bo", "cy");
+
+    approve("bo");
+    play();
+    assertThat(bench.view().state()).isEqualTo("signed");
+    assertThat(bench.view().people().approved()).containsExactly("ada", "bo");
+  }
+
+  @Test
+  void oneBadApprovalSpoilsTheWholeDecision() {
+    start(false, false);
+    String good = approval("ada", "device-1", 600);
+    assertThat(refusal("ada", good + " " + approval("bo", "device-2", 600)))
+        .isEqualTo("approval:agent");
+    assertThat(refusal("ada", good + " " + good)).isEqualTo("approval:twice");
+    assertThat(refusal("ada", approval("ada", "device-1", 20))).isEqualTo("approval:expired");
+  }
+
+  @Test
+  void aWithdrawalCoversAllDevicesAndBreaksTheChainBehindIt() {
+    start(false, true);
+    bench.slot = false;
+    String stale = approvals("bo", 600);
+    approve("ada");
+    assertThat(refusal("bo", stale)).isEqualTo("approval:chain");
+    approve("bo");
+    assertThat(wanted()).isEmpty();
+
+    dissent("ada", Dissent.WITHDRAW);
+    assertThat(bench.last.quorumView().chainsOf("bo").values()).hasSize(3).allMatch(List::isEmpty);
+
+    bench.now = bench.now.plusSeconds(1);
+    bench.slot = true;
+    approve("bo");
+    approve("ada");
+    assertThat(preparedWith()).containsExactly("bo", "ada");
+  }
+
+  @Test
+  void aLapsedApprovalIsWantedAgainButNotWithoutEnd() {
+    start(false, false);
+    for (int i = 0; i < Decisions.APPROVALS_MAX; i++) {
+      take("ada", Approval.TYPE, approval("ada", "device-1", 31));
+      assertThat(bench.last.wake().orElseThrow()).isBeforeOrEqualTo(bench.now.plusSeconds(2));
+      bench.tick(Duration.ofSeconds(2));
+      assertThat(bench.last.quorumView().approvals("device-1")).isEmpty();
+    }
+    assertThat(refusal("ada", approval("ada", "device-1", 31))).isEqualTo("approval:again");
+  }
+
+  @Test
+  void aNewCardAndANewPersonApproveAnOpenRequest() {
+    start(false, false);
+    approve("ada");
+    change(people.add(RingChange.of(ring), "ada", ALL));
+    change(people.add(RingChange.of(ring), "di", ALL));
+    assertThat(wanted()).containsExactly("ada", "bo", "cy", "di");
+
+    approve("di");
+    approve("ada");
+    play();
+    assertThat(bench.view().state()).isEqualTo("signed");
+  }
+
+  @Test
+  void nothingIsReleasedOnTheApprovalOfACardReplacedMeanwhile() {
+    start(false, false);
+    approve("ada");
+    approve("bo");
+    bench.answerAll();
+    bench.answerAll();
+    people.take(ring, people.add(RingChange.of(ring), "ada", ALL));
+
+    bench.compute();
+
+    assertThat(bench.view().state()).isEqualTo("collecting");
+  }
+
+  @Test
+  void aVetoEndsTheRequestEvenWhileDevicesVote() {
+    start(true, false);
+    approve("ada");
+    approve("bo");
+    dissent("bo", Dissent.REFUSE);
+    bench.restart();
+    assertThat(bench.view().reason()).isEqualTo("bo vetoed it: wrong draft");
+    assertThat(bench.stored.veto()).isPresent();
+  }
+
+  @Test
+  void aRequestThatCannotReachItsQuorumSaysWhy() {
+    start(false, false);
+    dissent("bo", Dissent.REFUSE);
+    assertThat(bench.stored.isOpen()).isTrue();
+
+    requester("ada", List.of("swa", TestRing.MAIN));
+
+    assertThat(bench.view().reason()).contains("bo declined", "ada controls the requester");
+    assertThat(bench.stored.veto()).isEmpty();
+  }
+
+  @Test
+  void aRequestEndsWhenItsRequesterLosesTheRight() {
+    start(false, false);
+    requester("", List.of("swa"));
+    assertThat(bench.view().reason()).startsWith("request:rights");
+  }
+
+  @Test
+  void aChangedQuorumAppliesToAnOpenRequest() {
+    start(false, false);
+    approve("ada");
+    change(settings(Map.of("device-1", 3, "device-2", 3), false, false));
+    approve("bo");
+    assertThat(bench.view().missing()).endsWith("waits for cy");
+  }
+
+  @Test
+  void machinesExtendAChainInTurn() {
+    people.take(ring, settings(Map.of(), false, true));
+    bench.submit("parallel");
+    assertThat(chainedAsks()).hasSize(2).allMatch(ask -> ask.chain().isEmpty());
+    AgentProtocol.AskChainedApproval first = chainedAsks().get(0);
+
+    bench.approve(first.agent());
+
+    AgentProtocol.AskChainedApproval second = chainedAsks().get(0);
+    assertThat(second.chain()).map(SignedApproval::agentOf).containsExactly(first.agent());
+    bench.approve(second.agent()); // It names no link.
+    assertThat(bench.view().people().approved()).containsExactly(first.agent());
+  }
+
+  @Test
+  void aMachineThatDefersIsAwaitedLikeAPerson() {
+    bench.submit("parallel");
+    String agent = bench.asked().get(0);
+    Refusal deferred =
+        Refusal.of(
+            Refusal.Code.NOT_AUTHORIZED, AgentProtocol.Declined.DEFERRED, "left to a person");
+    Ring.Agent known = ring.agent(agent).orElseThrow();
+    bench.feed(
+        new RequestInput.FromAgents(
+            known.node(),
+            new AgentProtocol.Declined(
+                bench.stored.resolved().id(), agent, known.device(), false, deferred)));
+
+    assertThat(bench.view().people().declined()).isEmpty();
+    assertThat(wanted()).containsExactly(agent);
+  }
+
+  @Test
+  void everySignerOfALocalChangeGetsTheApprovalsOfOneDevice() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    var staff = new AccessPolicy.LocalClass("staff", "device-3", 2, List.of(TestRing.MAIN));
+    people.take(ring, RingChange.of(ring).policy(policy -> policy.withClasses(List.of(staff))));
+    SigningRequest r = made.adminRequest(RequestBench.DOCUMENT, bench.now).request();
+    SigningRequest local =
+        new SigningRequest(
+            r.v(),
+            r.key(),
+            r.purpose(),
+            r.alg(),
+            r.mode(),
+            r.digest(),
+            r.size(),
+            LocalChange.requestName(3, "staff"),
+            r.form(),
+            r.requester(),
+            r.notBefore(),
+            r.notAfter(),
+            r.nonce());
+    var signer = made.identity(TestRing.REQUESTER);
+    bench.feed(
+        new RequestInput.Submitted(
+            SignedRequest.sign(local, signer.publicKey().serial(), signer::sign),
+            Optional.empty()));
+    assertThat(bench.last.quorumView().chainsOf("ada")).containsOnlyKeys("device-3");
+    bench.down("device-3");
+
+    approve("ada");
+    approve("bo");
+    assertThat(preparedWith()).containsExactly("ada", "bo");
+    play();
+
+    assertThat(EvidenceWriter.of(bench.stored, ring, line -> "").file().signers())
+        .hasSize(2)
+        .allMatch(one -> one.approvals().size() == 2);
+  }
+
+  private void start(boolean veto, boolean chained) {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    if (veto || chained) {
+      people.take(ring, settings(Map.of(), veto, chained));
+    }
+    bench.submit("parallel");
+  }
+
+  private RingChange settings(Map<String, Integer> quorums, boolean veto, boolean chained) {
+    var key = new AccessPolicy.Key(TestRing.MAIN, quorums, false, veto, chained, false);
+    return RingChange.of(ring).policy(policy -> policy.with(key));
+  }
+
+  private void requester(String person, List<String> keys) {
+    var entry = new AccessPolicy.Requester(TestRing.REQUESTER, person, keys);
+    change(RingChange.of(ring).policy(policy -> policy.with(entry)));
+  }
+
+  private void change(RingChange change) {
+    people.take(ring, change);
+    bench.tick(Duration.ZERO);
+  }
+
+  private void play() {
+    bench.play(Duration.ofSeconds(5), bench.honestBut((device, question) -> Optional.empty()));
+  }
+
+  private Set<String> wanted() {
+    return bench.last.quorumView().wantedPeople();
+  }
+
+  private List<String> preparedWith() {
+    String signer = bench.stored.signerNames().get(0);
+    return ((DeviceProtocol.Prepare) bench.questions().get(signer))
+        .approvals().stream().map(SignedApproval::agentOf).toList();
+  }
+
+  private List<AgentProtocol.AskChainedApproval> chainedAsks() {
+    return bench.last.effects().stream()
+        .filter(RequestEffect.ToAgents.class::isInstance)
+        .map(
+            effect ->
+                (AgentProtocol.AskChainedApproval) ((RequestEffect.ToAgents) effect).message())
+        .toList();
+  }
+
+  private void approve(String name) {
+    take(name, Approval.TYPE, approvals(name, 600));
+  }
+
+  private String approvals(String name, long seconds) {
+    return String.join(
+        " ",
+        bench.last.quorumView().devicesOf(name).stream()
+            .map(device -> approval(name, device, seconds))
+            .toList());
+  }
+
+  private String approval(String name, String device, long seconds) {
+    SigningRequest request = bench.stored.resolved().request();
+    long now = bench.now.getEpochSecond();
+    Approval approval =
+        new Approval(
+            Approval.VERSION,
+            bench.stored.resolved().id().hex(),
+            device,
+            ring.party(device).orElseThrow().serial(),
+            request.digest(),
+            request.key(),
+            request.purpose(),
+            name,
+            now,
+            Math.min(now + seconds, request.notAfter()));
+    return SignedApproval.sign(
+            approval,
+            AgentKind.PERSON,
+            bench.last.quorumView().lastLink(device),
+            serial(name),
+            people.signer(name))
+        .jws()
+        .text();
+  }
+
+  private void dissent(String name, String act) {
+    Dissent dissent =
+        new Dissent(
+            Dissent.VERSION,
+            bench.stored.resolved().id().hex(),
+            "device-2",
+            bench.stored.resolved().request().digest(),
+            name,
+            act,
+            "wrong draft",
+            bench.now.getEpochSecond());
+    take(
+        name,
+        Dissent.TYPE,
+        SignedDissent.sign(dissent, serial(name), people.signer(name)).jws().text());
+  }
+
+  private String serial(String name) {
+    return ring.agent(name).orElseThrow().serial();
+  }
+
+  private void take(String name, String type, String evidence) {
+    Decisions.Outcome outcome = decide(name, type, evidence);
+    assertThat(outcome.refused()).isEmpty();
+    bench.feed(new RequestInput.Decided(outcome.events()));
+  }
+
+  private String refusal(String name, String approvals) {
+    Decisions.Outcome outcome = decide(name, Approval.TYPE, approvals);
+    assertThat(outcome.events()).isEmpty();
+    return ((CoordinatorCommand.NotTaken) outcome.refused().orElseThrow()).why().check();
+  }
+
+  private Decisions.Outcome decide(String name, String type, String evidence) {
+    return new Decisions(ring, bench.stored, bench.last.quorumView(), bench.now)
+        .of(bench.stored.resolved().id(), name, type, evidence);
+  }
+}
