@@ -41,6 +41,7 @@ final class ActionChecker {
   private final Trace trace;
   private final Ring ring;
   private final String coordinator;
+  private final boolean countsApprovals;
 
   /** One key {@code node kind request attempt-or-agent} for each durable log entry. */
   private final Set<String> recorded = new HashSet<>();
@@ -65,8 +66,12 @@ final class ActionChecker {
   private final Set<String> mayRelease = new HashSet<>();
   private final Set<String> mayHop = new HashSet<>();
 
-  /** Creates the checker; {@code coordinator} names the honest coordinator. */
-  ActionChecker(Trace trace, Ring ring, String coordinator) {
+  /**
+   * @param coordinator name of the honest coordinator
+   * @param countsApprovals false if a {@link PeopleChecker} judges the quorums
+   */
+  ActionChecker(Trace trace, Ring ring, String coordinator, boolean countsApprovals) {
+    this.countsApprovals = countsApprovals;
     this.trace = trace;
     this.ring = ring;
     this.coordinator = coordinator;
@@ -126,7 +131,7 @@ final class ActionChecker {
             .map(jws -> approvals.getOrDefault(jws, ""))
             .filter(approval -> approval.startsWith(own))
             .collect(Collectors.toSet());
-    if (people.size() >= quorum(device, message.plan())
+    if ((!countsApprovals || people.size() >= quorum(device, message.plan()))
         && isDocument(message.content(), message.request())) {
       agreed.put(device + " " + message.header().hex(), message.plan().signers());
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Client {
   static final String KEY = "main";
-  private static final String NAME = "operator";
+  static final String NAME = "operator";
   private static final long VALID_SECONDS = 3600;
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
   private static final Duration WAIT = Duration.ofSeconds(4);
@@ -61,7 +61,7 @@ final class Client {
   private int asked;
 
   /** The content of a request: the document, the key and the signing options. */
-  private record Order(
+  record Order(
       String key,
       String purpose,
       String name,
@@ -112,7 +112,7 @@ final class Client {
     this.coordinator = coordinator;
     this.name = name;
     this.document = order.document().toByteArray();
-    this.request = request(world, world.random("nonce of " + name), order);
+    this.request = request(world, world.random("nonce of " + name), order, VALID_SECONDS);
     this.line =
         world
             .actors()
@@ -126,7 +126,8 @@ final class Client {
                 Props.empty());
   }
 
-  private static SignedRequest request(World world, Random random, Order order) {
+  /** Signs a request that is valid from now on. */
+  static SignedRequest request(World world, Random random, Order order, long validSeconds) {
     SignatureAlgorithm algorithm = order.algorithm();
     byte[] document = order.document().toByteArray();
     byte[] nonce = new byte[16];
@@ -145,7 +146,7 @@ final class Client {
             SigningRequest.FORM_CONTENT,
             NAME,
             now.getEpochSecond(),
-            now.getEpochSecond() + VALID_SECONDS,
+            now.getEpochSecond() + validSeconds,
             HexFormat.of().formatHex(nonce));
     IdentitySigner signer = world.known().identity(NAME);
     return SignedRequest.sign(wanted, signer.publicKey().serial(), signer::sign);

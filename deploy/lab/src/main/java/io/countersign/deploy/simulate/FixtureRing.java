@@ -36,7 +36,6 @@ import java.util.Map;
 final class FixtureRing {
   private static final String FILE = "known-ring.json";
 
-  private final String record;
   private final Ring ring;
   private final Map<String, IdentitySigner> identities = new HashMap<>();
   private final Map<String, AgreementKey> agreements = new HashMap<>();
@@ -52,8 +51,7 @@ final class FixtureRing {
       Map<String, Map<String, List<String>>> shares) {}
 
   private FixtureRing(Content content) {
-    this.record = content.record();
-    this.ring = pinned(record);
+    this.ring = pinned(content.record());
     this.shares = content.shares();
     content.identities().forEach((n, key) -> identities.put(n, IdentitySigner.fromPem(pem(key))));
     content.agreements().forEach((n, key) -> agreements.put(n, AgreementKey.fromPem(pem(key))));
@@ -108,9 +106,9 @@ final class FixtureRing {
     return ring;
   }
 
-  /** Returns a private copy of the ring with the given later records applied. Slow. */
+  /** Returns a private copy of the ring with the given later records applied. */
   Ring ownRing(Collection<String> later) {
-    Ring own = pinned(record);
+    Ring own = ring.snapshot();
     later.forEach(text -> own.take(own.next(text)));
     return own;
   }
@@ -137,7 +135,8 @@ final class FixtureRing {
     return ShareVault.dealt(ring, device, record -> share(device, record), Engines.best());
   }
 
-  private DealtShare share(String device, PublicRecord record) {
+  /** Returns a device's share of one sharing. */
+  DealtShare share(String device, PublicRecord record) {
     List<byte[]> rows = new ArrayList<>();
     for (String row : of(of(shares, device), record.keyId().toString())) {
       rows.add(Base64.getDecoder().decode(row));

@@ -4,6 +4,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Observes every message and log entry, and passes them to the checkers of the invariants in
@@ -13,8 +14,14 @@ final class InvariantChecker {
   private final ActionChecker acts;
   private final HeartbeatChecker silence;
   private final RollbackChecker rollbacks;
+  private final Optional<PeopleChecker> people;
 
-  InvariantChecker(ActionChecker acts, HeartbeatChecker silence, RollbackChecker rollbacks) {
+  InvariantChecker(
+      ActionChecker acts,
+      HeartbeatChecker silence,
+      RollbackChecker rollbacks,
+      Optional<PeopleChecker> people) {
+    this.people = people;
     this.rollbacks = rollbacks;
     this.acts = acts;
     this.silence = silence;
@@ -29,6 +36,7 @@ final class InvariantChecker {
   void logged(String node, String line) {
     acts.logged(node, line);
     rollbacks.logged(node, line);
+    people.ifPresent(checker -> checker.logged(node, line));
   }
 
   RollbackChecker rollbacks() {
@@ -63,6 +71,7 @@ final class InvariantChecker {
       silence.acts(node);
     }
     acts.left(node, message);
+    people.ifPresent(checker -> checker.left(node, message));
   }
 
   /** Called when a message reaches a running node. */

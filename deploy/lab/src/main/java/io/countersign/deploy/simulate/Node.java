@@ -87,7 +87,7 @@ abstract class Node {
     return takesRecords ? world.known().ownRing(files.records().values()) : world.known().ring();
   }
 
-  /** Lets the node apply configuration records from its next start on, which makes starts slow. */
+  /** Lets the node apply configuration records from its next start on. */
   final void takeRecords() {
     takesRecords = true;
   }

@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 
 /**
  * The result of simulating a range of seeds.
@@ -35,6 +36,23 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
   public static Runs of(
       long from, long seeds, int threads, Duration most, int mostBroken, LongConsumer done)
       throws InterruptedException {
+    return of(seed -> Simulation.run(seed, null), from, seeds, threads, most, mostBroken, done);
+  }
+
+  /**
+   * Like {@link #of(long, long, int, Duration, int, LongConsumer)}, for any kind of simulation.
+   *
+   * @param simulation runs one seed
+   */
+  public static Runs of(
+      LongFunction<Outcome> simulation,
+      long from,
+      long seeds,
+      int threads,
+      Duration most,
+      int mostBroken,
+      LongConsumer done)
+      throws InterruptedException {
     long begin = System.nanoTime();
     AtomicLong next = new AtomicLong(from);
     AtomicLong signed = new AtomicLong();
@@ -52,7 +70,7 @@ public record Runs(long from, long seeds, long signed, List<Outcome> broken, lon
                     if (seed >= from + seeds || size(broken) >= mostBroken) {
                       return;
                     }
-                    Outcome outcome = Simulation.run(seed, null);
+                    Outcome outcome = simulation.apply(seed);
                     signed.addAndGet(outcome.signed());
                     done.accept(ran.incrementAndGet());
                     if (outcome.broken().isPresent()) {

@@ -1,11 +1,10 @@
 package io.countersign.deploy.simulate;
 
-import akka.actor.typed.ActorSystem;
-import io.countersign.protocol.evidence.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,51 +31,27 @@ public final class Simulation {
   private static final int PAST_EXPIRY_ONE_IN = 4;
   private static final int MOST_FAULTS = 8;
   private static final int MOST_CLIENTS = 4;
-  private static final String COORDINATOR = "coordinator";
 
   private final World world;
-  private final Eavesdropper eavesdropper;
+  private final Site site;
   private final CoordinatorNode coordinator;
-  private final List<DeviceNode> devices = new ArrayList<>();
-  private final List<Node> nodes = new ArrayList<>();
-  private final List<HeartbeatSourceNode> sources = new ArrayList<>();
+  private final List<DeviceNode> devices;
+  private final List<Node> nodes;
   private final List<Client> clients = new ArrayList<>();
   private final Nemesis nemesis;
-  private final HeartbeatChecker silence;
   private final InvariantChecker checker;
   private final ByzantineCoordinator impostor;
 
   private Simulation(long seed, @Nullable Consumer<String> reader) {
-    Timeline timeline = new Timeline(World.random(seed, "order"));
-    Trace trace = new Trace(timeline, reader);
-    FixtureRing known = FixtureRing.get();
-    SimulatedDisk empty = new SimulatedDisk(timeline, new Random(seed), line -> {});
-    ActorSystem<Void> actors = Threadless.start(timeline, new SimulatedJournal(empty.mount()));
-    world = new World(seed, timeline, trace, known, actors);
-    eavesdropper = new Eavesdropper(trace, known);
-    silence = new HeartbeatChecker(trace, timeline, known);
-    checker =
-        new InvariantChecker(
-            new ActionChecker(trace, known.ring(), COORDINATOR),
-            silence,
-            new RollbackChecker(trace, COORDINATOR));
-    Network network = new Network(timeline, trace, world.random("network"), eavesdropper, checker);
-    for (String name : known.names(Role.DEVICE)) {
-      devices.add(new DeviceNode(world, network, name, checker));
-    }
-    nodes.addAll(devices);
-    for (String name : known.names(Role.AGENTS)) {
-      nodes.add(new AgentsNode(world, network, name, checker));
-    }
-    coordinator = new CoordinatorNode(world, network, COORDINATOR, checker);
-    nodes.add(coordinator);
-    nodes.forEach(network::add);
-    for (String name : known.names(Role.HEARTBEAT)) {
-      sources.add(new HeartbeatSourceNode(world, network, name, known.names(Role.DEVICE)));
-    }
-    nemesis = new Nemesis(world, network, nodes, sources);
-    impostor = new ByzantineCoordinator(world, network);
-    network.pass(impostor);
+    world = World.of(seed, reader);
+    site = new Site(world, Optional.empty());
+    coordinator = site.coordinator;
+    devices = site.devices;
+    nodes = site.nodes;
+    checker = site.checker;
+    nemesis = new Nemesis(world, site.network, nodes, site.sources);
+    impostor = new ByzantineCoordinator(world, site.network);
+    site.network.pass(impostor);
   }
 
   /**
@@ -95,10 +70,7 @@ public final class Simulation {
   }
 
   private void play() {
-    nodes.forEach(Node::install);
-    nodes.forEach(Node::start);
-    sources.forEach(HeartbeatSourceNode::start);
-    look();
+    site.start();
     Random random = world.random("plan");
     int wanted = 1 + random.nextInt(MOST_CLIENTS);
     for (int i = 1; i <= wanted; i++) {
@@ -185,11 +157,6 @@ public final class Simulation {
     client.begin();
   }
 
-  private void look() {
-    devices.forEach(silence::look);
-    world.timeline().after(LOOK, this::look);
-  }
-
   private boolean isSound() {
     return world.trace().broken().isEmpty();
   }
@@ -233,15 +200,8 @@ public final class Simulation {
     return new Outcome(world.seed(), world.trace().digest(), signed, world.trace().broken());
   }
 
-  /** Stops all nodes, which wipes their off-heap memory. */
   private void end() {
-    Duration now = world.timeline().now();
-    nodes.forEach(node -> node.kill(false));
-    sources.forEach(HeartbeatSourceNode::stop);
-    while (world.timeline().step(now)) {
-      // Let the processes stop.
-    }
+    site.close();
     impostor.close();
-    eavesdropper.close();
   }
 }

@@ -1,11 +1,32 @@
 package io.countersign.deploy.simulate;
 
 import akka.actor.typed.ActorSystem;
+import java.time.Instant;
 import java.util.Random;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The context shared by all parts of one simulation run. */
 record World(
     long seed, Timeline timeline, Trace trace, FixtureRing known, ActorSystem<Void> actors) {
+
+  /**
+   * Creates the context of one seed.
+   *
+   * @param reader receives the trace line by line; may be null
+   */
+  static World of(long seed, @Nullable Consumer<String> reader) {
+    Timeline timeline = new Timeline(random(seed, "order"));
+    Trace trace = new Trace(timeline, reader);
+    SimulatedDisk empty = new SimulatedDisk(timeline, new Random(seed), line -> {});
+    ActorSystem<Void> actors = Threadless.start(timeline, new SimulatedJournal(empty.mount()));
+    return new World(seed, timeline, trace, FixtureRing.get(), actors);
+  }
+
+  /** Returns the true wall-clock time. */
+  Instant now() {
+    return SimulatedClock.rightAt(timeline.now());
+  }
 
   /**
    * Returns a separate random stream for each purpose, so that an extra draw for one purpose does

@@ -11,6 +11,9 @@
  *       {@code Client} requests signatures.
  *   <li>{@code Nemesis} injects faults; {@code ByzantineCoordinator} and {@code ByzantineDevice}
  *       forge messages.
+ *   <li>{@code PeopleSimulation} runs a ring of people on the same {@code Site}: {@code Approvers}
+ *       decide, {@code Membership} changes the configuration, {@code ReplayingCoordinator} reuses
+ *       old approvals, and {@code PeopleChecker} judges each result by a {@code Roster}.
  *   <li>{@code InvariantChecker} and the other checkers report violations to {@code Trace}.
  * </ul>
  */

@@ -5,11 +5,14 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.simulate.Outcome;
+import io.countersign.deploy.simulate.PeopleSimulation;
 import io.countersign.deploy.simulate.Runs;
 import io.countersign.deploy.simulate.Simulation;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -66,6 +69,13 @@ final class DrillSimulateCommand implements Callable<Integer> {
   private Duration seconds = Duration.ofDays(365);
 
   @Option(
+      names = "--people",
+      description =
+          "Simulate a ring of people instead: approvals, withdrawals, vetoes, replays, and changes"
+              + " of members, cards and quorums.")
+  private boolean people;
+
+  @Option(
       names = "--trace",
       description = "Run one seed, --from, and print what happens, with the virtual time.")
   private boolean trace;
@@ -89,8 +99,12 @@ final class DrillSimulateCommand implements Callable<Integer> {
     return (trace ? traced() : many()).code();
   }
 
+  private Outcome run(long seed, @Nullable Consumer<String> reader) {
+    return people ? PeopleSimulation.run(seed, reader) : Simulation.run(seed, reader);
+  }
+
   private ExitCode traced() {
-    Outcome outcome = Simulation.run(from, Console::print);
+    Outcome outcome = run(from, Console::print);
     Console.say(
         "seed %d: %s (digest %s)"
             .formatted(from, outcome.broken().orElse("everything held"), outcome.digest()));
@@ -98,7 +112,9 @@ final class DrillSimulateCommand implements Callable<Integer> {
   }
 
   private ExitCode many() throws InterruptedException {
-    Runs runs = Runs.of(from, seeds, threads, seconds, MOST_BROKEN, this::progress);
+    Runs runs =
+        Runs.of(
+            seed -> run(seed, null), from, seeds, threads, seconds, MOST_BROKEN, this::progress);
     if (format.equals("json")) {
       Console.json(runs);
     } else {
@@ -111,7 +127,7 @@ final class DrillSimulateCommand implements Callable<Integer> {
               runs.signed(),
               runs.broken().size(),
               runs.millis() / 1e3));
-      runs.broken().forEach(broken -> Console.print(broken.shown()));
+      runs.broken().forEach(broken -> Console.print(broken.shown() + (people ? " --people" : "")));
     }
     return runs.broken().isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
   }
