@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;

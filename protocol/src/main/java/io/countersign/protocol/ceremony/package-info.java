@@ -11,7 +11,7 @@
  *   <li>Shared state: {@link Board} applies {@code BoardRules} and yields {@link Members}, {@link
  *       Deal} and the {@link Outcome}, or a {@link Fault}.
  *   <li>Secrets in transit: {@link SeedCommitment}, {@link SharePacket}, {@link SealedOctets}.
- *   <li>The admin key's first signatures: {@link Outputs}, {@code Certificates}.
+ *   <li>The admin key's first signatures: {@link Outputs}.
  *   <li>Audit: {@link Transcript}, {@link TranscriptCheck}.
  * </ul>
  *
