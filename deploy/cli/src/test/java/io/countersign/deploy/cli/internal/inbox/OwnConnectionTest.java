@@ -8,6 +8,8 @@ import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.deploy.cli.internal.history.DiffCommand;
+import io.countersign.deploy.cli.internal.history.HistoryCommand;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.deploy.client.internal.CardConnection;
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** A person with a card and a connection file, against a coordinator that may lie. */
 class OwnConnectionTest {
@@ -126,6 +129,13 @@ class OwnConnectionTest {
     assertThat(run("inbox", id)).isEqualTo(6);
     assertThat(run("approve", id)).isEqualTo(6);
     assertThat(server.posted).isEmpty();
+  }
+
+  @Test
+  void showsTheHistoryToACard() {
+    assertThat(run(new CommandLine(new HistoryCommand()))).isZero();
+    assertThat(run(new CommandLine(new DiffCommand()), "0", "1", "--format", "json")).isZero();
+    assertThat(run(new CommandLine(new DiffCommand()), "0", "2")).isEqualTo(1);
   }
 
   @Test
@@ -313,11 +323,15 @@ class OwnConnectionTest {
   }
 
   private int run(String... words) {
+    return run(CountersignCommand.commandLine(), words);
+  }
+
+  private int run(CommandLine command, String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--home", home.toString(), "--non-interactive"));
     all.addAll(List.of("--connection", home.resolve("ring.connection").toString()));
     all.addAll(List.of("--card", cards.resolve("ada.card").toString()));
     all.addAll(List.of("--pin-file", cards.resolve("pin").toString()));
-    return CountersignCommand.commandLine().execute(all.toArray(String[]::new));
+    return command.execute(all.toArray(String[]::new));
   }
 }
