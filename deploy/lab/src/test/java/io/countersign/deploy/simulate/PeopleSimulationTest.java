@@ -32,6 +32,7 @@ class PeopleSimulationTest {
           "removes .* in record",
           "replaces the card .* in record",
           "sets the quorum .* in record",
+          "coordinator +Veto to",
           "has logged a veto",
           "releases a signature$",
           "releases a signature of a chained key",
