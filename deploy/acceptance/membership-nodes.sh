@@ -38,7 +38,7 @@ expect 0 cs admin add-node bots --local --role agents
 (umask 077 && echo "a long enough PIN" >bot.pin)
 echo 'version = 1, rules = [{ keys = [main] }]' >bot.rules
 expect 0 cs card new bot --card bot.card --pin-file bot.pin --output bot.enrol
-expect 0 cs admin add-agent bot.enrol --device amber --key main --node bots --rules bot.rules
+expect 0 cs admin add-agent bot.enrol --device amber --key main --node bots --rules bot.rules --accept-enrolments
 until_true 60 cs node configure bots --card bot.card --pin-file bot.pin
 
 say "nodes get new keys, one of them after losing its disk"
