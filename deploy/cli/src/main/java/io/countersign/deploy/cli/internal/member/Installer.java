@@ -15,6 +15,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.local.PartyFiles;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -124,9 +125,9 @@ final class Installer {
   }
 
   private void expose(String node) throws IOException {
-    Path link = home.resolve(node);
-    if (home.equals(Path.of("/var/lib/countersign")) && !Files.isSymbolicLink(link)) {
-      Files.createSymbolicLink(link, home.relativize(folder.node(node).path()));
+    Optional<SystemPlace> system = SystemPlace.forHome(home);
+    if (system.isPresent()) {
+      system.get().expose(ring.name(), node);
     }
   }
 
