@@ -19,6 +19,7 @@ import io.countersign.coordinator.EmbeddedDirectory;
 import io.countersign.coordinator.RequestDirectory;
 import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.coordinator.shared.Database;
@@ -28,6 +29,7 @@ import io.countersign.coordinator.shared.SharedRecords;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.notify.internal.ApproverNotifier;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -63,6 +65,7 @@ final class CoordinatorPart implements NodePart {
   private final CoordinatorLog log;
   private final Clock clock;
   private final Optional<Database> database;
+  private final Optional<ApproverNotifier> notifier;
 
   private CoordinatorPart(
       String name,
@@ -71,7 +74,9 @@ final class CoordinatorPart implements NodePart {
       NodeKeys keys,
       CoordinatorLog log,
       Clock clock,
-      Optional<Database> database) {
+      Optional<Database> database,
+      Optional<ApproverNotifier> notifier) {
+    this.notifier = notifier;
     this.database = database;
     this.name = name;
     this.config = config;
@@ -90,7 +95,8 @@ final class CoordinatorPart implements NodePart {
       NodeConfig.CoordinatorPart coordinator,
       NodeKeys keys,
       Clock clock,
-      UnaryOperator<LogStore> disk)
+      UnaryOperator<LogStore> disk,
+      Optional<ApproverNotifier> notifier)
       throws IOException {
     String name = config.node();
     LogStore store = disk.apply(FileLogStore.open(config.log()));
@@ -102,7 +108,7 @@ final class CoordinatorPart implements NodePart {
       throw log.unwritable().get(); // Exit, so that another coordinator takes over.
     }
     Endpoint bind = config.bind().api().orElse(coordinator.api());
-    return new CoordinatorPart(name, coordinator, bind, keys, log, clock, database);
+    return new CoordinatorPart(name, coordinator, bind, keys, log, clock, database, notifier);
   }
 
   /** Configures the shared journal if there is a database, otherwise the embedded one. */
@@ -151,12 +157,21 @@ final class CoordinatorPart implements NodePart {
           CoordinatorSetup setup =
               setup(outbox, new EmbeddedDirectory(journal, clock, keys.ring()), keys.records());
           ActorRef<CoordinatorCommand> coordinator =
-              context.spawn(Coordinator.create(setup), "coordinator");
+              context.spawn(coordinator(setup), "coordinator");
           context.watch(coordinator);
           api.serve(coordinator);
           return mailbox(
               envelope -> coordinator.tell(new CoordinatorCommand.FromNetwork(envelope)));
         });
+  }
+
+  private Behavior<CoordinatorCommand> coordinator(CoordinatorSetup setup) {
+    return Coordinator.create(setup, notifier.isPresent() ? notifier.get() : ApprovalListener.NONE);
+  }
+
+  @Override
+  public void ended() {
+    notifier.ifPresent(ApproverNotifier::close);
   }
 
   private void startCleaning(ActorSystem<?> system, Database shared) {
@@ -175,7 +190,7 @@ final class CoordinatorPart implements NodePart {
     return new LeaderElection.Parts(
         new LeasePoller(shared, lease, records, keys.ring(), InstantSource.system()),
         new SharedJournal(shared),
-        Coordinator.create(setup(outbox, List::of, records)),
+        coordinator(setup(outbox, List::of, records)),
         api::serve,
         api::standBy);
   }

@@ -67,7 +67,7 @@ public final class NodeMain {
    * @return the exit code, one of {@link NodeExit}
    */
   public static int run(Path conf, Clock clock) {
-    return run(conf, clock, new NodeParts());
+    return run(conf, clock, new NodeParts(conf));
   }
 
   /** Runs a node with a custom role factory, for tests. */

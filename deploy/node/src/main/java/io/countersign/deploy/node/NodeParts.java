@@ -3,15 +3,28 @@ package io.countersign.deploy.node;
 import io.countersign.coordinator.journal.JournalStore;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.notify.internal.ApproverNotifier;
 import io.countersign.protocol.log.LogStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Optional;
 
 /**
  * Opens the {@link NodePart} for the configured role. Tests override it to inject storage faults or
  * to substitute a role.
  */
 class NodeParts {
+  /** The directory of {@code node.conf}; without it, a coordinator sends no notifications. */
+  private final Optional<Path> directory;
+
+  NodeParts() {
+    this.directory = Optional.empty();
+  }
+
+  NodeParts(Path conf) {
+    this.directory = Optional.ofNullable(conf.toAbsolutePath().getParent());
+  }
 
   /**
    * @throws IOException if a log or journal cannot be used
@@ -27,7 +40,10 @@ class NodeParts {
       return MessageServerPart.open(config, server, keys, clock, this::log);
     }
     NodeConfig.CoordinatorPart coordinator = (NodeConfig.CoordinatorPart) config.part();
-    return CoordinatorPart.open(config, coordinator, keys, clock, this::log);
+    Optional<ApproverNotifier> notifier =
+        directory.map(
+            path -> new ApproverNotifier(path, config.ring(), clock, ApproverNotifier.PAUSES));
+    return CoordinatorPart.open(config, coordinator, keys, clock, this::log, notifier);
   }
 
   /** Wraps the audit log storage of a device, message server or coordinator. */

@@ -1,8 +1,11 @@
 package io.countersign.deploy.notify.internal;
 
+import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * notice, so changing it needs no restart. Delivery is best effort and never delays a request.
  * Thread-safe.
  */
-public final class ApproverNotifier implements AutoCloseable {
+public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   /** The default delays before each retry. */
   public static final List<Duration> PAUSES =
       List.of(Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ofMinutes(10));
@@ -30,6 +33,7 @@ public final class ApproverNotifier implements AutoCloseable {
   private static final String WHAT = "a notification";
 
   private final Path directory;
+  private final String ring;
   private final Webhook webhook;
 
   /** Reads the settings, off the caller's thread. */
@@ -50,16 +54,28 @@ public final class ApproverNotifier implements AutoCloseable {
   /**
    * @param directory holds {@code notify.conf} and the webhook's secret
    */
-  public ApproverNotifier(Path directory, Clock clock, List<Duration> pauses) {
+  public ApproverNotifier(Path directory, String ring, Clock clock, List<Duration> pauses) {
     this.directory = directory;
+    this.ring = ring;
     this.webhook = new Webhook(clock);
     this.notices = new DeliveryQueue("notify", CAPACITY, List.of(), LOG);
     this.posts = new DeliveryQueue("notify-webhook", CAPACITY, pauses, LOG);
     this.mails = new DeliveryQueue("notify-mail", CAPACITY, pauses, LOG);
   }
 
+  @Override
+  public void waiting(Octets id, SigningRequest request, List<String> people) {
+    send(Notice.waiting(ring, id.hex(), request, people));
+  }
+
+  @Override
+  public void ended(
+      Octets id, SigningRequest request, String state, String reason, List<String> people) {
+    send(Notice.ended(ring, id.hex(), request, state));
+  }
+
   /** Queues a notice. Does not block. */
-  public void send(Notice notice) {
+  void send(Notice notice) {
     offer(notices, "anyone", () -> dispatch(notice));
   }
 

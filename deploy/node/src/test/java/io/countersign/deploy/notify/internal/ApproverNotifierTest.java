@@ -67,7 +67,9 @@ class ApproverNotifierTest {
     ServerSetup setup = new ServerSetup(0, "127.0.0.1", "smtp");
     setup.setServerStartupTimeout(60_000);
     smtp = new GreenMail(setup);
-    notifier = new ApproverNotifier(directory, Clock.systemUTC(), List.of(Duration.ofMillis(1)));
+    notifier =
+        new ApproverNotifier(
+            directory, "harbour", Clock.systemUTC(), List.of(Duration.ofMillis(1)));
   }
 
   @AfterEach

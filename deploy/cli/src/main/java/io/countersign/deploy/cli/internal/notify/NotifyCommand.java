@@ -67,7 +67,7 @@ public final class NotifyCommand implements Callable<Integer> {
         config.mail().stream().flatMap(mail -> mail.to().keySet().stream()).sorted().toList();
     List<Result> results = new ArrayList<>();
     try (ApproverNotifier notifier =
-        new ApproverNotifier(file.resolveSibling(""), Clock.systemUTC(), List.of())) {
+        new ApproverNotifier(file.resolveSibling(""), node.ring(), Clock.systemUTC(), List.of())) {
       for (ApproverNotifier.Message message :
           notifier.messages(config, Notice.test(node.ring(), people))) {
         results.add(send(message));
