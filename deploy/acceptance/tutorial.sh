@@ -3,19 +3,19 @@
 # VERBOSE=1 shows all output, for updating the page.
 #
 # In a "console" block, a line that starts with "$ " is a command, and each line after it must occur in that command's output.
-# There "..." stands for any text, and ids, times, durations and the approvers in evidence may differ. A command must exit with 0, unless "echo $?" follows it.
+# There "..." stands for any text, and ids, times and durations may differ. A command must exit with 0, unless "echo $?" follows it.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
 
 countersign=$(realpath "${CS:-$countersign}")
 PATH="$(dirname "$countersign"):$PATH"
-unset COUNTERSIGN_RING
+unset COUNTERSIGN_RING COUNTERSIGN_CARD COUNTERSIGN_CONNECTION
 mkdir "$work/tutorial"
 mapfile -t lines < <(awk '/^```/ { inside = ($0 == "```console"); next } inside' "$root/deploy/docs/tutorial.md")
 cd "$work/tutorial"
 
 normalize() {
-  sed -E 's/(approved there by) .*/\1 NAMES/; s/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g; s/[0-9a-f]{16,}/ID/g; s/[0-9][0-9.]* ?m?s\b/DURATION/g; s/[[:space:]]+/ /g; s/^ //; s/ $//'
+  sed -E 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z/TIME/g; s/[0-9a-f]{16,}/ID/g; s/[0-9][0-9.]* ?m?s\b/DURATION/g; s/[[:space:]]+/ /g; s/^ //; s/ $//'
 }
 
 # printed LINE: succeeds if a line of the last command's output matches.
