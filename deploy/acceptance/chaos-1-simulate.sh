@@ -8,6 +8,7 @@ if [ "${FULL:-}" = 1 ]; then
 fi
 say "seed $seed"
 "$countersign" drill simulate --seeds "$seeds" --from "$seed" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed broke: countersign drill simulate --from SEED --trace shows it"
+"$countersign" drill simulate --people --seeds "$seeds" --from "$seed" 2>"$work/talk" | sed 's/^/   | /' || fail "a seed with people broke"
 java -Xmx1500m \
   -Dplanted.folder=deploy/acceptance/planted-simulate \
   -cp "$(test_classpath)" io.countersign.deploy.planted.PlantedBugs "$root" "$@" >"$work/planted" 2>"$work/talk" || {

@@ -72,9 +72,9 @@ says 0 '| version 1.0' at ada approve "$id" --yes
 says 4 'waits for bo, cy' "$countersign" sign release.txt --wait 2
 [ ! -e release.txt.sig ] || fail "signed with one approval"
 says 0 'ada (person)' at bo approve "$id" --yes
-says 0 '' "$countersign" sign release.txt --wait 120 --evidence release.evidence
+says 0 '' "$countersign" sign release.txt --wait 120 --evidence
 verified release.txt
-says 0 'bo (person)' "$countersign" audit evidence release.evidence
+says 0 'bo (person)' "$countersign" verify release.txt release.txt.sig --evidence release.txt.evidence
 until_true 120 grep -q request.ended notices.json
 jq -es --arg id "$id" '.[0] | .event == "request.waiting" and .request == $id and .people == ["ada", "bo", "cy"]' notices.json >/dev/null ||
   fail "$(cat notices.json)"
@@ -84,9 +84,9 @@ say "ada and bo (SoftHSM2) approved a release; the requester alone, and with one
 enrol dee
 change=(admin add-agent dee.enrol --device all --revoke cy --words "$(words dee)")
 id=$(ask "${change[@]}")
-says 0 'revoke cy' at ada approve "$id" --yes
+says 0 'revoke approver cy' at ada approve "$id" --yes
 says 0 'dee' at bo approve "$id" --yes
-says 0 'record 1 .* is active' "$countersign" "${change[@]}" --wait 120
+says 0 'record 1 of ring local' "$countersign" "${change[@]}" --wait 120
 says 3 'revoked' at cy inbox
 say "cy left and dee joined"
 
@@ -98,7 +98,7 @@ change=(admin replace-card ada.enrol --words "$(words ada)")
 id=$(ask "${change[@]}")
 says 3 'card' at ada approve "$id" --yes
 for person in bo dee; do says 0 'ada' at $person approve "$id" --yes; done
-says 0 'record 2 .* is active' "$countersign" "${change[@]}" --wait 120
+says 0 'record 2 of ring local' "$countersign" "${change[@]}" --wait 120
 says 3 'card' at ada inbox --card ada.card
 say "ada forgot the PIN and got a new card; the old one no longer counts"
 
@@ -107,7 +107,7 @@ id=$(ask sign patch.txt)
 for person in ada dee; do says 0 '| version 1.1' at $person approve "$id" --yes; done
 says 0 '' "$countersign" sign patch.txt --wait 120
 verified patch.txt
-says 0 'ada (person)' "$countersign" audit evidence release.evidence
-says 0 'revoke cy' at dee admin history
+says 0 'ada (person)' "$countersign" verify release.txt release.txt.sig --evidence release.txt.evidence
+says 0 'revoke approver cy' at dee admin history
 expect 0 "$countersign" down >/dev/null 2>&1
 say "ada's new card and dee approved the next release, and the first one's evidence still verifies"
