@@ -32,7 +32,6 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -54,6 +53,7 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
   }
 
   private void inNode(RingFolder.NodeFolder node, NodeSettings settings) throws IOException {
+    finishMove(node.path().resolve("log"));
     NodeConfig config = NodeConfigReader.read(node.config());
     NodeProcess process = new NodeProcess(node);
     if (process.alive().isEmpty() && process.find().isPresent()) {
@@ -98,6 +98,20 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
     NodeSettings.copySecret(keys.resolve("identity.pem"), old.identity());
   }
 
+  private static Path next(Path log) {
+    return log.resolveSibling(log.getFileName() + ".new");
+  }
+
+  /**
+   * Recovers from a crash between the two moves of {@link #swapLog}, when the new log is complete.
+   * It comes first because a configuration without its log cannot be read.
+   */
+  private static void finishMove(Path log) throws IOException {
+    if (Files.notExists(log) && Files.exists(next(log))) {
+      PrivateFiles.move(next(log), log);
+    }
+  }
+
   private void swapLog(Path log) throws IOException {
     String former =
         LogVerification.claimed(log)
@@ -106,11 +120,13 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
     if (former.equals(party.serial())) {
       return;
     }
-    Path next = log.resolveSibling(log.getFileName() + ".new");
+    Collection<LogEntry> switches =
+        party.role() == Role.SATELLITE ? switches(log, former) : List.of();
+    Path next = next(log);
     PrivateFiles.deleteTree(next);
     try (IdentitySigner identity = PartyFiles.identity(newcomer.keys());
         NodeLog begun = NodeLog.create(next, LogOwners.of(party.name(), identity), clock)) {
-      for (LogEntry entry : switches(log, former)) {
+      for (LogEntry entry : switches) {
         begun.commit(List.of(entry));
       }
     }
@@ -123,13 +139,13 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
   /** Returns a satellite's last switch of each device, so that new keys switch no device on. */
   private Collection<LogEntry> switches(Path log, String serial) throws IOException {
     Map<String, LogEntry> last = new TreeMap<>();
-    Optional<Ring.Party> writer =
-        ring.history(party.name()).stream().filter(was -> was.serial().equals(serial)).findFirst();
-    if (party.role() == Role.SATELLITE && writer.isPresent()) {
-      LogVerification.of(
+    Ring.Party writer =
+        ring.history(party.name()).stream().filter(was -> was.serial().equals(serial)).findFirst()
+            .orElseThrow(() -> damaged(log, "its first entry names no key of this satellite"));
+    LogVerification.Result result = LogVerification.of(
           log,
           new NodeIdentity(party.name(), serial),
-          writer.get()::verify,
+          writer::verify,
           new LogVerification.Visitor() {
             @Override
             public void record(LogRecord record) {
@@ -141,7 +157,19 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
             @Override
             public void seal(LogHead head) {}
           });
+    if (result instanceof LogVerification.Damaged damage) {
+      throw damaged(log, damage.file() + ", line " + damage.line() + ": " + damage.reason());
     }
     return last.values();
+  }
+
+  private CommandFailure damaged(Path log, String why) {
+    return new CommandFailure(
+        ExitCode.INTEGRITY,
+        ("the new keys of %s are not installed: its log is damaged (%s), so devices that it switched"
+                + " off could come on. Restore %s from a backup and repeat this command. Without a"
+                + " backup, move the node's whole directory elsewhere and repeat this command with"
+                + " --operators: every device then starts switched on")
+            .formatted(party.name(), why, log));
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
 import io.countersign.deploy.audit.LogAudit;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
@@ -209,6 +210,17 @@ class MembershipTest {
     Welcome.read(welcome()).copyTo(config.recordFile());
     assertThatThrownBy(() -> NodeKeys.open(config, Clock.systemUTC()))
         .hasMessageContaining("node install");
+    Path segment;
+    try (Stream<Path> files = Files.list(config.log())) {
+      segment = files.filter(file -> file.toString().endsWith(".jsonl")).findFirst().orElseThrow();
+    }
+    String sound = Files.readString(segment);
+    for (String damaged : List.of(sound.replace("device-1", "device-2"), "x" + sound)) {
+      Files.writeString(segment, damaged);
+      assertThatThrownBy(this::install).hasMessageContainingAll("log is damaged", "Restore");
+      assertThat(formerLog).doesNotExist();
+    }
+    Files.writeString(segment, sound);
     install();
 
     List<LogRecord> entries = new ArrayList<>();
@@ -218,6 +230,26 @@ class MembershipTest {
     assertThat(new LogAudit(ring).audit(formerLog, Optional.empty()).isSound()).isTrue();
     assertThat(new LogAudit(ring).audit(config.log(), Optional.of("sat")).isSound()).isTrue();
     assertThat(Newcomer.of(home, "sat").path()).doesNotExist();
+  }
+
+  @Test
+  void aKeySwapThatCrashedBetweenItsMovesIsFinished() throws IOException {
+    sign(
+        PartyChanges.addNodes(
+            ring, List.of(newcomer("bots", Role.AGENTS, "a.example:7000", "")), List.of()));
+    install("--fingerprint", ring.genesis().hex());
+    Path log = NodeConfigReader.read(folder().node("bots").config()).log();
+    sign(PartyChanges.replace(ring, newcomer("bots", Role.AGENTS, "a.example:7000", "")));
+    Path next = log.resolveSibling("log.new");
+    try (IdentitySigner key = PartyFiles.identity(Newcomer.of(home, "bots").keys())) {
+      NodeLog.create(next, LogOwners.of("bots", key), Clock.systemUTC()).close();
+    }
+    Files.move(log, log.resolveSibling("log-former"));
+
+    install();
+
+    assertThat(next).doesNotExist();
+    assertThat(new LogAudit(ring).audit(log, Optional.of("bots")).isSound()).isTrue();
   }
 
   private static NodeLog openLog(NodeConfig config, List<LogRecord> entries) throws IOException {
