@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http;
 
+import java.util.Optional;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
@@ -11,12 +12,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Reads JSON request bodies, with limits on size, time and concurrent uploads. Thread-safe. */
 final class BodyReader {
@@ -27,13 +24,13 @@ final class BodyReader {
 
   private final ActorSystem<?> system;
   private final HttpSetup.Limits limits;
-  private final AtomicInteger arriving = new AtomicInteger();
-  private final Map<String, Integer> byRequester = new ConcurrentHashMap<>();
+  private final UploadSlots slots;
   private final Ring ring;
 
   BodyReader(ActorSystem<?> system, HttpSetup setup) {
     this.system = system;
     this.limits = setup.limits();
+    this.slots = new UploadSlots(limits.bodies());
     this.ring = setup.ring();
   }
 
@@ -56,8 +53,17 @@ final class BodyReader {
    * @throws Problem {@code unsupported-media-type}, {@code too-large} or {@code busy}
    */
   <T> CompletionStage<T> read(HttpRequest request, Class<T> form) {
+    return read(request, Optional.empty(), form);
+  }
+
+  /**
+   * Like {@link #read(HttpRequest, Class)}.
+   *
+   * @param card the authenticated approver, if their card is the call's only credential
+   */
+  <T> CompletionStage<T> read(HttpRequest request, Optional<String> card, Class<T> form) {
     requireJson(request);
-    return whole(request).thenApply(body -> parsed(body, form));
+    return whole(request, card).thenApply(body -> parsed(body, form));
   }
 
   /** Discards the body of an operation that takes none. */
@@ -90,7 +96,7 @@ final class BodyReader {
     }
   }
 
-  private CompletionStage<HttpEntity.Strict> whole(HttpRequest request) {
+  private CompletionStage<HttpEntity.Strict> whole(HttpRequest request, Optional<String> card) {
     if (request.entity().getContentLengthOption().orElse(0) > limits.bodyOctets()) {
       throw tooLarge();
     }
@@ -98,35 +104,17 @@ final class BodyReader {
         && strict.getData().length() <= SHORT_BYTES) {
       return CompletableFuture.completedFuture(strict);
     }
-    boolean counted = !request.entity().isStrict();
-    String requester = counted ? ClientIdentity.name(request, ring) : "";
-    if (counted) {
-      begin(requester);
-    }
+    Runnable free = request.entity().isStrict() ? () -> {} : takeSlot(request, card);
     return request
         .entity()
         .toStrict(limits.bodyTime().toMillis(), limits.bodyOctets(), system)
-        .whenComplete(
-            (body, failure) -> {
-              if (counted) {
-                end(requester);
-              }
-            });
+        .whenComplete((body, failure) -> free.run());
   }
 
-  private void begin(String requester) {
-    int all = arriving.incrementAndGet();
-    int own = byRequester.merge(requester, 1, Integer::sum);
-    if (all > limits.bodies() || own > maxPerRequester()) {
-      end(requester);
-      throw Problem.busy(
-          "the bodies of " + (all - 1) + " requests are arriving already", Duration.ofSeconds(1));
-    }
-  }
-
-  private void end(String requester) {
-    arriving.decrementAndGet();
-    byRequester.computeIfPresent(requester, (name, count) -> count > 1 ? count - 1 : null);
+  private Runnable takeSlot(HttpRequest request, Optional<String> card) {
+    return card.isPresent()
+        ? slots.forCard(card.get(), maxPerRequester())
+        : slots.forRequester(ClientIdentity.name(request, ring), maxPerRequester());
   }
 
   private static <T> T parsed(HttpEntity.Strict body, Class<T> form) {

@@ -63,18 +63,21 @@ final class InboxRoutes {
     return Routes.ok(new ChallengeView(setup.coordinator(), calls.challenge()));
   }
 
-  Route routes(HttpRequest request) {
+  /**
+   * @param card the authenticated approver, if their card is the call's only credential
+   */
+  Route routes(HttpRequest request, Optional<String> card) {
     return concat(
         pathEnd(() -> onGet(() -> list(reader(request)))),
-        pathPrefix(segment(), id -> oneRequest(request, id)));
+        pathPrefix(segment(), id -> oneRequest(request, card, id)));
   }
 
-  private Route oneRequest(HttpRequest request, String id) {
+  private Route oneRequest(HttpRequest request, Optional<String> card, String id) {
     return concat(
         pathEnd(() -> onGet(() -> show(id, reader(request), Routes.waitOf(request, setup)))),
         path("content", () -> onGet(() -> content(id, reader(request)))),
-        path("approval", () -> onPost(() -> readDecision(request, id, Approval.TYPE))),
-        path("dissent", () -> onPost(() -> readDecision(request, id, Dissent.TYPE))));
+        path("approval", () -> onPost(() -> readDecision(request, card, id, Approval.TYPE))),
+        path("dissent", () -> onPost(() -> readDecision(request, card, id, Dissent.TYPE))));
   }
 
   /** Authenticates a GET. A malformed {@code wait} is rejected before the call's nonce is spent. */
@@ -100,10 +103,10 @@ final class InboxRoutes {
     return found(id, agent, Duration.ZERO).thenApply(InboxRoutes::document);
   }
 
-  private CompletionStage<HttpResponse> readDecision(HttpRequest request, String id, String type) {
+  private CompletionStage<HttpResponse> readDecision(HttpRequest request, Optional<String> card, String id, String type) {
     Duration unused = Routes.waitOf(request, setup);
     return bodies
-        .read(request, EvidenceBody.class)
+        .read(request, card, EvidenceBody.class)
         .thenCompose(body -> decide(request, id, type, body.evidence()));
   }
 

@@ -118,7 +118,7 @@ final class Routes {
     return extractRequest(
         request ->
             handleExceptions(
-                problems(request),
+                problems(request, () -> ClientIdentity.name(request, ring)),
                 () ->
                     isByCardAlone(request)
                         ? byCard(request)
@@ -154,12 +154,17 @@ final class Routes {
     if (isChallenge(request)) {
       return complete(inbox.challenge());
     }
+    String card = calls.cardHolder(request);
+    return handleExceptions(problems(request, () -> card), () -> cardRoutes(request, card));
+  }
+
+  private Route cardRoutes(HttpRequest request, String card) {
     return authenticated(
         request,
-        calls.cardHolder(request),
+        card,
         () ->
             concat(
-                pathPrefix("inbox", () -> inbox.routes(request)),
+                pathPrefix("inbox", () -> inbox.routes(request, Optional.of(card))),
                 path(
                     segment("records").slash(segment()),
                     sequence ->
@@ -187,7 +192,7 @@ final class Routes {
   private Route v1(HttpRequest request, String requester) {
     return concat(
         pathPrefix("requests", () -> requests.routes(request, requester)),
-        pathPrefix("inbox", () -> inbox.routes(request)),
+        pathPrefix("inbox", () -> inbox.routes(request, Optional.empty())),
         pathPrefix("records", () -> records.routes(request)),
         pathPrefix("tokens", () -> tokens.routes(request, requester)),
         pathPrefix("keys", () -> pathPrefix(segment(), this::keyRoutes)),
@@ -225,12 +230,15 @@ final class Routes {
     return path.replaceAll("/(?=/|$)", "");
   }
 
-  private ExceptionHandler problems(HttpRequest request) {
+  /**
+   * @param caller gives the name under which a refusal is logged
+   */
+  private ExceptionHandler problems(HttpRequest request, Supplier<String> caller) {
     return ExceptionHandler.newBuilder()
         .matchAny(
             failure -> {
               Problem problem = problemOf(failure);
-              problem.refusal(ClientIdentity.name(request, ring)).ifPresent(coordinator::tell);
+              problem.refusal(caller.get()).ifPresent(coordinator::tell);
               return complete(
                   early(request, problem.response(), !problem.isUnauthenticated(), system));
             })
