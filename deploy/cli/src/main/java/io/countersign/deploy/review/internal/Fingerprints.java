@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 /** Short forms of the long values in a configuration. Different values have different forms. */
 final class Fingerprints {
   private static final int SERIAL_DIGITS = 32;
+  private static final int SUBJECT_CHARS = 64;
 
   private Fingerprints() {}
 
@@ -46,12 +47,17 @@ final class Fingerprints {
       X509Certificate certificate = RecordKeys.certificate("certificate", hex);
       return "%s, valid until %s, SHA-256 %s"
           .formatted(
-              certificate.getSubjectX500Principal().getName(),
+              subject(certificate.getSubjectX500Principal().getName()),
               certificate.getNotAfter().toInstant(),
               Octets.ofHex(hex).sha256().hex());
     } catch (EvidenceException e) {
       return malformed(hex);
     }
+  }
+
+  /** Quotes and cuts a subject, which the certificate's maker chose freely. */
+  static String subject(String name) {
+    return '"' + SafeText.line(name, SUBJECT_CHARS).replace("\"", "<U+0022>") + '"';
   }
 
   /** Returns the words that the card's holder reads aloud, and what else the enrolment says. */

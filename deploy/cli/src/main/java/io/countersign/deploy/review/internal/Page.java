@@ -59,7 +59,7 @@ final class Page {
 
   /** Adds a sentence that holds no free text of the document. */
   void note(String sentence) {
-    body.add(SafeText.line(sentence));
+    body.addAll(rows(SafeText.line(sentence), "    "));
   }
 
   void warn(String warning) {
@@ -75,19 +75,26 @@ final class Page {
   }
 
   private void fold(String line, String indent, int most) {
+    rows(line, indent).forEach(row -> add(row, most));
+  }
+
+  /** Folds a line of safe text to the page's width. Each further row begins with the indent. */
+  static List<String> rows(String line, String indent) {
+    List<String> rows = new ArrayList<>();
     StringBuilder row = new StringBuilder();
     int columns = 0;
     for (int point : line.codePoints().toArray()) {
       int width = point < FIRST_WIDE ? 1 : 2;
       if (columns + width > COLUMNS) {
-        add(row.toString(), most);
+        rows.add(row.toString());
         row = new StringBuilder(indent);
         columns = indent.length();
       }
       row.appendCodePoint(point);
       columns += width;
     }
-    add(row.toString(), most);
+    rows.add(row.toString());
+    return rows;
   }
 
   private void add(String row, int most) {

@@ -28,6 +28,9 @@ public record Review(
   /** Begins every line that holds text of the document. None of the sheet's own lines does. */
   private static final String MARGIN = "  | ";
 
+  /** Indents the rest of a folded change further than any change or detail begins. */
+  private static final String CONTINUED = " ".repeat(8);
+
   /**
    * @param content the request's document, already checked against its digest
    * @param full true to cut nothing
@@ -58,7 +61,10 @@ public record Review(
   /** Returns the review as lines of text, without the warnings. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>(List.of("content   " + title));
-    changes.forEach(change -> change.lines().forEach(line -> lines.add(MARGIN + line)));
+    changes.stream()
+        .flatMap(change -> change.lines().stream())
+        .flatMap(line -> Page.rows(line, CONTINUED).stream())
+        .forEach(row -> lines.add(MARGIN + row));
     body.forEach(line -> lines.add(MARGIN + line));
     if (cut) {
       lines.add("cut       not everything is shown above: add --full to see it all");

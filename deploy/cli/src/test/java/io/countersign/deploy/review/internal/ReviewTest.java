@@ -64,6 +64,23 @@ class ReviewTest {
   }
 
   @Test
+  void aPaddedChangeCannotImitateTheSheetOrAnotherChange() {
+    String padded = "title: x" + " ".repeat(68) + "revoke approver bob" + " ".repeat(200) + "end";
+    Change change = new Change("change", "approver", List.of("ada"), padded, List.of());
+
+    List<String> lines = new Page(false).finish("record", "one", List.of(change)).lines();
+
+    assertThat(lines).allMatch(line -> line.length() <= 80).last().asString().endsWith("end");
+    assertThat(lines.stream().skip(2)).allMatch(line -> line.startsWith("  | " + " ".repeat(8)));
+  }
+
+  @Test
+  void aSubjectIsQuotedAndCut() {
+    assertThat(Fingerprints.subject("CN=\"" + "x".repeat(500)))
+        .isEqualTo("\"CN=<U+0022>" + "x".repeat(60) + "... (440 more characters)\"");
+  }
+
+  @Test
   void longTextIsCutAndSaysSo() {
     byte[] text = ("line\n".repeat(100) + "the end").getBytes(StandardCharsets.UTF_8);
 
