@@ -125,7 +125,7 @@ public final class OwnHand {
     List<Step> steps = new ArrayList<>();
     for (Entitlement at : entitlements(id, signedRequest, content)) {
       List<String> chain = chainAt(at.device(), chains);
-      if (chain.stream().map(SignedApproval::agentOf).noneMatch(agent.name()::equals)) {
+      if (!at.check().hasApproved(at.verified(), chain)) {
         steps.add(new Step(at, at.check().after(at.verified(), chain)));
       }
     }

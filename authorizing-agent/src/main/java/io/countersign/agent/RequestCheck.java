@@ -177,6 +177,19 @@ final class RequestCheck {
     return link;
   }
 
+  /** Returns true if one of these untrusted texts is this agent's valid approval at this device. */
+  boolean hasApproved(ApprovalPolicy.VerifiedRequest verified, List<String> approvals) {
+    return approvals.stream().anyMatch(text -> isOwn(verified, text));
+  }
+
+  private boolean isOwn(ApprovalPolicy.VerifiedRequest verified, String text) {
+    try {
+      return previous(verified, text).approval().agent().equals(agent.name());
+    } catch (EvidenceException invalid) {
+      return false;
+    }
+  }
+
   private SignedApproval previous(ApprovalPolicy.VerifiedRequest verified, String text) {
     try {
       return SignedApproval.verified(text, verified.signed(), ring, device, verified.now());

@@ -8,6 +8,8 @@ import static io.countersign.agent.Asking.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.util.Map;
+import java.util.List;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -43,6 +45,21 @@ class OwnHandTest {
         SignedApproval.verified(
             made.jws().text(), request, RING.ring(), RING.ring().party(DEVICE).orElseThrow(), NOW);
     assertThat(verified.approval().agent()).isEqualTo(AGENT);
+  }
+
+  @Test
+  void skipsADeviceOnlyForAValidApprovalOfItsOwn() {
+    SignedRequest request = Asking.request(1);
+    SignedRequest other = Asking.request(2);
+    Octets content = Octets.of(DOCUMENT);
+    String text = request.jws().text();
+    String own = hand.approve(request.id(), text, content).jws().text();
+    String misplaced = hand.approve(other.id(), other.jws().text(), content).jws().text();
+
+    assertThat(hand.predecessors(request.id(), text, content, Map.of(DEVICE, List.of(own))))
+        .isEmpty();
+    assertThat(hand.predecessors(request.id(), text, content, Map.of(DEVICE, List.of(misplaced))))
+        .containsOnlyKeys(DEVICE);
   }
 
   @Test
