@@ -1,5 +1,8 @@
 package io.countersign.deploy.local.internal;
 
+import java.util.regex.Pattern;
+import java.util.TreeMap;
+import java.util.Map;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
@@ -20,6 +23,7 @@ public record SystemPlace(Path home, String user) {
       new SystemPlace(Path.of("/var/lib/countersign"), "countersign");
 
   private static final String ROOT = "root";
+  private static final Pattern PASSED_ON = Pattern.compile("LANG|LC_[A-Z]+|TZ|COUNTERSIGN_ROSTER");
 
   /** Returns the package's place if that is the given home directory. */
   public static Optional<SystemPlace> forHome(Path home) {
@@ -39,14 +43,27 @@ public record SystemPlace(Path home, String user) {
   /**
    * Returns a command that runs another as the service user, or empty unless the caller is root.
    * Root itself writes nothing here: the service user could redirect such writes with links.
+   *
+   * <p>The command has no controlling terminal, cannot gain privileges, and ends with the thread
+   * that starts it. Run it with {@link PipedProcess}, so that it inherits no terminal either.
+   *
+   * @param environment the caller's; only the locale, time zone and roster hash are passed on
    */
-  public Optional<List<String>> asUser(String caller, List<String> command) throws IOException {
+  public Optional<List<String>> asUser(String caller, Map<String, String> environment, List<String> command) throws IOException {
     if (!caller.equals(ROOT) || user.equals(ROOT) || !isOpenTo(caller)) {
       return Optional.empty();
     }
     List<String> whole =
         new ArrayList<>(
-            List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--init-groups", "--"));
+            List.of("setsid", "--wait", "setpriv", "--reuid=" + user, "--regid=" + user,
+   "--init-groups", "--no-new-privs", "--reset-env", "--pdeathsig=TERM", "--", "env"));
+    new TreeMap<>(environment)
+        .forEach(
+            (name, value) -> {
+              if (PASSED_ON.matcher(name).matches()) {
+                whole.add(name + "=" + value);
+              }
+            });
     whole.addAll(command);
     return Optional.of(whole);
   }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.deploy.local.internal.PipedProcess;
+import java.io.InputStream;
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
@@ -136,9 +138,11 @@ public final class JoinCommand implements Callable<Integer> {
     Path home = packaged && belongsToService(plan, seats) ? system.home() : place.home();
     if (SystemPlace.forHome(home).isPresent()) {
       Optional<List<String>> asService =
-          system.asUser(caller, JavaCommand.brief(HEAP, arguments(home)));
+          system.asUser(caller, System.getenv(), JavaCommand.brief(HEAP, arguments(home)));
       if (asService.isPresent()) {
-        return new ProcessBuilder(asService.get()).inheritIO().start().waitFor();
+        InputStream answers =
+            untilInputEnds || roster.mayAsk() ? System.in : InputStream.nullInputStream();
+        return PipedProcess.run(asService.get(), answers, Console::print, Console::say);
       }
     }
     join(plan, seats, home);

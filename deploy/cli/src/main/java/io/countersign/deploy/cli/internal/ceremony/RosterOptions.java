@@ -48,6 +48,11 @@ final class RosterOptions {
     return nonInteractive;
   }
 
+  /** Returns false if the options settle the answer, so that standard input is not read. */
+  boolean mayAsk() {
+    return !accept && !nonInteractive && (hash.isBlank() || !file.toString().isEmpty());
+  }
+
   /** Returns the source of the confirmation: these options, or a prompt. */
   Person person() throws IOException {
     String wanted =
