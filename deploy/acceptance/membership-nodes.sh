@@ -19,6 +19,7 @@ pin=$(sed -n 's/.*sha256 = "\(.*\)".*/\1/p' "$nodes/amber/node.conf")
 
 say "a requester joins from its own home"
 words=$(cs node new ci --role requester --home ci)
+expect 1 cs admin add-requester ci.join --key main,swa --yes </dev/null
 expect 6 cs admin add-requester ci.join --key main,swa --words "x$words"
 expect 0 cs admin add-requester ci.join --key main,swa --words "$words"
 expect 6 cs node install ci.welcome --home ci --fingerprint "$(printf '%064d' 0)"

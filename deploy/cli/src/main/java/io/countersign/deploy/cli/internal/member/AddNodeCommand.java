@@ -81,7 +81,7 @@ public final class AddNodeCommand implements Callable<Integer> {
     try (RingUpdater updater = RingUpdater.open(options, change)) {
       Ring now = updater.ring();
       List<JoinRequest> requests =
-          handover.isLocal() ? localRequests(updater) : handover.read(files);
+          handover.isLocal() ? localRequests(updater) : handover.read(files, now, options.isNonInteractive());
       List<String> guarded =
           noGuards
               ? List.of()
@@ -91,7 +91,7 @@ public final class AddNodeCommand implements Callable<Integer> {
                       .map(GuardPolicy::device)
                       .filter(device -> !now.revokes(device))
                       .toList();
-      List<String> warnings = new ArrayList<>(handover.comparisons(requests));
+      List<String> warnings = new ArrayList<>();
       if (has(requests, Role.COORDINATOR)) {
         requireDatabase(updater);
         if (Stream.concat(

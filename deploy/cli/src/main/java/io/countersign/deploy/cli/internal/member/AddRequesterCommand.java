@@ -78,12 +78,11 @@ public final class AddRequesterCommand implements Callable<Integer> {
       List<JoinRequest> requests =
           handover.isLocal()
               ? List.of(Handover.localRequest(now, home, file, Role.REQUESTER))
-              : handover.read(List.of(file));
+              : handover.read(List.of(file), now, options.isNonInteractive());
       JoinRequest request = requests.get(0);
       handover.prepare(updater, options, requests, List.of(file), home, new NodeSettings());
       return updater.apply(
           ring -> PartyChanges.addRequester(ring, request, person, keys),
-          handover.comparisons(requests),
           "requester " + request.name() + " is added");
     }
   }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.member;
 
+import java.io.BufferedReader;
+import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
- * The options and steps that the commands for join requests share: showing the requests' words
+ * The options and steps that the commands for join requests share: confirming the requests' words
  * before the change, and delivering the records to the new parties after it.
  */
 final class Handover {
@@ -47,15 +49,20 @@ final class Handover {
       names = "--words",
       paramLabel = "WORDS",
       split = ",",
-      description = "The words that each join request must have, for scripts.")
+      description = "The words that each join request must have (default: a prompt).")
   private List<String> words = List.of();
+
+  @Option(
+      names = "--accept-enrolments",
+      description = "Do not compare words. Use this only if you created the join requests yourself.")
+  private boolean accept;
 
   boolean isLocal() {
     return local;
   }
 
-  /** Reads join requests, and compares their words with those given. */
-  List<JoinRequest> read(List<String> files) throws IOException {
+  /** Reads join requests, and has those confirmed that the ring does not list yet. */
+  List<JoinRequest> read(List<String> files, Ring ring, boolean nonInteractive) throws IOException {
     List<JoinRequest> requests = new ArrayList<>();
     for (String file : files) {
       requests.add(JoinRequest.read(Path.of(file)));
@@ -66,7 +73,25 @@ final class Handover {
           "the join request has other words than --words, so nothing was changed: get the file"
               + " again from its maker");
     }
+    BufferedReader answers = WordsPrompt.answers(nonInteractive);
+    for (JoinRequest request : requests) {
+      if (words.isEmpty() && !PartyChanges.isListed(ring, request)) {
+        confirm(request, answers);
+      }
+    }
     return requests;
+  }
+
+  /** A join request proves possession of its keys, but not whose they are. */
+  private void confirm(JoinRequest request, BufferedReader answers) throws IOException {
+    Console.say(
+        "The join request of %s has the words: %s".formatted(request.name(), request.words()));
+    if (!accept && !WordsPrompt.confirms("the maker of " + request.name(), answers)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "the join request of %s is not confirmed, so nothing was changed: answer yes, or give --words or --accept-enrolments"
+              .formatted(request.name()));
+    }
   }
 
   /**
@@ -92,18 +117,6 @@ final class Handover {
           Clock.systemUTC().instant());
     }
     return newcomer.request();
-  }
-
-  /** Returns the lines that ask to compare the words. */
-  List<String> comparisons(List<JoinRequest> requests) {
-    return local
-        ? List.of()
-        : requests.stream()
-            .map(
-                request ->
-                    "Go on only if the maker of %s reads these words to you: %s"
-                        .formatted(request.name(), request.words()))
-            .toList();
   }
 
   /**

@@ -49,7 +49,7 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = RingUpdater.open(options, change)) {
       List<JoinRequest> requests =
-          handover.isLocal() ? List.of(localRequest(updater)) : handover.read(List.of(file));
+          handover.isLocal() ? List.of(localRequest(updater)) : handover.read(List.of(file), updater.ring(), options.isNonInteractive());
       JoinRequest request = requests.get(0);
       if (request.name().equals(updater.session().config().requester())) {
         throw new CommandFailure(
@@ -60,7 +60,7 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
       if (!force && !PartyChanges.isListed(updater.ring(), request)) {
         Handover.requireAllReachable(updater, request.name());
       }
-      List<String> warnings = new ArrayList<>(handover.comparisons(requests));
+      List<String> warnings = new ArrayList<>();
       warnings.add(request.name() + " is out of service until its new keys are installed.");
       if (request.role() == Role.SATELLITE) {
         warnings.add("A satellite that has lost its log has every device switched on.");

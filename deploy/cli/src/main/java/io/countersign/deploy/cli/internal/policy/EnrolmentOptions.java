@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -9,9 +10,6 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.RingChange;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Option;
 
 /**
@@ -89,11 +86,7 @@ final class EnrolmentOptions {
         outputs.put(file.name(), OutputFile.of(output, OutputFile.Existing.REPLACE, paths));
       }
     }
-    BufferedReader answers =
-        new BufferedReader(
-            options.isNonInteractive()
-                ? new StringReader("")
-                : new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
     for (EnrolmentFile file : files) {
       if (!ApproverChanges.isEnrolled(updater.ring(), file)) {
         confirm(file, answers);
@@ -129,9 +122,7 @@ final class EnrolmentOptions {
     if (accept) {
       return;
     }
-    Console.say("Have " + file.name() + " read their words to you. Type yes if all are the same:");
-    String answer = answers.readLine();
-    if (answer == null || !Set.of("y", "yes").contains(plain(answer))) {
+    if (!WordsPrompt.confirms(file.name(), answers)) {
       throw Names.mistake(
           "the enrolment of %s is not confirmed, so nothing was changed: answer yes, or give --words or --accept-enrolments"
               .formatted(file.name()));

@@ -125,6 +125,23 @@ class MembershipTest {
   }
 
   @Test
+  void aJoinRequestNeedsItsWordsUntilTheRingListsIt() throws IOException {
+    JoinRequest request = newcomer("bots", Role.AGENTS, "a.example:7000", "");
+
+    assertThatThrownBy(this::readBots).hasMessageContainingAll("not confirmed", "--words");
+    assertThat(readBots("--words", request.words())).containsExactly(request);
+    assertThat(readBots("--accept-enrolments")).containsExactly(request);
+    sign(PartyChanges.addNodes(ring, List.of(request), List.of()));
+    assertThat(readBots()).containsExactly(request);
+  }
+
+  private List<JoinRequest> readBots(String... arguments) throws IOException {
+    Path file = Newcomer.of(home, "bots").path().resolve(Newcomer.REQUEST);
+    return CommandLine.populateCommand(new Handover(), arguments)
+        .read(List.of(file.toString()), ring, /* nonInteractive= */ true);
+  }
+
+  @Test
   void changesThatDoNotFitAreRefused() throws IOException {
     JoinRequest taken = newcomer("agents-1", Role.HEARTBEAT, "a.example:7000", "");
     assertThatThrownBy(() -> PartyChanges.addNodes(ring, List.of(taken), List.of()))
