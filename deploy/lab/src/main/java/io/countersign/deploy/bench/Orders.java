@@ -59,10 +59,10 @@ public final class Orders implements AutoCloseable {
     this.key = key;
     this.requests = requests;
     for (KeyRecord.Device device : key.record().devices()) {
-      int need = key.record().quorums().getOrDefault(device.name(), Integer.MAX_VALUE);
+      int need = ring.quorum(key, device.name());
       List<NodeConfig.CardFiles> cards =
           ring.agentsOf(device.name(), key.name()).stream()
-              .filter(agent -> !ring.revokes(agent))
+              .filter(agent -> !ring.revokes(agent) && !agent.node().isEmpty())
               .flatMap(agent -> automatic(folder, agent))
               .limit(need)
               .toList();
