@@ -100,7 +100,7 @@ final class PlanAccessCheck {
       return; // PlanKeyCheck reports a device without its quorum.
     }
     require(
-        settings.filter(AccessPolicy.Key::selfApproval).isPresent()
+        policy.selfApproval(key.name())
             || asking.stream().anyMatch(one -> signs(key, name -> !name.equals(one.person()))),
         named
             + ": too few approvers remain without the person who asks: add people, or set"
