@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import java.util.function.Function;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -81,7 +82,7 @@ public final class ApproveCommand implements Callable<Integer> {
       if (!options.json()) {
         sheet.lines().forEach(Console::say);
       }
-      confirm(person.name());
+      confirm(person.name(), terminal());
       Decisions.report(person, submit(person, sheet, enclosed), "approved", options.json());
     }
     return ExitCode.DONE.code();
@@ -114,12 +115,26 @@ public final class ApproveCommand implements Callable<Integer> {
   }
 
   @SuppressWarnings("SystemConsoleNull")
-  private void confirm(String name) {
-    java.io.Console terminal = System.console();
-    if (terminal == null || yes || options.json() || options.isNonInteractive()) {
+  private static Optional<Function<String, @Nullable String>> terminal() {
+    java.io.Console console = System.console();
+    return console == null
+        ? Optional.empty()
+        : Optional.of(question -> console.readLine("%s", question));
+  }
+
+  /**
+   * @param terminal asks a question, and returns the answer or null at the end of input
+   */
+  void confirm(String name, Optional<Function<String, @Nullable String>> terminal) {
+    if (terminal.isEmpty() || yes || options.json()) {
       return;
     }
-    String answer = terminal.readLine("%s, is this what you approve? Type yes: ", name);
+    if (options.isNonInteractive()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "nothing is signed: --non-interactive forbids the question, so add --yes to approve");
+    }
+    String answer = terminal.get().apply(name + ", is this what you approve? Type yes: ");
     if (answer == null || !answer.strip().equals("yes")) {
       throw new CommandFailure(ExitCode.REFUSED, "not confirmed, so nothing is signed");
     }

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Optional;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardLocation;
@@ -129,6 +130,17 @@ class OwnConnectionTest {
     assertThat(run("inbox", id)).isEqualTo(6);
     assertThat(run("approve", id)).isEqualTo(6);
     assertThat(server.posted).isEmpty();
+  }
+
+  @Test
+  void nonInteractiveAtATerminalApprovesOnlyWithYes() {
+    ApproveCommand silent = CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive");
+
+    assertThatThrownBy(() -> silent.confirm("ada", Optional.of(question -> "yes")))
+        .hasMessageContaining("--yes");
+    silent.confirm("ada", Optional.empty());
+    CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive", "--yes")
+        .confirm("ada", Optional.of(question -> "no"));
   }
 
   @Test
