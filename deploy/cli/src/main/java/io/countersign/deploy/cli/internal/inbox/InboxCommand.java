@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
@@ -39,6 +41,8 @@ public final class InboxCommand implements Callable<Integer> {
   /** Each request that is verified costs a signature by the card, which may take a second. */
   private static final int MOST_VERIFIED = 25;
 
+  private static final int ID_DIGITS = 64;
+
   @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Mixin private DocumentOptions document = new DocumentOptions();
@@ -69,17 +73,18 @@ public final class InboxCommand implements Callable<Integer> {
     Optional<OutputFile> target = output.isEmpty() ? Optional.empty() : Optional.of(target());
     try (Approver person = Approver.open(options)) {
       if (request.isEmpty()) {
-        list(person);
-      } else {
-        show(person, target);
+        return list(person).code();
       }
+      show(person, target);
     }
     return ExitCode.DONE.code();
   }
 
-  private void list(Approver person) throws InterruptedException {
+  /** Lists the requests, except those that fail verification, which it reports. */
+  private ExitCode list(Approver person) throws InterruptedException {
     List<String> lines = new ArrayList<>();
     List<ObjectNode> entries = new ArrayList<>();
+    List<String> failed = new ArrayList<>();
     int verified = 0;
     for (RequestView view : person.inbox().list()) {
       RequestSummary summary = RequestSummary.of(view, person.name(), person.ring());
@@ -88,8 +93,16 @@ public final class InboxCommand implements Callable<Integer> {
       }
       boolean verify = !view.over() && verified < MOST_VERIFIED;
       if (verify) {
-        person.asked(view.id()).requireDescribedBy(view);
         verified++;
+        try {
+          person.asked(view.id()).requireDescribedBy(view);
+        } catch (EvidenceException e) {
+          String id = SafeText.line(view.id(), ID_DIGITS);
+          Console.say(
+              "request " + id + " is left out: " + SafeText.line(String.valueOf(e.getMessage())));
+          failed.add(id);
+          continue;
+        }
       }
       lines.add(summary.line() + (verify ? "" : " (not verified)"));
       entries.add(Sheet.json(summary).put("verified", verify));
@@ -98,13 +111,14 @@ public final class InboxCommand implements Callable<Integer> {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("agent", person.name());
       result.put("requests", entries);
+      result.put("failed", failed);
       Console.json(result);
-      return;
-    }
-    lines.forEach(Console::print);
-    if (lines.isEmpty()) {
+    } else if (lines.isEmpty() && failed.isEmpty()) {
       Console.say("no requests are waiting for " + person.name());
+    } else {
+      lines.forEach(Console::print);
     }
+    return failed.isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
   }
 
   private void show(Approver person, Optional<OutputFile> target)

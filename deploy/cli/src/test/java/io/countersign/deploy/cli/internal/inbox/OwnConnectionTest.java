@@ -152,9 +152,10 @@ class OwnConnectionTest {
 
   @Test
   void refusesAListThatLies() {
-    server.put("/v1/inbox", Map.of("requests", List.of(view("harmless.txt"))));
+    server.put("/v1/inbox", Map.of("requests", List.of(view("harmless.txt"), view(request.request().name()))));
 
     assertThat(run("inbox")).isEqualTo(6);
+    assertThat(server.paths).as("it goes on to the next").filteredOn(path -> path.endsWith(id)).hasSize(2);
   }
 
   @Test
