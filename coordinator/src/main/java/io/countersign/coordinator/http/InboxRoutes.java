@@ -103,7 +103,8 @@ final class InboxRoutes {
     return found(id, agent, Duration.ZERO).thenApply(InboxRoutes::document);
   }
 
-  private CompletionStage<HttpResponse> readDecision(HttpRequest request, Optional<String> card, String id, String type) {
+  private CompletionStage<HttpResponse> readDecision(
+      HttpRequest request, Optional<String> card, String id, String type) {
     Duration unused = Routes.waitOf(request, setup);
     return bodies
         .read(request, card, EvidenceBody.class)

@@ -5,6 +5,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
+import io.countersign.deploy.local.internal.ConfigText;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.device.DeviceLog;
 import io.countersign.protocol.ceremony.Outcome;

@@ -4,6 +4,7 @@ import io.countersign.agent.Card;
 import io.countersign.agent.PinFile;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.guard.Destruction;
+import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Outcome;

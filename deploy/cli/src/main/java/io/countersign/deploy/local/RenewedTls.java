@@ -2,6 +2,7 @@ package io.countersign.deploy.local;
 
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsIdentity;

@@ -3,6 +3,7 @@ package io.countersign.deploy.local;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.local.internal.PartyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.countersign.deploy.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.local.internal.PartyKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;

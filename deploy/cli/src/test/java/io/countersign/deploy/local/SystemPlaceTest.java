@@ -4,21 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.local.internal.PipedProcess;
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.nio.charset.StandardCharsets;
+import io.countersign.deploy.local.internal.SystemPlace;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
-import java.util.Map;
-import java.util.List;
-import io.countersign.deploy.local.internal.SystemPlace;
-import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class SystemPlaceTest {
@@ -43,7 +43,8 @@ class SystemPlaceTest {
   void theServiceUserGetsOnlyTheVariablesThatItNeeds() throws IOException {
     if (Files.getOwner(home).getName().equals("root")) {
       Files.setOwner(
-          home, home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+          home,
+          home.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
     }
     SystemPlace place = new SystemPlace(home, Files.getOwner(home).getName());
 

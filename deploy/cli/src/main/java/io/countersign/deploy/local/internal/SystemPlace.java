@@ -1,8 +1,5 @@
 package io.countersign.deploy.local.internal;
 
-import java.util.regex.Pattern;
-import java.util.TreeMap;
-import java.util.Map;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
@@ -11,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The home directory of the service user on a machine with the Debian package. The systemd unit
@@ -49,14 +49,25 @@ public record SystemPlace(Path home, String user) {
    *
    * @param environment the caller's; only the locale, time zone and roster hash are passed on
    */
-  public Optional<List<String>> asUser(String caller, Map<String, String> environment, List<String> command) throws IOException {
+  public Optional<List<String>> asUser(
+      String caller, Map<String, String> environment, List<String> command) throws IOException {
     if (!caller.equals(ROOT) || user.equals(ROOT) || !isOpenTo(caller)) {
       return Optional.empty();
     }
     List<String> whole =
         new ArrayList<>(
-            List.of("setsid", "--wait", "setpriv", "--reuid=" + user, "--regid=" + user,
-   "--init-groups", "--no-new-privs", "--reset-env", "--pdeathsig=TERM", "--", "env"));
+            List.of(
+                "setsid",
+                "--wait",
+                "setpriv",
+                "--reuid=" + user,
+                "--regid=" + user,
+                "--init-groups",
+                "--no-new-privs",
+                "--reset-env",
+                "--pdeathsig=TERM",
+                "--",
+                "env"));
     new TreeMap<>(environment)
         .forEach(
             (name, value) -> {

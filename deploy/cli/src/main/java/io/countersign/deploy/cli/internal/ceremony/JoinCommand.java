@@ -1,7 +1,5 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
-import io.countersign.deploy.local.internal.PipedProcess;
-import java.io.InputStream;
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
@@ -20,6 +18,7 @@ import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.PipedProcess;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
@@ -27,6 +26,7 @@ import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
 package io.countersign.deploy.cli.internal.inbox;
 
-import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.protocol.evidence.EvidenceException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.CommandFailure;
@@ -9,6 +7,8 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.session.RequestIds;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -81,7 +81,9 @@ public final class AddNodeCommand implements Callable<Integer> {
     try (RingUpdater updater = RingUpdater.open(options, change)) {
       Ring now = updater.ring();
       List<JoinRequest> requests =
-          handover.isLocal() ? localRequests(updater) : handover.read(files, now, options.isNonInteractive());
+          handover.isLocal()
+              ? localRequests(updater)
+              : handover.read(files, now, options.isNonInteractive());
       List<String> guarded =
           noGuards
               ? List.of()

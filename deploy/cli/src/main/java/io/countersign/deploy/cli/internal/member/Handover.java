@@ -1,7 +1,5 @@
 package io.countersign.deploy.cli.internal.member;
 
-import java.io.BufferedReader;
-import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -9,12 +7,14 @@ import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.local.PartyFiles;
+import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,7 +54,8 @@ final class Handover {
 
   @Option(
       names = "--accept-enrolments",
-      description = "Do not compare words. Use this only if you created the join requests yourself.")
+      description =
+          "Do not compare words. Use this only if you created the join requests yourself.")
   private boolean accept;
 
   boolean isLocal() {

@@ -9,9 +9,9 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.NodeProcess;
-import io.countersign.deploy.local.PartyFiles;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.PartyFiles;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -140,23 +140,26 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
   private Collection<LogEntry> switches(Path log, String serial) throws IOException {
     Map<String, LogEntry> last = new TreeMap<>();
     Ring.Party writer =
-        ring.history(party.name()).stream().filter(was -> was.serial().equals(serial)).findFirst()
+        ring.history(party.name()).stream()
+            .filter(was -> was.serial().equals(serial))
+            .findFirst()
             .orElseThrow(() -> damaged(log, "its first entry names no key of this satellite"));
-    LogVerification.Result result = LogVerification.of(
-          log,
-          new NodeIdentity(party.name(), serial),
-          writer::verify,
-          new LogVerification.Visitor() {
-            @Override
-            public void record(LogRecord record) {
-              if (record.kind().equals(SatelliteBook.SWITCHED)) {
-                last.put(record.text("device"), LogEntry.of(record.kind(), record.body()));
+    LogVerification.Result result =
+        LogVerification.of(
+            log,
+            new NodeIdentity(party.name(), serial),
+            writer::verify,
+            new LogVerification.Visitor() {
+              @Override
+              public void record(LogRecord record) {
+                if (record.kind().equals(SatelliteBook.SWITCHED)) {
+                  last.put(record.text("device"), LogEntry.of(record.kind(), record.body()));
+                }
               }
-            }
 
-            @Override
-            public void seal(LogHead head) {}
-          });
+              @Override
+              public void seal(LogHead head) {}
+            });
     if (result instanceof LogVerification.Damaged damage) {
       throw damaged(log, damage.file() + ", line " + damage.line() + ": " + damage.reason());
     }
@@ -166,10 +169,10 @@ record KeySwap(Ring ring, Ring.Party party, Welcome welcome, Newcomer newcomer, 
   private CommandFailure damaged(Path log, String why) {
     return new CommandFailure(
         ExitCode.INTEGRITY,
-        ("the new keys of %s are not installed: its log is damaged (%s), so devices that it switched"
-                + " off could come on. Restore %s from a backup and repeat this command. Without a"
-                + " backup, move the node's whole directory elsewhere and repeat this command with"
-                + " --operators: every device then starts switched on")
+        ("the new keys of %s are not installed: its log is damaged (%s), so devices that it"
+                + " switched off could come on. Restore %s from a backup and repeat this command."
+                + " Without a backup, move the node's whole directory elsewhere and repeat this"
+                + " command with --operators: every device then starts switched on")
             .formatted(party.name(), why, log));
   }
 }

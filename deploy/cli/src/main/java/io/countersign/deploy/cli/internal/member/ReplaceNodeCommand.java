@@ -49,7 +49,9 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = RingUpdater.open(options, change)) {
       List<JoinRequest> requests =
-          handover.isLocal() ? List.of(localRequest(updater)) : handover.read(List.of(file), updater.ring(), options.isNonInteractive());
+          handover.isLocal()
+              ? List.of(localRequest(updater))
+              : handover.read(List.of(file), updater.ring(), options.isNonInteractive());
       JoinRequest request = requests.get(0);
       if (request.name().equals(updater.session().config().requester())) {
         throw new CommandFailure(

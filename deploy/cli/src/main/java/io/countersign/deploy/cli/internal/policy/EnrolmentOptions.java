@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.policy;
 
-import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.protocol.evidence.RingChange;
 import java.io.BufferedReader;

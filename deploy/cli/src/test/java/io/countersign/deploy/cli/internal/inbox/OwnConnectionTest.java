@@ -3,7 +3,6 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Optional;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardLocation;
@@ -44,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,7 +134,8 @@ class OwnConnectionTest {
 
   @Test
   void nonInteractiveAtATerminalApprovesOnlyWithYes() {
-    ApproveCommand silent = CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive");
+    ApproveCommand silent =
+        CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive");
 
     assertThatThrownBy(() -> silent.confirm("ada", Optional.of(question -> "yes")))
         .hasMessageContaining("--yes");
@@ -152,10 +153,15 @@ class OwnConnectionTest {
 
   @Test
   void refusesAListThatLies() {
-    server.put("/v1/inbox", Map.of("requests", List.of(view("harmless.txt"), view(request.request().name()))));
+    server.put(
+        "/v1/inbox",
+        Map.of("requests", List.of(view("harmless.txt"), view(request.request().name()))));
 
     assertThat(run("inbox")).isEqualTo(6);
-    assertThat(server.paths).as("it goes on to the next").filteredOn(path -> path.endsWith(id)).hasSize(2);
+    assertThat(server.paths)
+        .as("it goes on to the next")
+        .filteredOn(path -> path.endsWith(id))
+        .hasSize(2);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.local.internal;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * Finds free loopback ports for a new ring. They are below the ephemeral port range, because the
  * configuration record keeps them permanently.
  */
-final class Ports {
+public final class Ports {
   private static final int FIRST = 20_000;
   private static final int LAST = 31_999;
 
@@ -20,7 +20,7 @@ final class Ports {
   /**
    * @throws IOException if there are too few free ports
    */
-  static List<Integer> free(int count, RandomGenerator random) throws IOException {
+  public static List<Integer> free(int count, RandomGenerator random) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     int range = LAST - FIRST + 1;
     int start = random.nextInt(range);

@@ -1,4 +1,4 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.local.internal;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Templates of the generated {@code node.conf} and {@code client.conf}. Names are quoted, because
  * {@code true}, {@code null} and {@code 1e5} are valid names.
  */
-final class ConfigText {
+public final class ConfigText {
   private static final String SPLIT =
       """
         # The message server is a separate node, which connects to the listen address.
@@ -22,7 +22,7 @@ final class ConfigText {
 
   private ConfigText() {}
 
-  static String messageServer(String ring, String node, Octets pin, Endpoint listen) {
+  public static String messageServer(String ring, String node, Octets pin, Endpoint listen) {
     return common(ring, node, "message-server", pin, listen)
         + """
         # The configuration record names this server's device and its address.
@@ -30,7 +30,7 @@ final class ConfigText {
         """;
   }
 
-  static String device(
+  public static String device(
       String ring, String node, Octets pin, Endpoint listen, boolean split, String guard) {
     return common(ring, node, "device", pin, listen)
         + """
@@ -49,7 +49,7 @@ final class ConfigText {
    *
    * @param listen the address for heartbeats, or empty if the device has no guard
    */
-  static String guard(Optional<Endpoint> listen) {
+  public static String guard(Optional<Endpoint> listen) {
     return listen
         .map(
             at ->
@@ -64,7 +64,7 @@ final class ConfigText {
         .orElse("");
   }
 
-  static String satellite(
+  public static String satellite(
       String ring, String node, Octets pin, Endpoint listen, List<String> operators) {
     return common(ring, node, "satellite", pin, listen)
         + """
@@ -78,7 +78,7 @@ final class ConfigText {
     return names.stream().map(name -> '"' + name + '"').collect(Collectors.joining(", "));
   }
 
-  static String heartbeat(
+  public static String heartbeat(
       String ring,
       String node,
       Octets pin,
@@ -103,7 +103,8 @@ final class ConfigText {
     return text.append("  ]\n}\n").toString();
   }
 
-  static String agents(String ring, String node, Octets pin, Endpoint listen, List<String> agents) {
+  public static String agents(
+      String ring, String node, Octets pin, Endpoint listen, List<String> agents) {
     StringBuilder text = new StringBuilder(common(ring, node, "agents", pin, listen));
     text.append("cards = [\n");
     for (String agent : agents) {
@@ -114,7 +115,8 @@ final class ConfigText {
     return text.append("]\n").toString();
   }
 
-  static String coordinator(String ring, String node, Octets pin, Endpoint listen, Endpoint api) {
+  public static String coordinator(
+      String ring, String node, Octets pin, Endpoint listen, Endpoint api) {
     return common(ring, node, "coordinator", pin, listen)
         + """
         coordinator {
@@ -129,7 +131,7 @@ final class ConfigText {
   /**
    * @param coordinators API addresses by name, in the order in which they are tried
    */
-  static String client(
+  public static String client(
       String ring, String requester, Octets pin, Map<String, Endpoint> coordinators) {
     String api =
         coordinators.entrySet().stream()

@@ -1,4 +1,4 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.local.internal;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.Secrets;

@@ -1,5 +1,6 @@
-package io.countersign.deploy.local;
+package io.countersign.deploy.local.internal;
 
+import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * Generates the key files of a new party: {@code identity.pem}, {@code agreement.pem}, {@code
  * tls.p12} and {@code tls.passphrase}. Secrets are written with mode 0600 and wiped from memory.
  */
-final class PartyKeys {
+public final class PartyKeys {
   private static final int PASSPHRASE_BYTES = 24;
 
   private PartyKeys() {}
@@ -28,7 +29,7 @@ final class PartyKeys {
    *
    * @param hosts additional names for the TLS certificate
    */
-  static void create(
+  public static void create(
       String name,
       List<String> hosts,
       Path keys,
@@ -52,7 +53,7 @@ final class PartyKeys {
   }
 
   /** Reads an identity key from its PEM file. The caller closes it. */
-  static IdentitySigner readIdentity(Path file) throws IOException {
+  public static IdentitySigner readIdentity(Path file) throws IOException {
     byte[] pem = SecretFile.read(file);
     try {
       return IdentitySigner.fromPem(pem);
@@ -68,7 +69,7 @@ final class PartyKeys {
   }
 
   /** Returns a passphrase or PIN of 192 random bits. The caller wipes it. */
-  static char[] passphrase(SecureRandom random) {
+  public static char[] passphrase(SecureRandom random) {
     byte[] bytes = new byte[PASSPHRASE_BYTES];
     random.nextBytes(bytes);
     char[] text = new char[2 * bytes.length];
@@ -81,7 +82,7 @@ final class PartyKeys {
   }
 
   /** Writes a passphrase as the first line of its file. */
-  static void secret(Path file, char[] passphrase) throws IOException {
+  public static void secret(Path file, char[] passphrase) throws IOException {
     byte[] line = new byte[passphrase.length + 1];
     for (int i = 0; i < passphrase.length; i++) {
       line[i] = (byte) passphrase[i];
