@@ -9,6 +9,7 @@ import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -457,6 +458,20 @@ public final class Ring {
 
   public Optional<KeySet> key(String name) {
     return Optional.ofNullable(view.keys.get(name));
+  }
+
+  /**
+   * Returns the time of the first configuration record that listed a key. It is the same for every
+   * reader and never changes.
+   *
+   * @throws IllegalArgumentException if the key was never in this ring
+   */
+  public Instant added(KeySet key) {
+    Long seconds = view.past.keysAdded().get(key.modulus());
+    if (seconds == null) {
+      throw new IllegalArgumentException("key " + key.name() + " is not of this ring");
+    }
+    return Instant.ofEpochSecond(seconds);
   }
 
   public Collection<KeySet> keys() {

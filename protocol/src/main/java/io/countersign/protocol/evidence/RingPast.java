@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,9 +19,13 @@ import java.util.stream.Collectors;
  * @param keyOwners the name under which each signature or agreement key of a party or card was
  *     first listed
  * @param setApart the keys whose approvers differed from the admin key's when they entered the ring
+ * @param keysAdded by modulus, the time of the first record that listed each key, in epoch seconds
  */
 record RingPast(
-    List<Ring.Party> formerParties, Map<Octets, String> keyOwners, Set<String> setApart) {
+    List<Ring.Party> formerParties,
+    Map<Octets, String> keyOwners,
+    Set<String> setApart,
+    Map<BigInteger, Long> keysAdded) {
 
   /** Returns the past up to and including a record. */
   static RingPast of(Optional<RingView> before, RingView now) {
@@ -47,7 +52,14 @@ record RingPast(
             .map(last -> last.past.keyOwners())
             .filter(known -> known.size() == owners.size())
             .orElse(owners);
-    return new RingPast(former, shared, apart);
+    return new RingPast(former, shared, apart, keysAdded(before, now));
+  }
+
+  private static Map<BigInteger, Long> keysAdded(Optional<RingView> before, RingView now) {
+    Map<BigInteger, Long> known = before.map(last -> last.past.keysAdded()).orElse(Map.of());
+    Map<BigInteger, Long> added = new HashMap<>(known);
+    now.keys.values().forEach(key -> added.putIfAbsent(key.modulus(), now.record.issued()));
+    return added.size() == known.size() ? known : added;
   }
 
   /**
