@@ -1,12 +1,16 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * One rule by which a machine approves. A request must match every list. An empty list matches
- * everything, except that the admin key and the purpose {@code admin} match only if named.
+ * everything, except that the admin key and the purposes {@code admin} and {@code grant} match only
+ * if named. A batch or grant is matched by its requester and key, and then each document under it
+ * in full.
  *
  * @param names patterns for the document's name, in which {@code *} stands for any text
  * @param perHour the most requests that the machine approves under this rule in any hour; 0 for no
@@ -39,13 +43,27 @@ public record MachineRule(
     if (!allowsKey(request.key())) {
       return Optional.of("key " + request.key());
     }
+    if (request.purpose().equals(Batch.PURPOSE)) {
+      return Optional.empty();
+    }
+    if (request.purpose().equals(Grant.PURPOSE)) {
+      return purposes.contains(Grant.PURPOSE) ? Optional.empty() : Optional.of("purpose grant");
+    }
     if (!allowsPurpose(request)) {
       return Optional.of("purpose " + request.purpose());
     }
-    if (!names.isEmpty() && names.stream().noneMatch(name -> matches(name, request.name()))) {
-      return Optional.of("the document's name");
-    }
-    return Optional.empty();
+    return allowsName(request.name()) ? Optional.empty() : Optional.of("the document's name");
+  }
+
+  /** Returns true if the rule lets a grant cover a purpose: it names that one too, or no other. */
+  public boolean grants(String purpose) {
+    return purposes.contains(Grant.PURPOSE)
+        && (purposes.contains(purpose) || purposes.stream().allMatch(Grant.PURPOSE::equals));
+  }
+
+  /** Returns true if the rule covers a document's name. */
+  public boolean allowsName(String name) {
+    return names.isEmpty() || names.stream().anyMatch(pattern -> matches(pattern, name));
   }
 
   /** Returns a hash of the four lists, in hex. It stays the same when only the limit changes. */

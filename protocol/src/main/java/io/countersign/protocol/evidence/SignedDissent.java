@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
@@ -63,8 +64,8 @@ public record SignedDissent(Jws jws, Dissent dissent) {
   }
 
   /**
-   * Returns true if this verified dissent ends the request: it is a refusal, the key allows a veto,
-   * and its signer is a person who could approve the request.
+   * Returns true if this verified dissent ends the request: it is a refusal, the key allows a veto
+   * or the request is a grant, and its signer is a person who could approve the request.
    */
   public boolean vetoes(SigningRequest request, Ring ring) {
     return whyNoVeto(request, ring).isEmpty();
@@ -86,7 +87,7 @@ public record SignedDissent(Jws jws, Dissent dissent) {
     if (!dissent.act().equals(Dissent.REFUSE)) {
       return Optional.of("a withdrawal is not a veto");
     }
-    if (!ring.settings(request.key()).veto()) {
+    if (!ring.settings(request.key()).veto() && !request.purpose().equals(Grant.PURPOSE)) {
       return Optional.of("key " + request.key() + " allows no veto");
     }
     if (ring.policy().kind(dissent.agent()) != AgentKind.PERSON) {

@@ -2,9 +2,6 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.RequesterRights;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 
 /**
@@ -91,14 +88,6 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
     return new SignedRequest(jws, request, jws.payloadSha256());
   }
 
-  private static Octets digest(SignatureAlgorithm algorithm, byte[] content) {
-    try {
-      return Octets.of(MessageDigest.getInstance(algorithm.hashAlgorithm()).digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + algorithm.hashAlgorithm(), e);
-    }
-  }
-
   /**
    * Requires that the request is valid at this time. Clock skew is tolerated only at the start.
    *
@@ -131,17 +120,6 @@ public record SignedRequest(Jws jws, SigningRequest request, Octets id) {
    * @throws EvidenceException {@code request:digest} if its length or hash differs
    */
   public void requireContent(byte[] content) {
-    if (content.length != request.size()
-        || !digest(request.algorithm(), content).equals(request.dochash())) {
-      throw new EvidenceException(
-          "request:digest",
-          "the content ("
-              + content.length
-              + " bytes) is not the document of the request ("
-              + request.size()
-              + " bytes, digest "
-              + request.digest()
-              + ")");
-    }
+    request.requireContent(content);
   }
 }

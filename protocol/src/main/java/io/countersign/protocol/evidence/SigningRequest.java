@@ -2,6 +2,8 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /**
  * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
@@ -9,7 +11,8 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
  *
  * @param v version, 1
  * @param key name of the key
- * @param purpose one of the key's purposes, stated here so that the requester's signature covers it
+ * @param purpose one of the key's purposes, stated here so that the requester's signature covers
+ *     it; or {@code batch} or {@code grant} for a request that is only approved
  * @param alg label such as {@code RSASSA-PKCS1-v1_5-SHA256}
  * @param mode {@code parallel}, {@code serial} or {@code any}
  * @param digest hash of the document under the algorithm's hash function, lower-case hex
@@ -103,6 +106,34 @@ public record SigningRequest(
    */
   public boolean matches(long otherSize, Octets otherDigest) {
     return (size == otherSize || size == SIZE_UNKNOWN) && otherDigest.equals(dochash());
+  }
+
+  /**
+   * Requires that content is the request's document.
+   *
+   * @throws EvidenceException {@code request:digest} if its length or hash differs
+   */
+  public void requireContent(byte[] content) {
+    if (content.length != size || !hash(content).equals(dochash())) {
+      throw new EvidenceException(
+          "request:digest",
+          "the content ("
+              + content.length
+              + " bytes) is not the document of the request ("
+              + size
+              + " bytes, digest "
+              + digest
+              + ")");
+    }
+  }
+
+  private Octets hash(byte[] content) {
+    String function = algorithm().hashAlgorithm();
+    try {
+      return Octets.of(MessageDigest.getInstance(function).digest(content));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has " + function, e);
+    }
   }
 
   private static SignatureAlgorithm algorithm(String label) {

@@ -2,6 +2,7 @@ package io.countersign.protocol.wire;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,14 @@ public sealed interface DeviceProtocol extends WireMessage {
       approvals = List.copyOf(approvals);
     }
   }
+
+  /**
+   * A {@link Prepare} for a request under a batch or grant. Sent only if every node reads format
+   * version 3.
+   *
+   * @param prepare its approvals are those of the batch or grant
+   */
+  record PrepareUse(Prepare prepare, Use use) implements DeviceProtocol {}
 
   /**
    * A device's irrevocable vote to sign this document with this key and algorithm.
@@ -145,11 +154,13 @@ public sealed interface DeviceProtocol extends WireMessage {
       implements DeviceProtocol, Act {}
 
   /**
-   * Forwards a person's refusal of a request whose key allows a veto. The device answers with
-   * {@link Vetoed}, or with {@link Refused} for attempt 0. Sent only in rings of format version 3.
+   * Forwards a person's refusal of a request whose key allows a veto, or the end of a batch or
+   * grant. The device answers with {@link Vetoed}, or with {@link Refused} for attempt 0. Sent only
+   * to devices that read format version 3.
    *
    * @param signedRequest the requester's JWS
-   * @param dissent the person's JWS, for any one of the devices that they serve
+   * @param dissent the person's JWS, for any one of the devices that they serve; or the requester's
+   *     statement that ends a batch or grant
    */
   record Veto(Octets request, String signedRequest, String dissent) implements DeviceProtocol {}
 

@@ -34,7 +34,10 @@ public sealed interface ServerProtocol extends WireMessage {
       if (isSmall(message)) {
         return PROBE;
       }
-      return message instanceof DeviceProtocol.Prepare ? NEW : ATTEMPT;
+      return message instanceof DeviceProtocol.Prepare
+              || message instanceof DeviceProtocol.PrepareUse
+          ? NEW
+          : ATTEMPT;
     }
   }
 

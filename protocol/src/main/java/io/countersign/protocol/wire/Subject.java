@@ -15,6 +15,9 @@ public record Subject(Octets request, int attempt) {
 
   /** Extracts the subject of a message, which need not be validated. */
   public static Subject of(DeviceProtocol message) {
+    if (message instanceof DeviceProtocol.PrepareUse m) {
+      return of(m.prepare());
+    }
     if (message instanceof DeviceProtocol.Prepare m) {
       return new Subject(orEmpty(m.request()), m.plan() == null ? 0 : m.plan().attempt());
     }

@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence.internal;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -28,6 +29,7 @@ import java.util.function.Consumer;
  * @param need the number of approvals
  * @param chained true if each approval must cover the one before it
  * @param local true for a {@link LocalChange}
+ * @param use the request to be signed, if {@code request} is the {@link Mandate} that covers it
  */
 public record Quorum(
     Ring ring,
@@ -35,7 +37,8 @@ public record Quorum(
     String approvingDevice,
     int need,
     boolean chained,
-    boolean local) {
+    boolean local,
+    Optional<SigningRequest> use) {
 
   /** Returns the quorum of a signing device. Pass a {@link Ring#snapshot}. */
   public static Quorum of(Ring ring, SigningRequest request, String device) {
@@ -43,11 +46,33 @@ public record Quorum(
     Optional<AccessPolicy.LocalClass> managed = LocalChange.declared(ring, request);
     if (managed.isPresent()) {
       return new Quorum(
-          ring, request, managed.get().device(), managed.get().quorum(), chained, true);
+          ring,
+          request,
+          managed.get().device(),
+          managed.get().quorum(),
+          chained,
+          true,
+          Optional.empty());
     }
     int need =
         ring.key(request.key()).map(key -> ring.quorum(key, device)).orElse(Integer.MAX_VALUE);
-    return new Quorum(ring, request, device, need, chained, false);
+    return new Quorum(ring, request, device, need, chained, false, Optional.empty());
+  }
+
+  /**
+   * Returns the quorum for a {@link Use}: that of its mandate, without the machines whose rules do
+   * not allow this use.
+   */
+  public static Quorum ofUse(Ring ring, SigningRequest parent, SigningRequest use, String device) {
+    Quorum whole = of(ring, parent, device);
+    return new Quorum(
+        ring,
+        parent,
+        whole.approvingDevice,
+        whole.need,
+        whole.chained,
+        whole.local,
+        Optional.of(use));
   }
 
   /** Returns the agents who may approve, including those whose card is revoked or expired. */
@@ -104,13 +129,16 @@ public record Quorum(
               + request.requester()
               + " and does not count for their own request");
     }
-    if (policy.machine(agent.name()).filter(m -> m.ruleFor(request).isEmpty()).isPresent()) {
+    if (policy
+        .machine(agent.name())
+        .filter(m -> m.rules().stream().noneMatch(this::allows))
+        .isPresent()) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
     boolean namesRequester =
         policy.machine(agent.name()).stream()
             .flatMap(machine -> machine.rules().stream())
-            .anyMatch(rule -> rule.allows(request) && !rule.requesters().isEmpty());
+            .anyMatch(rule -> allows(rule) && !rule.requesters().isEmpty());
     if (policy.kind(agent.name()) == AgentKind.MACHINE
         && !namesRequester
         && !RequesterRights.hasKey(policy, request.requester(), request.key())) {
@@ -119,6 +147,16 @@ public record Quorum(
           " is a machine, no rule names the requester, and the requester has no right to the key");
     }
     return Optional.empty();
+  }
+
+  private boolean allows(MachineRule rule) {
+    if (!rule.allows(request)) {
+      return false;
+    }
+    if (request.purpose().equals(Grant.PURPOSE)) {
+      return use.map(one -> rule.grants(one.purpose()) && rule.allowsName(one.name())).orElse(true);
+    }
+    return use.map(rule::allows).orElse(true);
   }
 
   private static Optional<Objection> objection(String check, String detail) {
@@ -150,7 +188,7 @@ public record Quorum(
   /**
    * Verifies approvals, and returns those that are {@link #counting}.
    *
-   * @param signed the request of this quorum
+   * @param signed the request of this quorum; for a use, the mandate
    * @param notCounted receives the reason for each approval that does not count
    */
   public List<SignedApproval> counting(
@@ -159,7 +197,11 @@ public record Quorum(
     List<SignedApproval> verified = new ArrayList<>();
     for (String text : approvals) {
       try {
-        verified.add(SignedApproval.verified(text, signed, ring, device, now));
+        SignedApproval approval = SignedApproval.verified(text, signed, ring, device, now);
+        if (use.isPresent()) {
+          requireEntitled(ring.agent(approval.approval().agent(), approvingDevice).orElseThrow());
+        }
+        verified.add(approval);
       } catch (EvidenceException e) {
         notCounted.accept(String.valueOf(e.getMessage()));
       }

@@ -11,8 +11,12 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
  *       AdminDocument}; for any other key, that key's own {@link KeyRevision} or {@link
  *       OwnerConsent}.
+ *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign.
+ *       It is approved, and no device signs it.
  * </ul>
  */
 public final class SigningRule {
@@ -87,12 +93,63 @@ public final class SigningRule {
    */
   public static Optional<Violation> check(
       Ring.KeySet key, SignedRequest signed, @Nullable Octets content) {
-    SigningRequest request = signed.request();
+    return Mandate.isMandate(signed.request())
+        ? checkMandate(key, signed, content)
+        : checkRequest(key, signed.request(), content);
+  }
+
+  private static Optional<Violation> checkMandate(
+      Ring.KeySet key, SignedRequest signed, @Nullable Octets content) {
+    if (content == null) {
+      return violation(Reason.FORM, "a batch or grant needs its content");
+    }
+    signed.requireContent(content.toByteArray());
+    Mandate mandate;
+    try {
+      mandate = Mandate.of(signed, content);
+    } catch (EvidenceException e) {
+      return violation(Reason.KIND, String.valueOf(e.getMessage()));
+    }
+    if (mandate.terms() instanceof Grant grant) {
+      return grant.purposes().stream()
+          .filter(purpose -> !hasPurpose(key.record(), purpose))
+          .findFirst()
+          .flatMap(purpose -> lacks(key, purpose));
+    }
+    List<Batch.Entry> entries = ((Batch) mandate.terms()).entries();
+    for (int slot = 0; slot < entries.size(); slot++) {
+      SigningRequest entry = mandate.entries().get(slot);
+      Optional<Violation> found = checkEntry(key, entry, entries.get(slot).enclosed());
+      if (found.isPresent()) {
+        return violation(found.get().reason(), entry.name() + ": " + found.get().detail());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A document that the list gives by its digest may still be enclosed when it is signed. */
+  private static Optional<Violation> checkEntry(
+      Ring.KeySet key, SigningRequest entry, Optional<Octets> content) {
+    if (key.record().algorithms().values().stream().noneMatch(all -> all.contains(entry.alg()))) {
+      return violation(Reason.KIND, entry.alg() + " is not allowed for key " + key.name());
+    }
+    boolean later = content.isEmpty() && entry.size() >= 0 && entry.size() <= Wire.MAX_CONTENT;
+    return later && hasPurpose(key.record(), entry.purpose())
+        ? Optional.empty()
+        : checkRequest(key, entry, content.orElse(null));
+  }
+
+  private static Optional<Violation> lacks(Ring.KeySet key, String purpose) {
+    return violation(
+        Reason.PURPOSE,
+        "key %s is for %s, not for %s; if its purposes changed, run 'countersign admin record'"
+            .formatted(key.name(), key.record().purposes(), purpose));
+  }
+
+  private static Optional<Violation> checkRequest(
+      Ring.KeySet key, SigningRequest request, @Nullable Octets content) {
     if (!hasPurpose(key.record(), request.purpose())) {
-      return violation(
-          Reason.PURPOSE,
-          "key %s is for %s, not for %s; if its purposes changed, run 'countersign admin record'"
-              .formatted(key.name(), key.record().purposes(), request.purpose()));
+      return lacks(key, request.purpose());
     }
     if (content == null) {
       return checkWithoutContent(key.record(), request);
@@ -109,7 +166,7 @@ public final class SigningRule {
               .formatted(content.length(), Wire.MAX_CONTENT));
     }
     byte[] bytes = content.toByteArray();
-    signed.requireContent(bytes);
+    request.requireContent(bytes);
     if (request.purpose().equals(Purposes.DOCUMENT)) {
       return checkDocument(key.record(), bytes);
     }

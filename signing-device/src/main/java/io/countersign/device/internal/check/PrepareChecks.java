@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -134,6 +135,10 @@ public final class PrepareChecks {
   }
 
   private void checkContent(Ring.KeySet key, SignedRequest request, @Nullable Octets content) {
+    if (Mandate.isMandate(request.request())) {
+      throw new RefusalException(
+          Code.NOT_AUTHORIZED, "request:purpose", "a batch or grant is approved, and never signed");
+    }
     if (MemberCertificate.isRequested(request.request())) {
       MemberCertificate.require(ring, request, content);
       return;
