@@ -1,5 +1,6 @@
 package io.countersign.protocol.thresholdrsa;
 
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -40,6 +41,11 @@ public final class Octets {
   /** A fresh copy; the caller owns it. */
   public byte[] toByteArray() {
     return bytes.clone();
+  }
+
+  /** Returns a read-only view, for content that is too large to copy. */
+  public ByteBuffer asBuffer() {
+    return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
   }
 
   /** Lower-case hexadecimal. */
