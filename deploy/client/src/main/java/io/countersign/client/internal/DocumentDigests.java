@@ -5,6 +5,8 @@ import io.countersign.protocol.wire.Wire;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -52,7 +54,20 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
         size <= Wire.MAX_CONTENT ? Optional.of(Octets.of(small.toByteArray())) : Optional.empty());
   }
 
-  private static MessageDigest digest(String name) {
+  /** Returns the hash of bytes in memory. */
+  public static Octets hash(String name, byte[] bytes) {
+    return Octets.of(digest(name).digest(bytes));
+  }
+
+  /** Returns the hash of a file of any size. */
+  public static Octets hash(String name, Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return read(in, List.of(name)).digests().values().iterator().next();
+    }
+  }
+
+  /** Returns a hash function that every JDK has. */
+  public static MessageDigest digest(String name) {
     try {
       return MessageDigest.getInstance(name);
     } catch (NoSuchAlgorithmException e) {

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.session;
 
+import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.ApiClient;
@@ -7,9 +8,13 @@ import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A requester's open keys and connection to the coordinator. {@link #close()} erases the identity
@@ -20,6 +25,7 @@ public final class Session implements AutoCloseable {
   private final NodeKeys keys;
   private final ApiClient api;
   private final Clock clock;
+  private @Nullable RingAccess access;
 
   private Session(ClientConfig config, NodeKeys keys, Clock clock) {
     this.config = config;
@@ -53,6 +59,39 @@ public final class Session implements AutoCloseable {
   /** Returns a new connection that uses the TLS keys of the current configuration record. */
   public ApiClient newConnection() {
     return new ApiClient(config, keys, clock);
+  }
+
+  /** Opens a session whose configuration records are current. */
+  public static Session current(RingFolder folder) throws InterruptedException {
+    Session session = open(folder);
+    boolean ready = false;
+    try {
+      RecordSync.refresh(session);
+      ready = true;
+      return session;
+    } finally {
+      if (!ready) {
+        session.close();
+      }
+    }
+  }
+
+  /** Returns the client library's view of this session. Closing the session closes it. */
+  public RingAccess access() {
+    if (access == null) {
+      Map<String, String> addresses = new LinkedHashMap<>();
+      config.coordinators().forEach(one -> addresses.put(one.name(), one.api().toString()));
+      access =
+          new RingAccess(
+              config.folder(),
+              config.requester(),
+              addresses,
+              keys.ring(),
+              new RecordFiles(keys.records().file(0)),
+              keys.tls(),
+              keys.identity());
+    }
+    return access;
   }
 
   public Requests requests() {

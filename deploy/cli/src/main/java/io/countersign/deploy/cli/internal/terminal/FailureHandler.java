@@ -1,6 +1,8 @@
 package io.countersign.deploy.cli.internal.terminal;
 
 import io.countersign.agent.CardException;
+import io.countersign.client.ClientException;
+import io.countersign.client.FormatException;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.ApiException;
@@ -85,12 +87,27 @@ public final class FailureHandler
         || (at >= 0 && at + 1 < arguments.size() && arguments.get(at + 1).equalsIgnoreCase("json"));
   }
 
-  private static ExitCode exit(Throwable failure) {
+  /** Returns the exit code that a failure ends a command with. */
+  public static ExitCode exit(Throwable failure) {
     if (failure instanceof CommandFailure known) {
       return known.exit();
     }
     if (failure instanceof ApiException api) {
       return api.refused() ? ExitCode.REFUSED : ExitCode.REMOTE;
+    }
+    if (failure instanceof ClientException api) {
+      if (api.code().equals("bad-signature")) {
+        return ExitCode.INTEGRITY;
+      }
+      return api.status() == 422 || api.status() == 403 ? ExitCode.REFUSED : ExitCode.REMOTE;
+    }
+    if (failure instanceof FormatException format) {
+      return switch (format.kind()) {
+        case INPUT -> ExitCode.LOCAL;
+        case CHANGED -> ExitCode.INTEGRITY;
+        case BAD_SIGNATURE -> ExitCode.BAD_SIGNATURE;
+        case WRONG_KEY -> ExitCode.WRONG_KEY;
+      };
     }
     if (failure instanceof EvidenceException || failure instanceof CeremonyException) {
       return ExitCode.INTEGRITY;
@@ -114,6 +131,8 @@ public final class FailureHandler
     boolean ours =
         failure instanceof CommandFailure
             || failure instanceof ApiException
+            || failure instanceof ClientException
+            || failure instanceof FormatException
             || failure instanceof CardException
             || failure instanceof ConfigException
             || failure instanceof TlsException

@@ -1,0 +1,61 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.client.SigningOptions;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.time.internal.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of every command that asks the ring for a signature. */
+public final class RequestOptions {
+  private static final Duration SHORTEST_VALIDITY = Duration.ofMinutes(5);
+
+  @Option(
+      names = "--mode",
+      paramLabel = "serial|parallel|any",
+      defaultValue = "parallel",
+      description = "One device after another, or all at once (default: parallel).")
+  private String mode = "parallel";
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "60s",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for the signature (default: 60s; a bare number is seconds).")
+  private Duration wait = Duration.ZERO;
+
+  @Option(
+      names = "--valid",
+      paramLabel = "DURATION",
+      defaultValue = "24h",
+      converter = DurationConverter.Hours.class,
+      description = "Time that approvers have to decide (default: 24h; a bare number is hours).")
+  private Duration valid = Duration.ZERO;
+
+  public Duration waitTime() {
+    return wait;
+  }
+
+  /**
+   * Returns the options for the client.
+   *
+   * @throws CommandFailure if one is out of range
+   */
+  public SigningOptions signing() {
+    if (!List.of("serial", "parallel", "any").contains(mode)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--mode is serial, parallel or any, got '" + mode + "'");
+    }
+    if (valid.compareTo(SHORTEST_VALIDITY) < 0
+        || valid.toSeconds() > SigningRequest.MAX_VALIDITY_SECONDS) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
+    }
+    return new SigningOptions(mode, valid, Optional.empty());
+  }
+}

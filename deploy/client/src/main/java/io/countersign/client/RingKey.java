@@ -1,0 +1,23 @@
+package io.countersign.client;
+
+import io.countersign.protocol.evidence.Purposes;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+
+/**
+ * A key of the ring, from its verified configuration.
+ *
+ * @param purposes what the key signs, such as {@code document} or {@code x509}
+ */
+public record RingKey(String name, RSAPublicKey publicKey, List<String> purposes) {
+  public RingKey {
+    purposes = List.copyOf(purposes);
+  }
+
+  /** Returns the purpose to request for content of a type: the type itself, or {@code document}. */
+  public String purposeFor(String type) {
+    return !purposes.contains(type) && purposes.contains(Purposes.DOCUMENT)
+        ? Purposes.DOCUMENT
+        : type;
+  }
+}

@@ -1,0 +1,43 @@
+package io.countersign.client.internal;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The first half of making a signed file.
+ *
+ * @param state what the second half needs besides the signature; it is stored in a public file
+ */
+public record Prepared(ToBeSigned toBeSigned, Map<String, String> state) {
+  public Prepared {
+    state = Map.copyOf(state);
+  }
+
+  public Prepared(ToBeSigned toBeSigned) {
+    this(toBeSigned, Map.of());
+  }
+
+  /**
+   * Returns the bytes to be signed.
+   *
+   * @throws FormatException if only their digest was kept
+   */
+  public byte[] content() {
+    return toBeSigned.content().orElseThrow(() -> lacks("the bytes to be signed")).toByteArray();
+  }
+
+  /**
+   * Returns one value of the state.
+   *
+   * @throws FormatException if it is missing
+   */
+  public String state(String name) {
+    return Optional.ofNullable(state.get(name)).orElseThrow(() -> lacks(name));
+  }
+
+  private static FormatException lacks(String what) {
+    return new FormatException("the .pending file lacks " + what + ": delete it to start again");
+  }
+}

@@ -1,0 +1,232 @@
+package io.countersign.client.internal;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.RequestStatus;
+import io.countersign.client.RingKey;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.SigningResult;
+import io.countersign.client.ToBeSigned;
+import io.countersign.deploy.config.internal.RecordFiles;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.tls.TlsException;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A requester's access to a ring: its verified configuration, the coordinators' API, and the
+ * identity that signs requests. Safe for concurrent use.
+ */
+public final class RingAccess implements AutoCloseable {
+  private static final int NOT_FOUND = 404;
+
+  private final Clock clock = Clock.systemUTC();
+  private final String requester;
+  private final Ring ring;
+  private final RecordFiles records;
+  private final IdentitySigner identity;
+  private final Coordinators coordinators;
+  private final PendingRequests pending;
+
+  /**
+   * @param directory the requester's directory
+   * @param addresses the API address, as {@code host:port}, by coordinator name
+   */
+  public RingAccess(
+      Path directory,
+      String requester,
+      Map<String, String> addresses,
+      Ring ring,
+      RecordFiles records,
+      TlsKeys tls,
+      IdentitySigner identity) {
+    this.requester = requester;
+    this.ring = ring;
+    this.records = records;
+    this.identity = identity;
+    List<CoordinatorConnection> connections = new ArrayList<>();
+    addresses.forEach(
+        (name, address) ->
+            connections.add(new CoordinatorConnection(name, address, ring, tls, records, clock)));
+    coordinators = new Coordinators(connections);
+    pending = new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock);
+  }
+
+  /**
+   * Loads a requester's {@code client.conf} and keys. It does not connect yet.
+   *
+   * @throws IOException naming the file that cannot be used, and why
+   */
+  public static RingAccess open(Path clientConf) throws IOException {
+    try {
+      return open(ClientSettings.read(clientConf));
+    } catch (EvidenceException | CheckFailed | TlsException | IllegalArgumentException e) {
+      throw new IOException("cannot use " + clientConf + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static RingAccess open(ClientSettings settings) throws IOException {
+    Ring ring =
+        Ring.pinned(
+            TextFile.line(settings.firstRecord(), Jws.MAX_CHARS), settings.firstRecordHash());
+    RecordFiles records = new RecordFiles(settings.firstRecord());
+    records.apply(ring, next -> {});
+    TlsKeys tls = TlsKeys.read(settings.keystore(), settings.passphraseFile());
+    byte[] pem = SecretFile.read(settings.identityKey());
+    try {
+      return new RingAccess(
+          settings.directory(),
+          settings.requester(),
+          settings.coordinators(),
+          ring,
+          records,
+          tls,
+          IdentitySigner.fromPem(pem));
+    } finally {
+      Arrays.fill(pem, (byte) 0);
+    }
+  }
+
+  /** Returns the verified configuration, as of the last {@link #refresh}. */
+  public Ring ring() {
+    return ring;
+  }
+
+  public String requester() {
+    return requester;
+  }
+
+  public Coordinators coordinators() {
+    return coordinators;
+  }
+
+  public PendingRequests pending() {
+    return pending;
+  }
+
+  public Submitter submitter() {
+    return new Submitter(coordinators, clock);
+  }
+
+  /** Applies newer configuration records, which may have added, changed or deleted a key. */
+  public void refresh() throws IOException, InterruptedException {
+    try {
+      records.apply(ring, stored -> {});
+      while (true) {
+        long wanted = ring.sequence() + 1;
+        byte[] answer = coordinators.get("/v1/records/" + wanted, Duration.ZERO);
+        records.add(ring, wanted, CoordinatorConnection.RecordBody.of(answer).record());
+      }
+    } catch (ClientException e) {
+      // 404: there is no newer record. Without a coordinator, the local records have to do.
+      if (e.status() != NOT_FOUND && !e.transientFailure()) {
+        throw e;
+      }
+    } catch (EvidenceException e) {
+      throw new IOException("a configuration record is not valid: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns a key as of the last {@link #refresh}.
+   *
+   * @throws IllegalArgumentException if the ring has no such key
+   */
+  public Ring.KeySet keySet(String name) {
+    return ring.key(name)
+        .filter(key -> !key.deleted())
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "ring %s has no key '%s': see countersign key list"
+                        .formatted(ring.name(), name)));
+  }
+
+  /** As {@link #keySet}. */
+  public RingKey key(String name) {
+    Ring.KeySet key = keySet(name);
+    return new RingKey(name, key.publicKey(), key.record().purposes().names());
+  }
+
+  /** Returns the parameters of a request, for {@link #pending}. */
+  public PendingRequests.Spec spec(String key, ToBeSigned toBeSigned, SigningOptions options) {
+    return new PendingRequests.Spec(
+        toBeSigned.name(),
+        toBeSigned.size(),
+        toBeSigned.digest(),
+        toBeSigned.content(),
+        keySet(key),
+        toBeSigned.algorithm(),
+        options.mode(),
+        options.validity(),
+        toBeSigned.purpose());
+  }
+
+  /** Returns a new signed request, which is neither stored nor sent. */
+  public SignedRequest request(String key, ToBeSigned toBeSigned, SigningOptions options) {
+    return pending.create(spec(key, toBeSigned, options));
+  }
+
+  /**
+   * Asks for a signature and waits. The request is stored in the requester's directory until it
+   * ends, so the same call resumes it.
+   */
+  public SigningResult sign(
+      String key, ToBeSigned toBeSigned, SigningOptions options, Duration wait)
+      throws IOException, InterruptedException {
+    PendingRequests.Spec spec = spec(key, toBeSigned, options);
+    SigningResult result =
+        submitter()
+            .run(pending.of(spec), toBeSigned.content(), options.grant(), wait, seen -> {})
+            .verified(spec.key().publicKey(), toBeSigned);
+    if (result.status().hasEnded()) {
+      pending.forget(spec);
+    }
+    return result;
+  }
+
+  /** Returns a signer that waits this long for each signature. */
+  public Signer signer(String name, SigningOptions options, Duration wait) {
+    RingKey key = key(name);
+    return new Signer() {
+      @Override
+      public RingKey key() {
+        return key;
+      }
+
+      @Override
+      public Octets sign(ToBeSigned toBeSigned) throws IOException, InterruptedException {
+        SigningResult result = RingAccess.this.sign(name, toBeSigned, options, wait);
+        return result.signature().orElseThrow(() -> unsigned(result.status()));
+      }
+    };
+  }
+
+  private static ClientException unsigned(RequestStatus status) {
+    String request = "request " + status.id();
+    return status.hasEnded()
+        ? new ClientException(
+            status.state(), 422, request + " is " + status.state() + ": " + status.reason())
+        : new ClientException("pending", 202, request + " still waits: " + status.missing());
+  }
+
+  /** Erases the identity key from memory. */
+  @Override
+  public void close() {
+    identity.close();
+  }
+}

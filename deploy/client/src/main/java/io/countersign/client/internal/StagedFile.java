@@ -1,0 +1,62 @@
+package io.countersign.client.internal;
+
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * A temporary file that becomes a public file in one step, once it is complete. Closing it removes
+ * what was not published.
+ */
+public final class StagedFile implements AutoCloseable {
+  private final Path target;
+  private final Path temporary;
+
+  private StagedFile(Path target, Path temporary) {
+    this.target = target;
+    this.temporary = temporary;
+  }
+
+  public static StagedFile beside(Path target) throws IOException {
+    Path folder = target.toAbsolutePath().resolveSibling("");
+    return new StagedFile(target, Files.createTempFile(folder, ".countersign-", ".tmp"));
+  }
+
+  /** Returns the file to write to. */
+  public Path path() {
+    return temporary;
+  }
+
+  /** Publishes the file, and fails if the target exists. */
+  public void create() throws IOException {
+    finish();
+    Files.move(temporary, target);
+    DurableFiles.syncParent(target.toAbsolutePath());
+  }
+
+  /** Publishes the file in place of any that exists. */
+  public void replace() throws IOException {
+    finish();
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncParent(target.toAbsolutePath());
+  }
+
+  private void finish() throws IOException {
+    try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+    if (Files.getFileStore(temporary).supportsFileAttributeView("posix")) {
+      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    Files.deleteIfExists(temporary);
+  }
+}

@@ -1,0 +1,68 @@
+package io.countersign.client.internal.format;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.Prepared;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A standard signature format, made in two halves between which days may pass. Inputs are regular
+ * files of any size. Methods throw {@link FormatException} for what they reject.
+ */
+public interface SignatureFormat {
+  /** Returns the value of {@code sign --as}. */
+  String name();
+
+  /** Returns the name of the default output for an input's name. */
+  String output(String input);
+
+  /** Returns the names of the options that it takes; {@code certificate} stands for the chain. */
+  Set<String> parameters();
+
+  /** Checks the input and the options, and returns the bytes to be signed. */
+  Prepared prepare(Path input, FormatOptions options) throws IOException;
+
+  /** Writes the result. The input and the options are those of {@link #prepare}. */
+  void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException;
+
+  /** Returns true if a file that begins with these bytes (at most 64 KiB) is in this format. */
+  boolean recognises(byte[] head);
+
+  /**
+   * Verifies a file that {@link #recognises} accepts.
+   *
+   * @param document absent if the user named only the signed file
+   * @param parameters the format's own options
+   * @return what was verified, such as {@code good CMS signature (RSASSA-PSS-SHA256)}
+   */
+  String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException;
+
+  /**
+   * Tells an approver what signing these bytes would produce, if they are a signing input of this
+   * format. The first line is a title without text from the bytes. It never throws.
+   */
+  Optional<List<String>> describe(byte[] signingInput);
+
+  /** Returns true if a signing input that {@link #describe} accepts was made for the document. */
+  boolean isFor(byte[] signingInput, Path document) throws IOException;
+
+  /**
+   * Returns true if a request that encloses nothing is for the document in this format. It is for
+   * formats whose signing input holds the whole document, and may be too large to enclose.
+   */
+  default boolean isFor(SigningRequest request, Path document) throws IOException {
+    return false;
+  }
+}
