@@ -19,7 +19,12 @@ sealed interface Effect {
    * @param after the link that an approval of version 2 follows; absent for version 1
    */
   record SignWithCard(Octets request, Approval approval, Optional<String> after)
-      implements Effect {}
+      implements Effect {
+    /** Asks for an approval of version 1. */
+    public SignWithCard(Octets request, Approval approval) {
+      this(request, approval, Optional.empty());
+    }
+  }
 
   /**
    * Appends an approval to the audit log (I7), and reports {@link Input.Synced} when it is durable.

@@ -12,7 +12,7 @@ sealed interface Input {
   /** A coordinator requests an approval that follows those in {@code chain}, if any. */
   record Asked(String from, AgentProtocol.AskApproval ask, List<String> chain, Instant now)
       implements Input {
-    Asked(String from, AgentProtocol.AskApproval ask, Instant now) {
+    public Asked(String from, AgentProtocol.AskApproval ask, Instant now) {
       this(from, ask, List.of(), now);
     }
   }
