@@ -18,8 +18,7 @@ sealed interface Effect {
    *
    * @param after the link that an approval of version 2 follows; absent for version 1
    */
-  record SignWithCard(Octets request, Approval approval, Optional<String> after)
-      implements Effect {
+  record SignWithCard(Octets request, Approval approval, Optional<String> after) implements Effect {
     /** Asks for an approval of version 1. */
     public SignWithCard(Octets request, Approval approval) {
       this(request, approval, Optional.empty());

@@ -102,8 +102,10 @@ class NewRingOptionsTest {
   void everyProcessStandsInOneLineOfTheDemo() throws Exception {
     RingFolder folder = make(plan("--split", "on", "--satellites", "1"));
     List<String> lines = DemoProcesses.lines(ring(folder));
+    List<String> processes = lines.subList(0, lines.size() - 1);
 
-    assertThat(lines.stream().flatMap(line -> Arrays.stream(names(line))))
+    assertThat(lines).last().asString().contains("machines that APPROVE EVERYTHING");
+    assertThat(processes.stream().flatMap(line -> Arrays.stream(names(line))))
         .containsExactlyInAnyOrderElementsOf(folder.nodeNames());
     assertThat(lines).anyMatch(line -> line.startsWith("heartbeat sources, without which"));
     assertThat(ring(folder).guard("amber").orElseThrow().heartbeat().need()).isEqualTo(2);

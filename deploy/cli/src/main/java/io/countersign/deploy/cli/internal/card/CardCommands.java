@@ -168,7 +168,7 @@ public final class CardCommands {
   @Command(
       name = "show",
       description = {
-        "Show the name, serial and words of a card or an enrolment request.",
+        "Show the name, serial and words of a card or enrolment.",
         "Only a PKCS#12 card asks for its PIN.",
         "Example: countersign card show ada.enrol",
         "Exit codes: 0 shown; 1 local error; 6 the request is damaged or forged."

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add-node",
     description = {
-      "Add coordinators, agents' nodes, heartbeat sources or satellites.",
+      "Add coordinators, agents' nodes, sources or satellites.",
       "Their join requests come from 'countersign node new'. Running nodes accept them without a"
           + " restart. The options for a node's own settings apply with --local.",
       "Example: countersign admin add-node beat-4.join",

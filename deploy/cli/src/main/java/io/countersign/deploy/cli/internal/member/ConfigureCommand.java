@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "configure",
     description = {
-      "Give a node a machine's card, a database, heartbeat targets or operators.",
+      "Give a node a card, a database, targets or operators.",
       "It changes node.conf. A local ring's supervisor then restarts the node; restart any other"
           + " node yourself.",
       "Example: countersign node configure agents-2 --card bot.card --pin-file bot.pin",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "install",
     description = {
-      "Install a new party, or update the parties here, from a welcome file.",
+      "Install or update parties from a welcome file.",
       "It completes the directory of each party from 'node new' that the ring now lists. Parties"
           + " that are already here get the records that they lack, and requesters the"
           + " coordinators' addresses.",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "new",
     description = {
-      "Generate the keys of a new node or requester, and its join request.",
+      "Generate a new party's keys and its join request.",
       "Run it on the party's own machine. The keys stay there. Give the join request to an"
           + " administrator, and read its words to them. Repeating the command keeps the keys.",
       "Example: countersign node new beat-4 --role heartbeat --address host4.example.org:7400",

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "certificate",
     description = {
-      "Get a member's X.509 certificate under the admin key.",
+      "Get a member's certificate under the admin key.",
       "Its content follows from the current record, and the admin key's approvers must agree. It is"
           + " for outside verifiers; no node reads it.",
       "Example: countersign admin certificate ada --output ada.pem",

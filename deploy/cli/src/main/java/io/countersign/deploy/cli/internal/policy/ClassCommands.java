@@ -66,7 +66,7 @@ public final class ClassCommands {
   @Command(
       name = "remove",
       description = {
-        "Remove a class. Its members keep their rights.",
+        "Remove a class, whose members keep their rights.",
         "Example: countersign admin class remove clerks",
         ChangeOptions.EXITS
       },
