@@ -159,11 +159,14 @@ public final class SigningRule {
           Reason.FORM,
           "the request says that only its digest is given, and a document is enclosed");
     }
+    if (LargeContent.applies(request.purpose(), content.length())) {
+      return LargeContent.fault(request, content).flatMap(why -> violation(Reason.KIND, why));
+    }
     if (content.length() > Wire.MAX_CONTENT) {
       return violation(
           Reason.FORM,
           "the document has %d bytes, at most %d may be enclosed: send its digest alone"
-              .formatted(content.length(), Wire.MAX_CONTENT));
+              .formatted(content.length(), LargeContent.limit(request.purpose())));
     }
     byte[] bytes = content.toByteArray();
     request.requireContent(bytes);
@@ -179,20 +182,22 @@ public final class SigningRule {
   private static Optional<Violation> checkWithoutContent(KeyRecord key, SigningRequest request) {
     boolean document = request.purpose().equals(Purposes.DOCUMENT);
     boolean allowed = document && key.signsAnything();
-    boolean large = request.size() > Wire.MAX_CONTENT;
+    int limit = LargeContent.limit(request.purpose());
+    String most = (limit >> 20) + " MiB";
+    boolean large = request.size() > limit;
     // Some clients state the form 'content' for a file that is too large to enclose.
     if (request.form().equals(SigningRequest.FORM_CONTENT) && (allowed || !large)) {
       return violation(
           Reason.FORM,
           "the request says that its document is enclosed, and it is not"
-              + (large ? "; a file over 1 MiB is sent by its digest: update the client" : ""));
+              + (large ? "; a file over " + most + " is sent by its digest: update the client" : ""));
     }
     if (allowed) {
       return Optional.empty();
     }
     String cause =
         "key %s signs only content that its devices can inspect, %s"
-            .formatted(key.name(), large ? "at most 1 MiB" : "never a digest alone");
+            .formatted(key.name(), large ? "at most " + most : "never a digest alone");
     return violation(
         Reason.DIGEST,
         document ? cause + "; " + lifting(key) : cause + "; use a key of purpose document");
