@@ -1,5 +1,6 @@
 package io.countersign.protocol.wire;
 
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentProbe;
 import io.countersign.protocol.wire.AgentProtocol.AgentState;
@@ -46,6 +47,9 @@ final class Messages {
                 new Plan(1, "parallel", filled(32, 6), 0, 7, List.of(1, 3)),
                 HEADER,
                 List.of("a.b.c", "d.e.f")),
+            new DeviceProtocol.PrepareUse(
+                new Prepare(REQUEST, "a.b.c", null, new Plan(1, "serial", filled(32, 6), 0, 7, List.of(1, 3)), HEADER, List.of("d.e.f")),
+                new Use("g.h.i", filled(5, 5), 2)),
             new Voted(REQUEST, 1, HEADER, 3, SIGNATURE),
             new SignPartially(REQUEST, 1, HEADER, VOTES),
             new PartiallySigned(REQUEST, 1, HEADER, 3, Y, SIGNATURE),

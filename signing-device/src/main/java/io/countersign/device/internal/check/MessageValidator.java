@@ -41,6 +41,10 @@ public final class MessageValidator {
       require(m.signedRequest() != null, "no signed request");
       require(m.plan() != null, "no plan");
       check(m.plan());
+    } else if (message instanceof DeviceProtocol.PrepareUse m) {
+      require(m.prepare() != null && m.use() != null, "no request, or no batch or grant");
+      require(m.use().parent() != null && m.use().content() != null, "no batch or grant");
+      check(m.prepare());
     } else if (message instanceof SignPartially m) {
       check(m.request(), m.header());
       checkVotes(m.votes(), Threshold.DEVICES_MAX);

@@ -1,5 +1,6 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.AdminDocument;
@@ -60,6 +61,7 @@ public final class PrepareChecks {
     Ring.KeySet key = key(request.request());
     int index = index(key);
     checkContent(key, request, prepare.content());
+    LimitRule.require(ring, key, request.request(), prepare.content(), now);
     PublicRecord record = family(request.request(), key, prepare.plan());
     HeaderHash header = header(request, key, index, record, prepare);
     return new Checked(request, key, index, prepare.plan(), header);

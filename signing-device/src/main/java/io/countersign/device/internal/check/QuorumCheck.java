@@ -35,13 +35,21 @@ public final class QuorumCheck {
    *     valid
    */
   public List<String> require(SignedRequest request, List<String> approvals, Instant now) {
+    return require(Quorum.of(ring, request.request(), self.name()), request, approvals, now);
+  }
+
+  /** Does the same with the approvals of the batch or grant that covers a request. */
+  public List<String> requireOfMandate(SignedRequest mandate, SignedRequest use, List<String> approvals, Instant now) {
+    return require(Quorum.ofUse(ring, mandate.request(), use.request(), self.name()), mandate, approvals, now);
+  }
+
+  private List<String> require(Quorum quorum, SignedRequest request, List<String> approvals, Instant now) {
     if (approvals.size() > approvalsMax) {
       throw new RefusalException(
           Code.BAD_REQUEST,
           "approvals",
           approvals.size() + " approvals came, at most " + approvalsMax);
     }
-    Quorum quorum = Quorum.of(ring, request.request(), self.name());
     List<String> reasons = new ArrayList<>();
     List<SignedApproval> counting = quorum.counting(approvals, request, now, reasons::add);
     if (counting.size() < quorum.need()) {

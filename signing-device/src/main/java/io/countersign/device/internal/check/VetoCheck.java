@@ -1,5 +1,6 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedDissent;
@@ -8,12 +9,12 @@ import io.countersign.protocol.wire.DeviceProtocol.Veto;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 
-/** Validates a {@code Veto} message. The device trusts the person's signature, not the sender. */
+/** Validates a {@code Veto} message. The device trusts the signature of the person or requester, not the sender. */
 public final class VetoCheck {
   private VetoCheck() {}
 
-  /** A request, and the refusal that ends it. */
-  public record Checked(SignedRequest request, SignedDissent refusal) {}
+  /** A request, and the name of the person or requester who ends it. */
+  public record Checked(SignedRequest request, String by) {}
 
   /**
    * Runs all checks. A request that is not valid yet can be vetoed.
@@ -28,8 +29,13 @@ public final class VetoCheck {
       throw new RefusalException(
           Code.EXPIRED, "request:expired", "was valid until " + Instant.ofEpochSecond(notAfter));
     }
+    if (MandateEnd.isOne(veto.dissent())) {
+      MandateEnd.verify(veto.dissent(), request, ring);
+      request.requireRequesterIn(ring);
+      return new Checked(request, request.request().requester());
+    }
     SignedDissent refusal = SignedDissent.verified(veto.dissent(), request, ring, now);
     refusal.requireVeto(request.request(), ring);
-    return new Checked(request, refusal);
+    return new Checked(request, refusal.dissent().agent());
   }
 }

@@ -81,10 +81,15 @@ final class AttemptCheck {
     }
     SigningRequest asked = ledger.request(request).orElseThrow().request();
     requireValid(asked, now);
+    requireNotEnded(ledger, attempt);
     requireActive(attempt, asked);
     grounds.requireUnexpired(attempt.basis().grounds(), asked, now);
     ledger.requireCommitment(attempt.ringRecord(), asked, now);
     return known(request, attempt, asked, mode);
+  }
+
+  private static void requireNotEnded(AttemptLedger ledger, Attempt attempt) {
+    attempt.basis().grounds().mandate().ifPresent(parent -> ledger.vetoes().requireNotEnded(parent.id()));
   }
 
   private static void requireValid(SigningRequest request, Instant now) {
@@ -104,6 +109,7 @@ final class AttemptCheck {
     try {
       ledger.vetoes().requireNone(request);
       SigningRequest asked = ledger.request(request).orElseThrow().request();
+      requireNotEnded(ledger, attempt);
       requireActive(attempt, asked);
       ring.key(asked.key()).ifPresent(key -> sessions.requireActive(key, attempt.plan().signers()));
       return Optional.empty();

@@ -1,5 +1,7 @@
 package io.countersign.device.internal.core;
 
+import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.check.MessageValidator;
 import io.countersign.device.internal.check.PrepareChecks;
@@ -52,6 +54,7 @@ import java.util.function.UnaryOperator;
  * <pre>
  *   message        condition                  result
  *   Prepare        all checks pass            log the vote, send Voted
+ *   PrepareUse     the same, and it fits      the same; the vote binds a grant's slot
  *   SignPartially  voted, all t votes         log the release, compute, send PartiallySigned
  *   SignHop        voted, all t votes, hops   log hop-start, compute, log hop-answer, send HopSigned
  *   Prove          released                   compute, log the proof, send Proved
@@ -181,7 +184,10 @@ public final class DeviceCore {
       throw new RefusalException(shut.code(), shut.check(), shut.detail());
     }
     if (message instanceof Prepare prepare) {
-      return vote(step, from, prepare, received.now());
+      return vote(step, from, prepare, Optional.empty(), received.now());
+    }
+    if (message instanceof DeviceProtocol.PrepareUse under) {
+      return vote(step, from, under.prepare(), Optional.of(under.use()), received.now());
     }
     if (message instanceof SignPartially sign) {
       return partials.release(step, from, sign, received.now());
@@ -229,25 +235,28 @@ public final class DeviceCore {
       return step.send(from, reply);
     }
     VetoCheck.Checked checked = VetoCheck.check(veto, ring, now);
-    String person = checked.refusal().dissent().agent();
+    String person = checked.by();
     vetoes.requireRoom(person);
     return step.act(new DeviceEvent.Vetoed(checked.request(), person, veto.dissent()))
         .send(from, reply);
   }
 
   /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
-  private Step vote(Step step, String from, Prepare prepare, Instant now) {
+  private Step vote(Step step, String from, Prepare prepare, Optional<Use> use, Instant now) {
     PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
+    Optional<Slot> slot = use.map(one -> Slot.of(one.check(checked.request(), ring, now), one.slot()));
     step.state().ledger().vetoes().requireNone(prepare.request());
+    slot.ifPresent(one -> step.state().ledger().vetoes().requireNotEnded(one.mandate().id()));
     Optional<Attempt> known = step.state().ledger().known(checked);
     if (known.isPresent()) {
       return step.send(from, Replies.voted(prepare.request(), known.get()));
     }
     // Check the quorum first: parsing a configuration record is expensive, and this one may be
     // forged.
-    List<String> approvals = quorum.require(checked.request(), prepare.approvals(), now);
+    List<String> approvals = slot.isPresent() ? quorum.requireOfMandate(slot.get().mandate(), checked.request(), prepare.approvals(), now) : quorum.require(checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
     SigningRequest request = checked.request().request();
+    slot.ifPresent(one -> step.state().ledger().requireSlot(one, request));
     boolean repeated = step.state().ledger().promise().isFor(ringRecord, request.dochash());
     ProposedRecord.check(request, prepare.content(), ring, now, repeated);
     step.state().ledger().requireCommitment(ringRecord, request, now);
@@ -262,7 +271,7 @@ public final class DeviceCore {
             checked.index(),
             signature,
             ringRecord,
-            now);
+            now, slot);
     Step voted =
         step.with(step.state().with(withRoom))
             .act(vote)

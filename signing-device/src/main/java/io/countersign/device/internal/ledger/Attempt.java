@@ -63,7 +63,7 @@ public record Attempt(
             voted.header(),
             voted.index(),
             voted.signature(),
-            Grounds.of(voted.signed(), voted.approvals()),
+            Grounds.of(voted.signed(), voted.approvals(), voted.slot()),
             voted.ringRecord(),
             voted.at());
     return new Attempt(basis, false, Optional.empty(), Optional.empty(), Optional.empty());

@@ -30,7 +30,7 @@ import java.util.Optional;
 public final class AttemptLedger {
   public static final AttemptLedger EMPTY =
       new AttemptLedger(
-          IdMap.empty(), 0, FinishedRequests.NONE, 0, ConfigCommitment.NONE, Vetoes.NONE);
+          IdMap.empty(), 0, FinishedRequests.NONE, 0, ConfigCommitment.NONE, Vetoes.NONE, GrantSlots.NONE);
 
   /** Attempt numbers of an honest coordinator rarely exceed this. */
   private static final int FEW_ATTEMPTS = 256;
@@ -46,6 +46,7 @@ public final class AttemptLedger {
   private final long forgottenUntil;
   private final ConfigCommitment promise;
   private final Vetoes vetoes;
+  private final GrantSlots grants;
 
   private AttemptLedger(
       IdMap<OpenRequest> requests,
@@ -53,7 +54,8 @@ public final class AttemptLedger {
       FinishedRequests finished,
       long forgottenUntil,
       ConfigCommitment promise,
-      Vetoes vetoes) {
+      Vetoes vetoes, GrantSlots grants) {
+    this.grants = grants;
     this.vetoes = vetoes;
     this.promise = promise;
     this.requests = requests;
@@ -98,7 +100,7 @@ public final class AttemptLedger {
         all = all.with(open.id(), open.request().notAfter(), retired.highestRetired());
       }
     }
-    return new AttemptLedger(apart, 0, all, forgottenUntil, promise, vetoes);
+    return new AttemptLedger(apart, 0, all, forgottenUntil, promise, vetoes, grants);
   }
 
   /** Returns the requests that are kept in full. */
@@ -123,9 +125,23 @@ public final class AttemptLedger {
     return vetoes;
   }
 
+  public GrantSlots grants() {
+    return grants;
+  }
+
+  /** Adds pages of a grant's slots. */
+  public AttemptLedger with(GrantSlots.Held part) {
+    return with(grants.with(part));
+  }
+
+  private AttemptLedger with(GrantSlots slots) {
+    return new AttemptLedger(requests, attempts, finished, forgottenUntil, promise, vetoes, slots);
+  }
+
+  /** Adds a veto. That of a grant frees its slots, because the veto lasts at least as long. */
   public AttemptLedger with(Vetoes.Veto veto) {
     return new AttemptLedger(
-        requests, attempts, finished, forgottenUntil, promise, vetoes.with(veto));
+        requests, attempts, finished, forgottenUntil, promise, vetoes.with(veto), grants.without(veto.request()));
   }
 
   /** Adds a request whose attempts are all retired. */
@@ -134,11 +150,11 @@ public final class AttemptLedger {
   }
 
   public AttemptLedger with(FinishedRequests more) {
-    return new AttemptLedger(requests, attempts, more, forgottenUntil, promise, vetoes);
+    return new AttemptLedger(requests, attempts, more, forgottenUntil, promise, vetoes, grants);
   }
 
   public AttemptLedger withForgotten(long until) {
-    return new AttemptLedger(requests, attempts, finished, until, promise, vetoes);
+    return new AttemptLedger(requests, attempts, finished, until, promise, vetoes, grants);
   }
 
   /** Applies a signing action. An action on a forgotten request adds no attempt. */
@@ -162,6 +178,7 @@ public final class AttemptLedger {
       SigningRequest asked = voted.signed().request();
       long record = binding(voted.ringRecord(), asked);
       return put(open.with(Attempt.of(voted)), added)
+          .with(voted.slot().filter(Slot::isOfGrant).map(slot -> grants.with(slot, asked)).orElse(grants))
           .with(promise.voted(record, asked.dochash(), open.id(), asked.notAfter()));
     }
     boolean gives = act instanceof DeviceEvent.Released || act instanceof DeviceEvent.HopStarted;
@@ -189,7 +206,7 @@ public final class AttemptLedger {
   public AttemptLedger with(ConfigCommitment bound) {
     return bound.equals(promise)
         ? this
-        : new AttemptLedger(requests, attempts, finished, forgottenUntil, bound, vetoes);
+        : new AttemptLedger(requests, attempts, finished, forgottenUntil, bound, vetoes, grants);
   }
 
   /** Replaces a request after some of its attempts were retired. */
@@ -204,7 +221,7 @@ public final class AttemptLedger {
         finished,
         forgottenUntil,
         promise,
-        vetoes);
+        vetoes, grants);
   }
 
   /**
@@ -219,7 +236,7 @@ public final class AttemptLedger {
         finished.with(open.id(), open.request().notAfter(), highest),
         forgottenUntil,
         promise,
-        vetoes);
+        vetoes, grants);
   }
 
   /**
@@ -232,6 +249,24 @@ public final class AttemptLedger {
     promise.require(ringRecord, request.dochash(), now);
   }
 
+  /**
+   * Checks that a request may take a slot of a batch or grant.
+   *
+   * @throws RefusalException {@code mandate:expired} if the clock went back to a time whose slots
+   *     and vetoes are forgotten; as {@link GrantSlots#require}
+   */
+  public void requireSlot(Slot slot, SigningRequest use) {
+    if (slot.notAfter() <= forgottenUntil) {
+      throw new RefusalException(
+          Code.EXPIRED,
+          "mandate:expired",
+          "this device has forgotten what was valid until " + Instant.ofEpochSecond(forgottenUntil));
+    }
+    if (slot.isOfGrant()) {
+      grants.require(slot, use);
+    }
+  }
+
   /** Drops the requests that expired longer ago than the allowed clock skew. */
   public AttemptLedger forget(Instant now) {
     long over = now.getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
@@ -240,7 +275,8 @@ public final class AttemptLedger {
     // A veto outlasts the request's other traces, or a clock that goes back could revive it.
     Vetoes keptVetoes =
         vetoes.keep(veto -> veto.notAfter() >= over || keptFinished.highest(veto.request()) > 0);
-    if (kept == requests && keptFinished == finished && keptVetoes == vetoes) {
+    GrantSlots keptGrants = grants.keep(grant -> grant.notAfter() >= over);
+    if (kept == requests && keptFinished == finished && keptVetoes == vetoes && keptGrants == grants) {
       return this;
     }
     int left = 0;
@@ -253,7 +289,10 @@ public final class AttemptLedger {
     for (Vetoes.Veto veto : vetoes.all()) {
       until = keptVetoes.has(veto.request()) ? until : Math.max(until, veto.notAfter());
     }
-    return new AttemptLedger(kept, left, keptFinished, until, promise, keptVetoes);
+    for (GrantSlots.Held grant : grants.all()) {
+      until = keptGrants.has(grant.id()) ? until : Math.max(until, grant.notAfter());
+    }
+    return new AttemptLedger(kept, left, keptFinished, until, promise, keptVetoes, keptGrants);
   }
 
   /**

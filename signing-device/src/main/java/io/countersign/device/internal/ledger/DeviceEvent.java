@@ -1,5 +1,6 @@
 package io.countersign.device.internal.ledger;
 
+import java.util.Optional;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -36,6 +37,7 @@ public sealed interface DeviceEvent {
    * @param signature the vote
    * @param ringRecord number of the configuration record being signed; 0 for any other document
    * @param at time of the vote, stored as the time of the log entry
+   * @param slot the request's place in a batch or grant, whose approvals these then are
    */
   record Voted(
       SignedRequest signed,
@@ -45,10 +47,16 @@ public sealed interface DeviceEvent {
       int index,
       Octets signature,
       long ringRecord,
-      Instant at)
+      Instant at,
+      Optional<Slot> slot)
       implements Act {
     public Voted {
       approvals = List.copyOf(approvals);
+    }
+
+    /** Creates the vote for a request that has approvals of its own. */
+    public Voted(SignedRequest signed, List<String> approvals, Plan plan, HeaderHash header, int index, Octets signature, long ringRecord, Instant at) {
+      this(signed, approvals, plan, header, index, signature, ringRecord, at, Optional.empty());
     }
 
     @Override
@@ -100,9 +108,9 @@ public sealed interface DeviceEvent {
   record Proved(Octets request, int attempt, Octets proof) implements Act {}
 
   /**
-   * The acceptance of a person's veto. It concerns all attempts, so its attempt number is 0.
+   * The acceptance of a person's veto, or of the requester's end of a batch or grant. It concerns all attempts, so its attempt number is 0.
    *
-   * @param dissent the person's signed refusal, kept as evidence
+   * @param dissent the signed refusal or end, kept as evidence
    */
   record Vetoed(SignedRequest signed, String person, String dissent) implements Act {
     @Override

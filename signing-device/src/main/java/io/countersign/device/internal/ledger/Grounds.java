@@ -1,5 +1,8 @@
 package io.countersign.device.internal.ledger;
 
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import java.util.List;
@@ -12,8 +15,9 @@ import java.util.List;
  * @param approvers the approvers who formed the quorum
  * @param chain true if each approval follows the one before it
  * @param until earliest expiry of the approvals, in epoch seconds
+ * @param mandate the batch or grant that they approved, if not the request itself
  */
-public record Grounds(String requesterSerial, List<Approver> approvers, boolean chain, long until) {
+public record Grounds(String requesterSerial, List<Approver> approvers, boolean chain, long until, Optional<Parent> mandate) {
   public Grounds {
     approvers = List.copyOf(approvers);
   }
@@ -26,8 +30,11 @@ public record Grounds(String requesterSerial, List<Approver> approvers, boolean 
    */
   public record Approver(String name, String device, String serial) {}
 
+  /** The request of a batch or grant, without its signature. */
+  public record Parent(Octets id, SigningRequest request) {}
+
   /** Summarizes verified approvals. Names are interned, because thousands of votes repeat them. */
-  static Grounds of(SignedRequest request, List<String> texts) {
+  static Grounds of(SignedRequest request, List<String> texts, Optional<Slot> slot) {
     List<SignedApproval> approvals = texts.stream().map(SignedApproval::again).toList();
     boolean chain = true;
     for (int i = 0; chain && i < approvals.size(); i++) {
@@ -39,7 +46,8 @@ public record Grounds(String requesterSerial, List<Approver> approvers, boolean 
         request.jws().keyId().intern(),
         approvals.stream().map(Grounds::approver).toList(),
         chain,
-        approvals.stream().mapToLong(one -> one.approval().expires()).min().orElse(0));
+        approvals.stream().mapToLong(one -> one.approval().expires()).min().orElse(0),
+ slot.map(one -> new Parent(one.mandate().id(), one.mandate().request())));
   }
 
   private static Approver approver(SignedApproval signed) {

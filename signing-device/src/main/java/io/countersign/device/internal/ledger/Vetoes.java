@@ -69,6 +69,21 @@ public final class Vetoes {
   }
 
   /**
+   * Requires that nobody has ended a batch or grant.
+   *
+   * @throws RefusalException {@code request:vetoed}
+   */
+  public void requireNotEnded(Octets mandate) {
+    Veto veto = byRequest.get(mandate).orElse(null);
+    if (veto != null) {
+      throw new RefusalException(
+          Code.EXPIRED,
+          "request:vetoed",
+          veto.person() + " ended the batch or grant that covers this request: ask for a new one");
+    }
+  }
+
+  /**
    * Requires room for one more veto of a person.
    *
    * @throws RefusalException {@code quota:vetoes}

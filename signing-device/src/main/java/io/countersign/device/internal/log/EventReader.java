@@ -1,5 +1,6 @@
 package io.countersign.device.internal.log;
 
+import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
@@ -107,12 +108,21 @@ public final class EventReader {
   }
 
   private static SignedRequest signed(LogRecord record, Octets request) {
-    Jws jws = Jws.parse(record.text("signed"), SigningRequest.TYPE, SignedRequest.MAX_CHARS);
-    if (!jws.payloadSha256().equals(request)) {
-      throw new IllegalArgumentException("its request has id " + jws.payloadSha256());
+    SignedRequest signed = parsed(record.text("signed"));
+    if (!signed.id().equals(request)) {
+      throw new IllegalArgumentException("its request has id " + signed.id());
     }
+    return signed;
+  }
+
+  private static SignedRequest parsed(String text) {
+    Jws jws = Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
     SigningRequest parsed = Json.read("request", jws.payload().toByteArray(), SigningRequest.class);
-    return new SignedRequest(jws, parsed, request);
+    return new SignedRequest(jws, parsed, jws.payloadSha256());
+  }
+
+  private static Slot slot(LogRecord record) {
+    return new Slot(parsed(record.text("mandate")), number(record, "slot"), number(record, "slots"), record.number("mandateEnd"));
   }
 
   private static Voted vote(LogRecord record, Octets request, int attempt) {
@@ -133,7 +143,8 @@ public final class EventReader {
         number(record, "device"),
         octets(record, "signature"),
         record.has("ringRecord") ? record.number("ringRecord") : 0,
-        record.at());
+        record.at(),
+ record.has("mandate") ? Optional.of(slot(record)) : Optional.empty());
   }
 
   private static HeaderHash header(LogRecord record) {

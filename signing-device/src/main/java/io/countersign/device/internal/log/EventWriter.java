@@ -1,5 +1,6 @@
 package io.countersign.device.internal.log;
 
+import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.BadMessage;
@@ -26,6 +27,7 @@ import java.util.Map;
  *
  * <pre>
  *   vote        attempt header device signature  mode key epoch row signers  signed approvals[] [ringRecord]
+ *               [mandate slot slots mandateEnd]
  *   release     attempt header votes[]
  *   hop-start   attempt header position earlier votes[]
  *   hop-answer  attempt device y proof signature
@@ -36,7 +38,7 @@ import java.util.Map;
  * The notices are {@code device-started}, {@code refused}, {@code bad-message}, {@code
  * notices-omitted}, {@code sender-locked-out}, {@code node-record-taken}, {@code witness} and
  * {@code fork-seen}. Bytes are lower-case hex, votes {@code DEVICE:HEX}, signers numbers, and
- * {@code signed} and {@code approvals} compact JWS. {@link EventReader} decodes the actions.
+ * {@code signed}, {@code mandate} and {@code approvals} compact JWS. {@link EventReader} decodes the actions.
  */
 public final class EventWriter {
   static final String VOTE = "vote";
@@ -152,8 +154,16 @@ public final class EventWriter {
     if (voted.ringRecord() > 0) {
       body.put("ringRecord", voted.ringRecord());
     }
+    voted.slot().ifPresent(slot -> slot(slot, body));
     body.put("signed", voted.signed().jws().text());
     body.put("approvals", voted.approvals());
+  }
+
+  private static void slot(Slot slot, Map<String, Object> body) {
+    body.put("mandate", slot.mandate().jws().text());
+    body.put("slot", slot.number());
+    body.put("slots", slot.count());
+    body.put("mandateEnd", slot.notAfter());
   }
 
   private static List<String> votes(List<io.countersign.protocol.wire.DeviceProtocol.Vote> votes) {

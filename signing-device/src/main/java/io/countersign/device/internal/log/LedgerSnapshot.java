@@ -1,5 +1,7 @@
 package io.countersign.device.internal.log;
 
+import java.util.TreeMap;
+import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.LockOutMemory;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.ConfigCommitment;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
  *   device-memory   signed upTo retired                     a request with a high attempt number
  *   device-memory   record digest until given requests[]    the commitment to a configuration record
  *   device-memory   vetoes[]                                a batch, each REQUEST:NOT_AFTER:PERSON
+ *   device-memory   slots mandateEnd page documents         some bound slots of a grant
  * </pre>
  *
  * <p>Threading: the device actor calls {@link #setLedger}; the log's thread calls everything else.
@@ -49,6 +52,7 @@ public final class LedgerSnapshot implements LogMemory {
   private static final String SIGNED = "signed";
   private static final String RECORD = "record";
   private static final String VETOES = "vetoes";
+  private static final String DOCUMENTS = "documents";
 
   /**
    * Requests per entry, chosen so that their base64 fits a text field even when nested in another
@@ -118,7 +122,20 @@ public final class LedgerSnapshot implements LogMemory {
           vetoes.subList(from, Math.min(vetoes.size(), from + VETOES_PER_ENTRY));
       entries.add(() -> vetoes(some));
     }
+    for (GrantSlots.Held grant : retired.grants().all()) {
+      new TreeMap<>(grant.pages()).forEach((number, page) -> entries.add(() -> slots(grant, number, page)));
+    }
     return entries.stream().map(Supplier::get);
+  }
+
+  private static LogEntry slots(GrantSlots.Held grant, int number, Octets page) {
+    String text = Base64.getEncoder().encodeToString(page.toByteArray());
+    return LogEntry.of(KIND, grant.id().hex(), Map.of("slots", grant.count(), "mandateEnd", grant.notAfter(), "page", number, DOCUMENTS, text));
+  }
+
+  private static GrantSlots.Held slots(LogRecord record) {
+    Octets page = Octets.of(Base64.getDecoder().decode(record.text(DOCUMENTS)));
+    return new GrantSlots.Held(Octets.ofHex(record.request().orElse("")), record.number("mandateEnd"), Math.toIntExact(record.number("slots")), Map.of(Math.toIntExact(record.number("page")), page));
   }
 
   private static LogEntry vetoes(List<Vetoes.Veto> vetoes) {
@@ -186,6 +203,9 @@ public final class LedgerSnapshot implements LogMemory {
         ledger = ledger.with(veto(text));
       }
       return ledger;
+    }
+    if (record.has(DOCUMENTS)) {
+      return before.with(slots(record));
     }
     if (record.has(SIGNED)) {
       return before.with(

@@ -1,5 +1,6 @@
 package io.countersign.device.internal.refusal;
 
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -36,6 +37,8 @@ public final class RefusalException extends RuntimeException {
           "request:not-yet",
           "request:revoked",
           "request:rights",
+          "mandate:expired",
+          "mandate:not-yet",
           "dissent:revoked",
           "dissent:expired",
           "dissent:clock",
@@ -45,6 +48,9 @@ public final class RefusalException extends RuntimeException {
 
   /** Converts a failed check of a signed object into a refusal. */
   public static Refusal of(EvidenceException failed) {
+    if (failed.check().equals(LimitRule.CHECK)) {
+      return Refusal.of(Code.NOT_AUTHORIZED, failed.check(), detail(failed));
+    }
     boolean outsideValidity = OUT_OF_TIME.contains(failed.check());
     return Refusal.of(
         outsideValidity ? Code.EXPIRED : Code.BAD_REQUEST, failed.check(), detail(failed));

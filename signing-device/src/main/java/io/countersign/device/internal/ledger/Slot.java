@@ -1,0 +1,33 @@
+package io.countersign.device.internal.ledger;
+
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.Mandate;
+
+/**
+ * The place that a request takes in a batch or grant.
+ *
+ * @param mandate the request of the batch or grant
+ * @param number counts from 0
+ * @param count the number of slots that the mandate has
+ * @param notAfter the mandate's end, in epoch seconds
+ */
+public record Slot(SignedRequest mandate, int number, int count, long notAfter) {
+  /**
+   * @throws IllegalArgumentException if the mandate has no such slot
+   */
+  public Slot {
+    if (number < 0 || number >= count) {
+      throw new IllegalArgumentException("no slot " + number + " among " + count);
+    }
+  }
+
+  public static Slot of(Mandate mandate, int number) {
+    return new Slot(mandate.parent(), number, mandate.terms().slots(), mandate.notAfter());
+  }
+
+  /** Only a grant's slots are remembered. A batch's list binds each of its own. */
+  boolean isOfGrant() {
+    return mandate.request().purpose().equals(Grant.PURPOSE);
+  }
+}
