@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -92,9 +93,9 @@ final class AgentCore {
       HourlyCount counted =
           memory
               .counted()
-              .with(ask.request(), request.signed().request(), check.rules(), asked.now());
+              .with(ask.request(), check.charges(request), check.rules(), asked.now());
       Effect.SignWithCard sign = new Effect.SignWithCard(ask.request(), approval, after);
-      return applyDecision(memory, asked, sign, counted, policy.decide(request));
+      return applyDecision(memory, asked, sign, counted, decide(request));
     } catch (EvidenceException failed) {
       return declined(memory, asked, Refusals.of(ask, failed));
     } catch (RuntimeException lastResort) {
@@ -102,6 +103,14 @@ final class AgentCore {
       // request silence all of its agents.
       return declined(memory, asked, Refusals.unexpected(ask, agent, lastResort));
     }
+  }
+
+  private ApprovalPolicy.Decision decide(ApprovalPolicy.VerifiedRequest request) {
+    ApprovalPolicy.Decision decision = policy.decide(request);
+    if (decision instanceof ApprovalPolicy.Approve && Mandate.isMandate(request.signed().request()) && !policy.decidesBatchesAndGrants()) {
+      return new ApprovalPolicy.Refuse("the policy of " + agent + " judges single documents only", /* permanent= */ true);
+    }
+    return decision;
   }
 
   private static Step declined(AgentMemory memory, Input.Asked asked, Declined declined) {

@@ -22,6 +22,11 @@ public enum AgentPolicy implements ApprovalPolicy {
     };
   }
 
+  @Override
+  public boolean decidesBatchesAndGrants() {
+    return true;
+  }
+
   /** Returns the name used in {@code node.conf} and in status: {@code auto} or {@code refuse}. */
   @Override
   public String label() {

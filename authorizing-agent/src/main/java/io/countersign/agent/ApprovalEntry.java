@@ -25,10 +25,20 @@ record ApprovalEntry(
                 "expires", approval.expires(),
                 "approval", jws));
     if (use != null) {
-      fields.put("rule", use.rule());
+      fields.put("rules", use.documents().entrySet().stream().map(one -> one.getKey() + ":" + one.getValue()).sorted().toList());
       fields.put("counted", use.issued());
     }
     return LogEntry.of(KIND, approval.request(), fields);
+  }
+
+  /** Reads the list of {@code SCOPE:COUNT}. */
+  private static Map<String, Integer> documents(LogRecord entry) {
+    Map<String, Integer> documents = new HashMap<>();
+    for (String text : entry.texts("rules")) {
+      int colon = text.indexOf(':');
+      documents.put(text.substring(0, Math.max(colon, 0)), Integer.valueOf(text.substring(colon + 1)));
+    }
+    return documents;
   }
 
   /** Parses a log entry; returns empty if it is of another kind. */
@@ -44,9 +54,9 @@ record ApprovalEntry(
                     Octets.ofHex(request),
                     entry.text("agent"),
                     new CachedApproval(entry.text("approval"), entry.number("expires")),
-                    entry.has("rule")
+                    entry.has("rules")
                         ? Optional.of(
-                            new HourlyCount.Use(entry.text("rule"), entry.number("counted")))
+                            new HourlyCount.Use(documents(entry), entry.number("counted")))
                         : Optional.empty()));
   }
 }

@@ -20,6 +20,14 @@ public interface ApprovalPolicy {
    */
   Decision decide(VerifiedRequest request);
 
+  /**
+   * Tells whether {@link #decide} knows requests of the purposes {@code batch} and {@code grant}. It
+   * is not asked about the documents that those cover, so by default it approves neither.
+   */
+  default boolean decidesBatchesAndGrants() {
+    return false;
+  }
+
   /** Returns the policy's name in status output: a valid party name other than {@code ask}. */
   default String label() {
     return "custom";

@@ -2,14 +2,14 @@ package io.countersign.agent;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The requests that a machine approved in the last hour under rules with a limit. Immutable. */
+/** The documents that a machine approved in the last hour under rules with a limit. Immutable. */
 record HourlyCount(Map<Octets, Use> uses) {
   static final HourlyCount NONE = new HourlyCount(Map.of());
   static final String CHECK = "agent:rate";
@@ -19,10 +19,10 @@ record HourlyCount(Map<Octets, Use> uses) {
   /**
    * One counted approval.
    *
-   * @param rule the {@link MachineRule#scope} of its rule
+   * @param documents by the {@link MachineRule#scope} of each rule, the number that it covers
    * @param issued epoch seconds
    */
-  record Use(String rule, long issued) {
+  record Use(Map<String, Integer> documents, long issued) {
     /** Also true if it lies in the future, so that setting the clock back frees nothing. */
     boolean countsAt(Instant now) {
       return now.getEpochSecond() < issued + HOUR_SECONDS;
@@ -30,13 +30,15 @@ record HourlyCount(Map<Octets, Use> uses) {
   }
 
   /**
-   * Counts a request under the first rule that allows it, unless it is counted already.
+   * Counts a request, unless it is counted already.
    *
-   * @throws EvidenceException {@code agent:rate} if that rule's limit is reached
+   * @param charges the documents that the request adds to each rule, from {@link RuleCharges}
+   * @throws EvidenceException {@code agent:rate} if a rule's limit is reached; {@code
+   *     approval:rule} if the request alone exceeds it
    */
-  HourlyCount with(Octets id, SigningRequest request, List<MachineRule> rules, Instant now) {
-    MachineRule rule = rules.stream().filter(one -> one.allows(request)).findFirst().orElse(null);
-    if (rule == null || rule.perHour() == 0) {
+  HourlyCount with(
+      Octets id, Map<MachineRule, Integer> charges, List<MachineRule> rules, Instant now) {
+    if (charges.keySet().stream().allMatch(rule -> rule.perHour() == 0)) {
       return this;
     }
     Map<Octets, Use> recent = new HashMap<>(uses);
@@ -44,23 +46,37 @@ record HourlyCount(Map<Octets, Use> uses) {
     if (recent.containsKey(id)) {
       return this;
     }
-    String scope = rule.scope();
-    long[] times =
-        recent.values().stream()
-            .filter(use -> use.rule().equals(scope))
-            .mapToLong(Use::issued)
-            .sorted()
-            .toArray();
-    if (times.length >= rule.perHour()) {
-      throw new EvidenceException(
-          CHECK,
-          "rule %d allows %d per hour; the next request can be approved at %s"
-              .formatted(
-                  rules.indexOf(rule) + 1,
-                  rule.perHour(),
-                  Instant.ofEpochSecond(times[times.length - rule.perHour()] + HOUR_SECONDS)));
-    }
-    recent.put(id, new Use(scope, now.getEpochSecond()));
+    List<Use> newestFirst =
+        recent.values().stream().sorted(Comparator.comparingLong(Use::issued).reversed()).toList();
+    Map<String, Integer> documents = new HashMap<>();
+    charges.forEach(
+        (rule, count) -> {
+          if (rule.perHour() > 0) {
+            requireRoom(rule, rules.indexOf(rule) + 1, count, newestFirst);
+            documents.put(rule.scope(), count);
+          }
+        });
+    recent.put(id, new Use(documents, now.getEpochSecond()));
     return new HourlyCount(recent);
+  }
+
+  private static void requireRoom(MachineRule rule, int number, int count, List<Use> newestFirst) {
+    String limit = "rule %d allows %d per hour".formatted(number, rule.perHour());
+    if (count > rule.perHour()) {
+      throw new EvidenceException(
+          "approval:rule", limit + ", and this request covers " + count + ": ask for fewer");
+    }
+    String scope = rule.scope();
+    long total = count;
+    for (Use use : newestFirst) {
+      total += use.documents().getOrDefault(scope, 0);
+      if (total > rule.perHour()) {
+        throw new EvidenceException(
+            CHECK,
+            limit
+                + "; the next request can be approved at "
+                + Instant.ofEpochSecond(use.issued() + HOUR_SECONDS));
+      }
+    }
   }
 }

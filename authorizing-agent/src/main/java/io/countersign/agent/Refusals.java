@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import io.countersign.protocol.wire.AgentProtocol.Declined;
@@ -19,6 +20,8 @@ final class Refusals {
           "request:digest-only",
           Code.NOT_AUTHORIZED,
           "content:kind",
+          Code.NOT_AUTHORIZED,
+          LimitRule.CHECK,
           Code.NOT_AUTHORIZED,
           "approval:rule",
           Code.NOT_AUTHORIZED,

@@ -1,5 +1,9 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.internal.policy.LimitRule;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.evidence.internal.Batch;
+import java.util.Map;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Approval;
@@ -23,7 +27,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies an approval request independently of the coordinator that sent it (I2). Immutable. */
@@ -97,7 +100,7 @@ final class RequestCheck {
    *     request:signature}, {@code request:id}, {@code request:revoked}, {@code request:not-yet},
    *     {@code request:expired}, {@code request:key}, {@code request:purpose}, {@code
    *     request:device}, {@code agent:key}, {@code header:alg}, {@code request:content}, {@code
-   *     request:digest-only}, {@code request:digest}, {@code content:kind}, {@code content:admin},
+   *     request:digest-only}, {@code request:digest}, {@code content:kind}, {@code content:admin}, {@code content:limit},
    *     {@code ring-record:sequence}, {@code ring-record:change}, or as {@link
    *     Quorum#requireEntitled}
    */
@@ -113,9 +116,11 @@ final class RequestCheck {
     SigningRequest request = signed.request();
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
-    requireRule(request);
+    // Before the quorum, which does not say why each rule fails.
+    new RuleCharges(agent.name(), rules()).of(request);
     quorum(request).requireEntitled(agent);
     requireDocument(signed, key, ask.content());
+    requireLimits(signed, key, ask.content(), now);
     ProposedRecord.check(request, ask.content(), ring, now, /* asIssued= */ true);
     return new ApprovalPolicy.VerifiedRequest(
         ring, agent, signed, Optional.ofNullable(ask.content()), now);
@@ -206,17 +211,31 @@ final class RequestCheck {
             approval, ring.policy().kind(agent.name()), after, card.serial(), card::sign);
   }
 
-  /** Says why each of a machine's rules fails, which {@link Quorum} does not. */
-  private void requireRule(SigningRequest request) {
-    List<MachineRule> rules = rules();
-    if (rules.isEmpty() || rules.stream().anyMatch(rule -> rule.allows(request))) {
-      return;
+  /**
+   * Returns how many documents a verified request puts under each of a machine's rules.
+   *
+   * @throws EvidenceException {@code approval:rule} if a batch or grant covers more than they allow
+   */
+  Map<MachineRule, Integer> charges(ApprovalPolicy.VerifiedRequest verified) {
+    RuleCharges charges = new RuleCharges(agent.name(), rules());
+    SignedRequest signed = verified.signed();
+    return Mandate.isMandate(signed.request())
+        ? charges.of(Mandate.of(signed, verified.content().orElseThrow()))
+        : charges.of(signed.request());
+  }
+
+  private void requireLimits(SignedRequest signed, Ring.KeySet key, @Nullable Octets content, Instant now) {
+    LimitRule.require(ring, key, signed.request(), content, now);
+    if (content != null && Mandate.isMandate(signed.request())) {
+      Mandate mandate = Mandate.of(signed, content);
+      new RuleCharges(agent.name(), rules()).of(mandate);
+      if (mandate.terms() instanceof Batch batch) {
+        for (int slot = 0; slot < batch.slots(); slot++) {
+          Octets entry = batch.entries().get(slot).enclosed().orElse(null);
+          LimitRule.require(ring, key, mandate.entries().get(slot), entry, now);
+        }
+      }
     }
-    StringJoiner reasons = new StringJoiner("; ", agent.name() + " may not approve this: ", "");
-    for (int i = 0; i < rules.size(); i++) {
-      reasons.add("rule " + (i + 1) + " excludes " + rules.get(i).mismatch(request).orElseThrow());
-    }
-    throw new EvidenceException("approval:rule", reasons.toString());
   }
 
   /** Returns the agent's rules, if it is a machine that has any. */

@@ -135,6 +135,12 @@ public record Quorum(
         .isPresent()) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
+    if (request.purpose().equals(Grant.PURPOSE)
+        && policy.kind(agent.name()) == AgentKind.MACHINE
+        && policy.machine(agent.name()).isEmpty()
+        && !policy.people().isEmpty()) {
+      return objection("approval:rule", " is a machine in a ring with people, and has no rule that names grant");
+    }
     boolean namesRequester =
         policy.machine(agent.name()).stream()
             .flatMap(machine -> machine.rules().stream())

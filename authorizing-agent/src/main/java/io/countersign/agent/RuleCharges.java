@@ -1,0 +1,66 @@
+package io.countersign.agent;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.Mandate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/**
+ * Matches documents to a machine's rules, and returns how many fall under each rule. A document
+ * falls under the first rule that allows it. Each method throws {@link EvidenceException} {@code
+ * approval:rule} if no rule does, and says why each fails.
+ *
+ * @param rules empty for a person, or a machine without rules; then nothing is counted or refused
+ */
+record RuleCharges(String agent, List<MachineRule> rules) {
+  private static final String CHECK = "approval:rule";
+
+  Map<MachineRule, Integer> of(SigningRequest request) {
+    return rules.isEmpty() ? Map.of() : Map.of(first(request, "this"), 1);
+  }
+
+  /** A grant's documents are not known yet, so all count under every rule that could cover one. */
+  Map<MachineRule, Integer> of(Mandate mandate) {
+    Map<MachineRule, Integer> charges = new LinkedHashMap<>();
+    if (rules.isEmpty()) {
+      return charges;
+    }
+    for (SigningRequest entry : mandate.entries()) {
+      charges.merge(first(entry, "the entry " + entry.name()), 1, Integer::sum);
+    }
+    if (mandate.terms() instanceof Grant grant) {
+      for (String purpose : grant.purposes()) {
+        granting(mandate.parent().request(), purpose)
+            .forEach(rule -> charges.put(rule, grant.count()));
+      }
+    }
+    return charges;
+  }
+
+  private List<MachineRule> granting(SigningRequest request, String purpose) {
+    List<MachineRule> found =
+        rules.stream().filter(rule -> rule.allows(request) && rule.grants(purpose)).toList();
+    if (found.isEmpty()) {
+      throw new EvidenceException(
+          CHECK, agent + " may not approve this: no rule allows a grant for purpose " + purpose);
+    }
+    return found;
+  }
+
+  private MachineRule first(SigningRequest request, String what) {
+    StringJoiner reasons = new StringJoiner("; ", agent + " may not approve " + what + ": ", "");
+    for (int i = 0; i < rules.size(); i++) {
+      String mismatch = rules.get(i).mismatch(request).orElse(null);
+      if (mismatch == null) {
+        return rules.get(i);
+      }
+      reasons.add("rule " + (i + 1) + " excludes " + mismatch);
+    }
+    throw new EvidenceException(CHECK, reasons.toString());
+  }
+}
