@@ -1,9 +1,9 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -91,9 +91,7 @@ final class AgentCore {
       Optional<String> after =
           check.isVersion2() ? Optional.of(check.after(request, asked.chain())) : Optional.empty();
       HourlyCount counted =
-          memory
-              .counted()
-              .with(ask.request(), check.charges(request), check.rules(), asked.now());
+          memory.counted().with(ask.request(), check.charges(request), check.rules(), asked.now());
       Effect.SignWithCard sign = new Effect.SignWithCard(ask.request(), approval, after);
       return applyDecision(memory, asked, sign, counted, decide(request));
     } catch (EvidenceException failed) {
@@ -107,8 +105,11 @@ final class AgentCore {
 
   private ApprovalPolicy.Decision decide(ApprovalPolicy.VerifiedRequest request) {
     ApprovalPolicy.Decision decision = policy.decide(request);
-    if (decision instanceof ApprovalPolicy.Approve && Mandate.isMandate(request.signed().request()) && !policy.decidesBatchesAndGrants()) {
-      return new ApprovalPolicy.Refuse("the policy of " + agent + " judges single documents only", /* permanent= */ true);
+    if (decision instanceof ApprovalPolicy.Approve
+        && Mandate.isMandate(request.signed().request())
+        && !policy.decidesBatchesAndGrants()) {
+      return new ApprovalPolicy.Refuse(
+          "the policy of " + agent + " judges single documents only", /* permanent= */ true);
     }
     return decision;
   }

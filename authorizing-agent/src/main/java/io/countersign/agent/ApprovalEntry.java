@@ -25,7 +25,12 @@ record ApprovalEntry(
                 "expires", approval.expires(),
                 "approval", jws));
     if (use != null) {
-      fields.put("rules", use.documents().entrySet().stream().map(one -> one.getKey() + ":" + one.getValue()).sorted().toList());
+      fields.put(
+          "rules",
+          use.documents().entrySet().stream()
+              .map(one -> one.getKey() + ":" + one.getValue())
+              .sorted()
+              .toList());
       fields.put("counted", use.issued());
     }
     return LogEntry.of(KIND, approval.request(), fields);
@@ -36,7 +41,8 @@ record ApprovalEntry(
     Map<String, Integer> documents = new HashMap<>();
     for (String text : entry.texts("rules")) {
       int colon = text.indexOf(':');
-      documents.put(text.substring(0, Math.max(colon, 0)), Integer.valueOf(text.substring(colon + 1)));
+      documents.put(
+          text.substring(0, Math.max(colon, 0)), Integer.valueOf(text.substring(colon + 1)));
     }
     return documents;
   }

@@ -21,8 +21,8 @@ public interface ApprovalPolicy {
   Decision decide(VerifiedRequest request);
 
   /**
-   * Tells whether {@link #decide} knows requests of the purposes {@code batch} and {@code grant}. It
-   * is not asked about the documents that those cover, so by default it approves neither.
+   * Tells whether {@link #decide} knows requests of the purposes {@code batch} and {@code grant}.
+   * It is not asked about the documents that those cover, so by default it approves neither.
    */
   default boolean decidesBatchesAndGrants() {
     return false;

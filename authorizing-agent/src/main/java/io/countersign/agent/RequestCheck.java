@@ -1,9 +1,5 @@
 package io.countersign.agent;
 
-import io.countersign.protocol.internal.policy.LimitRule;
-import io.countersign.protocol.evidence.internal.Mandate;
-import io.countersign.protocol.evidence.internal.Batch;
-import java.util.Map;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Approval;
@@ -14,10 +10,13 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -100,9 +100,9 @@ final class RequestCheck {
    *     request:signature}, {@code request:id}, {@code request:revoked}, {@code request:not-yet},
    *     {@code request:expired}, {@code request:key}, {@code request:purpose}, {@code
    *     request:device}, {@code agent:key}, {@code header:alg}, {@code request:content}, {@code
-   *     request:digest-only}, {@code request:digest}, {@code content:kind}, {@code content:admin}, {@code content:limit},
-   *     {@code ring-record:sequence}, {@code ring-record:change}, or as {@link
-   *     Quorum#requireEntitled}
+   *     request:digest-only}, {@code request:digest}, {@code content:kind}, {@code content:admin},
+   *     {@code content:limit}, {@code ring-record:sequence}, {@code ring-record:change}, or as
+   *     {@link Quorum#requireEntitled}
    */
   ApprovalPolicy.VerifiedRequest verify(AskApproval ask, Instant now) {
     SignedRequest signed = SignedRequest.verified(ask.signedRequest(), ring);
@@ -224,7 +224,8 @@ final class RequestCheck {
         : charges.of(signed.request());
   }
 
-  private void requireLimits(SignedRequest signed, Ring.KeySet key, @Nullable Octets content, Instant now) {
+  private void requireLimits(
+      SignedRequest signed, Ring.KeySet key, @Nullable Octets content, Instant now) {
     LimitRule.require(ring, key, signed.request(), content, now);
     if (content != null && Mandate.isMandate(signed.request())) {
       Mandate mandate = Mandate.of(signed, content);

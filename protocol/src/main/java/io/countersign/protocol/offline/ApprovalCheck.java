@@ -19,13 +19,17 @@ final class ApprovalCheck {
 
   private final Ring ring;
   private final SignedRequest request;
+  private final Optional<SignedRequest> mandate;
   private final Instant signedAt;
 
   /**
    * @param ring the configuration at the time of signing
+   * @param mandate the batch or grant that was approved in place of the request
    * @param signedAt the time of signing
    */
-  ApprovalCheck(Ring ring, SignedRequest request, Instant signedAt) {
+  ApprovalCheck(
+      Ring ring, SignedRequest request, Optional<SignedRequest> mandate, Instant signedAt) {
+    this.mandate = mandate;
     this.ring = ring;
     this.request = request;
     this.signedAt = signedAt;
@@ -40,18 +44,25 @@ final class ApprovalCheck {
    *     {@code approval:chain} for a broken chain; or as {@link SignedApproval#verified}
    */
   List<Approver> approved(Ring.Party device, List<String> approvals) {
-    Quorum quorum = Quorum.of(ring, request.request(), device.name());
+    Quorum quorum =
+        mandate
+            .map(parent -> Quorum.ofUse(ring, parent.request(), request.request(), device.name()))
+            .orElseGet(() -> Quorum.of(ring, request.request(), device.name()));
     Ring.Party approving = ring.party(quorum.approvingDevice()).orElseThrow();
     List<SignedApproval> valid = new ArrayList<>();
     Optional<EvidenceException> lapsed = Optional.empty();
     for (String text : approvals) {
       try {
-        SignedApproval one = SignedApproval.verified(text, request, ring, approving, judged(text));
+        SignedApproval one =
+            SignedApproval.verified(text, mandate.orElse(request), ring, approving, judged(text));
         String agent = one.approval().agent();
         if (names(valid).contains(agent)) {
           throw new EvidenceException("approval:twice", agent + " counts once at " + device.name());
         }
-        valid.add(one);
+        // A machine's rules may allow some uses of a batch or grant and not others.
+        if (quorum.isEntitled(ring.agent(agent, approving.name()).orElseThrow())) {
+          valid.add(one);
+        }
       } catch (EvidenceException e) {
         if (!LAPSED.contains(e.check())) {
           throw e;

@@ -6,7 +6,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -30,7 +32,8 @@ import java.util.Optional;
  *       remaining checks apply as of that time.
  *   <li>The request was valid, neither requester nor devices were revoked, and the key allows the
  *       purpose, algorithm and mode.
- *   <li>Each signing device had approvals from a quorum of its agents (I2).
+ *   <li>Each signing device had approvals from a quorum of its agents (I2): of the request, or of a
+ *       batch or grant that the request fits.
  *   <li>Each device voted for the session header, which is derived again here.
  *   <li>The devices signed their partial signatures, which combine to exactly this signature.
  * </ol>
@@ -47,7 +50,7 @@ public final class EvidenceCheck {
   private EvidenceCheck(EvidenceFile file, Ring ring) {
     this.file = file;
     this.ring = ring;
-    this.request = SignedRequest.verified(present(file.request(), "the request"), ring);
+    this.request = SignedRequest.verified(present(file.signedRequest(), "the request"), ring);
     String name = request.request().key();
     this.key =
         ring.key(name)
@@ -121,7 +124,9 @@ public final class EvidenceCheck {
     Instant then = release.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
-    Map<String, List<Approver>> approvers = approvers(attempt.devices(), then);
+    Optional<Use> use = file.use();
+    Optional<Mandate> mandate = use.map(one -> one.check(request, ring, then));
+    Map<String, List<Approver>> approvers = approvers(attempt.devices(), mandate, then);
     List<Findings.Device> devices = new ArrayList<>();
     approvers.forEach(
         (device, its) ->
@@ -149,12 +154,24 @@ public final class EvidenceCheck {
             release.coordinator(),
             release.at(),
             made);
-    return new EvidenceReport(findings, approvers);
+    return new EvidenceReport(
+        findings, approvers, mandate.map(one -> cover(one, use.orElseThrow().slot())));
+  }
+
+  private static EvidenceReport.Cover cover(Mandate mandate, int slot) {
+    return new EvidenceReport.Cover(
+        mandate.parent().request().purpose(),
+        mandate.parent().id().hex(),
+        slot + 1,
+        mandate.terms().slots(),
+        mandate.notBefore(),
+        mandate.notAfter());
   }
 
   /** Returns the approvers of each device, in signing order. */
-  private Map<String, List<Approver>> approvers(List<Ring.Party> signers, Instant then) {
-    ApprovalCheck approvals = new ApprovalCheck(ring, request, then);
+  private Map<String, List<Approver>> approvers(
+      List<Ring.Party> signers, Optional<Mandate> mandate, Instant then) {
+    ApprovalCheck approvals = new ApprovalCheck(ring, request, mandate.map(Mandate::parent), then);
     Map<String, List<Approver>> devices = new LinkedHashMap<>();
     for (int i = 0; i < signers.size(); i++) {
       Ring.Party device = signers.get(i);

@@ -4,12 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.internal.ReadsUpTo;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The evidence for one signature: proof of how it was authorized and made, and enough to recombine
@@ -17,15 +21,17 @@ import java.util.List;
  * instance is unverified until {@link EvidenceCheck} accepts it.
  *
  * @param type {@link #TYPE}
- * @param v version, 1
+ * @param v version: 1, or 2 for a request under a batch or grant
  * @param records the ring's configuration records, from 0 to the one current at signing
- * @param request the requester's JWS
+ * @param request the requester's JWS. In version 2 there follow, each after a {@code ~}, the JWS of
+ *     the batch or grant, its content in base64url, and the slot
  * @param attempt number of the successful attempt, from 1
  * @param mode {@code parallel} or {@code serial}
  * @param row row of the perfect hash family, from 0; 0 if the sharing has no rows
  * @param signers the devices, in signing order
  * @param log the coordinator's {@link LineStatement} that it logged the release
  */
+@ReadsUpTo(EvidenceFile.WITH_MANDATE)
 public record EvidenceFile(
     String type,
     int v,
@@ -38,6 +44,8 @@ public record EvidenceFile(
     String log) {
   public static final String TYPE = "countersign-evidence";
   public static final int VERSION = 1;
+
+  static final int WITH_MANDATE = 2;
 
   /** Maximum file size. A file holds all configuration records, of about 100 KB each. */
   public static final int MAX_OCTETS = 64 * 1024 * 1024;
@@ -66,7 +74,7 @@ public record EvidenceFile(
   }
 
   public EvidenceFile {
-    if (!type.equals(TYPE) || v != VERSION) {
+    if (!type.equals(TYPE) || (v != VERSION && v != WITH_MANDATE)) {
       throw new EvidenceException(
           FORM,
           "is "
@@ -75,8 +83,8 @@ public record EvidenceFile(
               + v
               + ", this program knows "
               + TYPE
-              + " version "
-              + VERSION);
+              + " up to version "
+              + WITH_MANDATE);
     }
     if (attempt < 1 || row < 0) {
       throw new EvidenceException(
@@ -94,7 +102,7 @@ public record EvidenceFile(
    */
   public static EvidenceFile parse(byte[] octets) {
     Json.version(
-        FORM, octets, VERSION); // First, so that a later version is not reported as missing fields.
+        FORM, octets, WITH_MANDATE); // First, or a later version is reported as missing fields.
     EvidenceFile file;
     try {
       file = Json.read(FORM, octets, EvidenceFile.class);
@@ -123,6 +131,51 @@ public record EvidenceFile(
    */
   public EvidenceFile withRecords(List<String> all) {
     return new EvidenceFile(type, v, all, request, attempt, mode, row, signers, log);
+  }
+
+  /** Returns a copy for a request under a batch or grant, whose approvals the signers hold. */
+  public EvidenceFile under(Use use) {
+    String all =
+        String.join(
+            "~",
+            signedRequest(),
+            use.parent(),
+            Base64.getUrlEncoder().withoutPadding().encodeToString(use.content().toByteArray()),
+            String.valueOf(use.slot()));
+    return new EvidenceFile(type, WITH_MANDATE, records, all, attempt, mode, row, signers, log);
+  }
+
+  /** Returns the requester's JWS, in every version. */
+  public String signedRequest() {
+    return v == VERSION ? request : request.split("~", 2)[0];
+  }
+
+  /**
+   * Returns the batch or grant under which the request was made.
+   *
+   * @throws EvidenceException {@code evidence} if it is malformed
+   */
+  Optional<Use> use() {
+    if (v == VERSION) {
+      return Optional.empty();
+    }
+    String[] parts = request.split("~", 4);
+    try {
+      if (parts.length == 4) {
+        Octets content = Octets.of(Base64.getUrlDecoder().decode(parts[2]));
+        Use use = new Use(parts[1], content, Integer.parseInt(parts[3]));
+        if (under(use).request.equals(request)) {
+          return Optional.of(use);
+        }
+      }
+    } catch (IllegalArgumentException e) {
+      throw malformedUse();
+    }
+    throw malformedUse();
+  }
+
+  private static EvidenceException malformedUse() {
+    return new EvidenceException(FORM, "its batch or grant is damaged: fetch the evidence again");
   }
 
   /**

@@ -49,7 +49,7 @@ class VersionsTest {
   @Test
   void laterEvidenceIsNotCalledIncomplete() {
     assertThatThrownBy(() -> EvidenceFile.parse(LATER))
-        .hasMessageStartingWith("evidence: this is version 99, this build reads up to 1; upgrade");
+        .hasMessageStartingWith("evidence: this is version 99, this build reads up to 2; upgrade");
   }
 
   @Test

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -197,9 +198,12 @@ class PeopleEvidenceTest {
     Ring.Party device = ring.party("device-1").orElseThrow();
     Instant last = Instant.ofEpochSecond(brief.expires() + SignedRequest.CLOCK_SKEW_SECONDS);
 
-    assertThat(new ApprovalCheck(ring, REQUEST, last).approved(device, given)).hasSize(2);
+    assertThat(new ApprovalCheck(ring, REQUEST, Optional.empty(), last).approved(device, given))
+        .hasSize(2);
     assertThatThrownBy(
-            () -> new ApprovalCheck(ring, REQUEST, last.plusSeconds(1)).approved(device, given))
+            () ->
+                new ApprovalCheck(ring, REQUEST, Optional.empty(), last.plusSeconds(1))
+                    .approved(device, given))
         .hasMessageContaining("approval:expired");
   }
 
@@ -233,7 +237,7 @@ class PeopleEvidenceTest {
                 List.of(
                     people.approve(ring, "ada", device, local, ""),
                     people.approve(ring, "bo", device, local, "")));
-    ApprovalCheck check = new ApprovalCheck(ring, local, AT);
+    ApprovalCheck check = new ApprovalCheck(ring, local, Optional.empty(), AT);
     Ring.Party signer = ring.party("device-1").orElseThrow();
 
     assertThat(check.approved(signer, at.apply("device-3")))

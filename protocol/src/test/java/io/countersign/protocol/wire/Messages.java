@@ -48,7 +48,13 @@ final class Messages {
                 HEADER,
                 List.of("a.b.c", "d.e.f")),
             new DeviceProtocol.PrepareUse(
-                new Prepare(REQUEST, "a.b.c", null, new Plan(1, "serial", filled(32, 6), 0, 7, List.of(1, 3)), HEADER, List.of("d.e.f")),
+                new Prepare(
+                    REQUEST,
+                    "a.b.c",
+                    null,
+                    new Plan(1, "serial", filled(32, 6), 0, 7, List.of(1, 3)),
+                    HEADER,
+                    List.of("d.e.f")),
                 new Use("g.h.i", filled(5, 5), 2)),
             new Voted(REQUEST, 1, HEADER, 3, SIGNATURE),
             new SignPartially(REQUEST, 1, HEADER, VOTES),

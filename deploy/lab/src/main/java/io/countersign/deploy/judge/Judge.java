@@ -48,12 +48,13 @@ public final class Judge {
    * Judges a drill and writes {@code report.html} into its directory.
    *
    * @throws IllegalArgumentException if the directory is not a drill's output, or its ring has
-   *     people or later configuration records
+   *     people or later configuration records, or signed under a batch or grant
    */
   public static Verdict judge(Path folder) throws IOException, InterruptedException {
     History history = History.read(folder.resolve(HISTORY));
     RingFacts ring = RingFacts.of(Files.readString(folder.resolve("ring.jws")), history.key);
     Judge judge = new Judge(folder, history, ring, new ArrayList<>());
+    judge.requireOwnApprovals();
     judge.logs.compareHeads(judge.findings);
     for (RequestHistory asked : history.requests.values()) {
       judge.check(asked);
@@ -68,6 +69,19 @@ public final class Judge {
     Verdict verdict = Verdict.of(history, judge.quorums, judge.findings);
     Files.writeString(folder.resolve("report.html"), new HtmlReport(history, verdict).html());
     return verdict;
+  }
+
+  /** A drill makes no batches or grants, and the logs lack the content to judge their uses by. */
+  private void requireOwnApprovals() {
+    for (String request : logs.requests("vote")) {
+      if (logs.about(request, "vote").stream().anyMatch(vote -> vote.body().has("mandate"))) {
+        throw new IllegalArgumentException(
+            "request "
+                + request
+                + " was made under a batch or grant, which no drill does: check its evidence with"
+                + " 'countersign verify'");
+      }
+    }
   }
 
   private void check(RequestHistory asked) throws IOException, InterruptedException {

@@ -101,7 +101,11 @@ public final class PolicyForm {
     for (MachineRule rule : machine.rules()) {
       list(whose, "requester", rule.requesters(), ring.requesters()::contains);
       list(whose, "key", rule.keys(), ring.keys()::containsKey);
-      list(whose, "purpose", rule.purposes(), purpose -> Purposes.KNOWN.contains(purpose) || purpose.equals(Grant.PURPOSE));
+      list(
+          whose,
+          "purpose",
+          rule.purposes(),
+          purpose -> Purposes.KNOWN.contains(purpose) || purpose.equals(Grant.PURPOSE));
       require(rule.names().size() <= MAX_LIST, whose + " has more than " + MAX_LIST + " patterns");
       rule.names().forEach(pattern -> text("a pattern in " + whose, pattern, MAX_PATTERN));
       require(rule.perHour() >= 0, whose + " has a negative hourly limit");

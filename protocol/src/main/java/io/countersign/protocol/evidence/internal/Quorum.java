@@ -139,7 +139,8 @@ public record Quorum(
         && policy.kind(agent.name()) == AgentKind.MACHINE
         && policy.machine(agent.name()).isEmpty()
         && !policy.people().isEmpty()) {
-      return objection("approval:rule", " is a machine in a ring with people, and has no rule that names grant");
+      return objection(
+          "approval:rule", " is a machine in a ring with people, and has no rule that names grant");
     }
     boolean namesRequester =
         policy.machine(agent.name()).stream()

@@ -2,7 +2,8 @@
  * Shared support for the evidence formats; not a public API. {@link Versions} checks format
  * versions, {@link ProposedRecord} and {@link Renewal} check configuration records before they are
  * signed, {@link KeyProof} ties a TLS key to a party, and {@link LocalizedNames} finds old file
- * names. A {@link Mandate} is a {@link Batch} or {@link Grant} whose approvals count for each {@link Use}.
+ * names. A {@link Mandate} is a {@link Batch} or {@link Grant} whose approvals count for each
+ * {@link Use}.
  */
 @NullMarked
 package io.countersign.protocol.evidence.internal;

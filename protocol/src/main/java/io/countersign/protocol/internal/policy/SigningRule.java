@@ -190,7 +190,9 @@ public final class SigningRule {
       return violation(
           Reason.FORM,
           "the request says that its document is enclosed, and it is not"
-              + (large ? "; a file over " + most + " is sent by its digest: update the client" : ""));
+              + (large
+                  ? "; a file over " + most + " is sent by its digest: update the client"
+                  : ""));
     }
     if (allowed) {
       return Optional.empty();

@@ -39,11 +39,14 @@ public final class QuorumCheck {
   }
 
   /** Does the same with the approvals of the batch or grant that covers a request. */
-  public List<String> requireOfMandate(SignedRequest mandate, SignedRequest use, List<String> approvals, Instant now) {
-    return require(Quorum.ofUse(ring, mandate.request(), use.request(), self.name()), mandate, approvals, now);
+  public List<String> requireOfMandate(
+      SignedRequest mandate, SignedRequest use, List<String> approvals, Instant now) {
+    return require(
+        Quorum.ofUse(ring, mandate.request(), use.request(), self.name()), mandate, approvals, now);
   }
 
-  private List<String> require(Quorum quorum, SignedRequest request, List<String> approvals, Instant now) {
+  private List<String> require(
+      Quorum quorum, SignedRequest request, List<String> approvals, Instant now) {
     if (approvals.size() > approvalsMax) {
       throw new RefusalException(
           Code.BAD_REQUEST,

@@ -1,15 +1,18 @@
 package io.countersign.device.internal.check;
 
-import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.wire.DeviceProtocol.Veto;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 
-/** Validates a {@code Veto} message. The device trusts the signature of the person or requester, not the sender. */
+/**
+ * Validates a {@code Veto} message. The device trusts the signature of the person or requester, not
+ * the sender.
+ */
 public final class VetoCheck {
   private VetoCheck() {}
 

@@ -89,7 +89,11 @@ final class AttemptCheck {
   }
 
   private static void requireNotEnded(AttemptLedger ledger, Attempt attempt) {
-    attempt.basis().grounds().mandate().ifPresent(parent -> ledger.vetoes().requireNotEnded(parent.id()));
+    attempt
+        .basis()
+        .grounds()
+        .mandate()
+        .ifPresent(parent -> ledger.vetoes().requireNotEnded(parent.id()));
   }
 
   private static void requireValid(SigningRequest request, Instant now) {

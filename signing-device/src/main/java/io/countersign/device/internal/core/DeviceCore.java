@@ -1,7 +1,5 @@
 package io.countersign.device.internal.core;
 
-import io.countersign.protocol.evidence.internal.Use;
-import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.DeviceLimits;
 import io.countersign.device.internal.check.MessageValidator;
 import io.countersign.device.internal.check.PrepareChecks;
@@ -16,6 +14,7 @@ import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.Proved;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.ledger.LedgerCapacity;
+import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.ledger.Vetoes;
 import io.countersign.device.internal.log.NoticeLimiter;
 import io.countersign.device.internal.refusal.Printable;
@@ -24,6 +23,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.ProposedRecord;
+import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignedOctets;
@@ -244,7 +244,8 @@ public final class DeviceCore {
   /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
   private Step vote(Step step, String from, Prepare prepare, Optional<Use> use, Instant now) {
     PrepareChecks.Checked checked = prepareChecks.check(prepare, now);
-    Optional<Slot> slot = use.map(one -> Slot.of(one.check(checked.request(), ring, now), one.slot()));
+    Optional<Slot> slot =
+        use.map(one -> Slot.of(one.check(checked.request(), ring, now), one.slot()));
     step.state().ledger().vetoes().requireNone(prepare.request());
     slot.ifPresent(one -> step.state().ledger().vetoes().requireNotEnded(one.mandate().id()));
     Optional<Attempt> known = step.state().ledger().known(checked);
@@ -253,7 +254,11 @@ public final class DeviceCore {
     }
     // Check the quorum first: parsing a configuration record is expensive, and this one may be
     // forged.
-    List<String> approvals = slot.isPresent() ? quorum.requireOfMandate(slot.get().mandate(), checked.request(), prepare.approvals(), now) : quorum.require(checked.request(), prepare.approvals(), now);
+    List<String> approvals =
+        slot.isPresent()
+            ? quorum.requireOfMandate(
+                slot.get().mandate(), checked.request(), prepare.approvals(), now)
+            : quorum.require(checked.request(), prepare.approvals(), now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
     SigningRequest request = checked.request().request();
     slot.ifPresent(one -> step.state().ledger().requireSlot(one, request));
@@ -271,7 +276,8 @@ public final class DeviceCore {
             checked.index(),
             signature,
             ringRecord,
-            now, slot);
+            now,
+            slot);
     Step voted =
         step.with(step.state().with(withRoom))
             .act(vote)

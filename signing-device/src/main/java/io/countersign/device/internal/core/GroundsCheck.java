@@ -33,7 +33,11 @@ final class GroundsCheck {
    */
   void requireAllowed(Grounds grounds, SigningRequest asked) {
     requireRequester(grounds, asked);
-    Quorum quorum = grounds.mandate().map(parent -> Quorum.ofUse(ring, parent.request(), asked, self)).orElseGet(() -> Quorum.of(ring, asked, self));
+    Quorum quorum =
+        grounds
+            .mandate()
+            .map(parent -> Quorum.ofUse(ring, parent.request(), asked, self))
+            .orElseGet(() -> Quorum.of(ring, asked, self));
     grounds.approvers().forEach(approver -> requireApprover(approver, quorum));
     if (grounds.approvers().size() < quorum.need()) {
       throw outdated(

@@ -30,7 +30,13 @@ import java.util.Optional;
 public final class AttemptLedger {
   public static final AttemptLedger EMPTY =
       new AttemptLedger(
-          IdMap.empty(), 0, FinishedRequests.NONE, 0, ConfigCommitment.NONE, Vetoes.NONE, GrantSlots.NONE);
+          IdMap.empty(),
+          0,
+          FinishedRequests.NONE,
+          0,
+          ConfigCommitment.NONE,
+          Vetoes.NONE,
+          GrantSlots.NONE);
 
   /** Attempt numbers of an honest coordinator rarely exceed this. */
   private static final int FEW_ATTEMPTS = 256;
@@ -54,7 +60,8 @@ public final class AttemptLedger {
       FinishedRequests finished,
       long forgottenUntil,
       ConfigCommitment promise,
-      Vetoes vetoes, GrantSlots grants) {
+      Vetoes vetoes,
+      GrantSlots grants) {
     this.grants = grants;
     this.vetoes = vetoes;
     this.promise = promise;
@@ -141,7 +148,13 @@ public final class AttemptLedger {
   /** Adds a veto. That of a grant frees its slots, because the veto lasts at least as long. */
   public AttemptLedger with(Vetoes.Veto veto) {
     return new AttemptLedger(
-        requests, attempts, finished, forgottenUntil, promise, vetoes.with(veto), grants.without(veto.request()));
+        requests,
+        attempts,
+        finished,
+        forgottenUntil,
+        promise,
+        vetoes.with(veto),
+        grants.without(veto.request()));
   }
 
   /** Adds a request whose attempts are all retired. */
@@ -178,7 +191,12 @@ public final class AttemptLedger {
       SigningRequest asked = voted.signed().request();
       long record = binding(voted.ringRecord(), asked);
       return put(open.with(Attempt.of(voted)), added)
-          .with(voted.slot().filter(Slot::isOfGrant).map(slot -> grants.with(slot, asked)).orElse(grants))
+          .with(
+              voted
+                  .slot()
+                  .filter(Slot::isOfGrant)
+                  .map(slot -> grants.with(slot, asked))
+                  .orElse(grants))
           .with(promise.voted(record, asked.dochash(), open.id(), asked.notAfter()));
     }
     boolean gives = act instanceof DeviceEvent.Released || act instanceof DeviceEvent.HopStarted;
@@ -221,7 +239,8 @@ public final class AttemptLedger {
         finished,
         forgottenUntil,
         promise,
-        vetoes, grants);
+        vetoes,
+        grants);
   }
 
   /**
@@ -236,7 +255,8 @@ public final class AttemptLedger {
         finished.with(open.id(), open.request().notAfter(), highest),
         forgottenUntil,
         promise,
-        vetoes, grants);
+        vetoes,
+        grants);
   }
 
   /**
@@ -260,7 +280,8 @@ public final class AttemptLedger {
       throw new RefusalException(
           Code.EXPIRED,
           "mandate:expired",
-          "this device has forgotten what was valid until " + Instant.ofEpochSecond(forgottenUntil));
+          "this device has forgotten what was valid until "
+              + Instant.ofEpochSecond(forgottenUntil));
     }
     if (slot.isOfGrant()) {
       grants.require(slot, use);
@@ -276,7 +297,10 @@ public final class AttemptLedger {
     Vetoes keptVetoes =
         vetoes.keep(veto -> veto.notAfter() >= over || keptFinished.highest(veto.request()) > 0);
     GrantSlots keptGrants = grants.keep(grant -> grant.notAfter() >= over);
-    if (kept == requests && keptFinished == finished && keptVetoes == vetoes && keptGrants == grants) {
+    if (kept == requests
+        && keptFinished == finished
+        && keptVetoes == vetoes
+        && keptGrants == grants) {
       return this;
     }
     int left = 0;

@@ -1,6 +1,5 @@
 package io.countersign.device.internal.ledger;
 
-import java.util.Optional;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -13,6 +12,7 @@ import io.countersign.protocol.wire.Refusal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An event in a device's audit log: either a signing action ({@link Act}), from which the ledger is
@@ -55,7 +55,15 @@ public sealed interface DeviceEvent {
     }
 
     /** Creates the vote for a request that has approvals of its own. */
-    public Voted(SignedRequest signed, List<String> approvals, Plan plan, HeaderHash header, int index, Octets signature, long ringRecord, Instant at) {
+    public Voted(
+        SignedRequest signed,
+        List<String> approvals,
+        Plan plan,
+        HeaderHash header,
+        int index,
+        Octets signature,
+        long ringRecord,
+        Instant at) {
       this(signed, approvals, plan, header, index, signature, ringRecord, at, Optional.empty());
     }
 
@@ -108,7 +116,8 @@ public sealed interface DeviceEvent {
   record Proved(Octets request, int attempt, Octets proof) implements Act {}
 
   /**
-   * The acceptance of a person's veto, or of the requester's end of a batch or grant. It concerns all attempts, so its attempt number is 0.
+   * The acceptance of a person's veto, or of the requester's end of a batch or grant. It concerns
+   * all attempts, so its attempt number is 0.
    *
    * @param dissent the signed refusal or end, kept as evidence
    */

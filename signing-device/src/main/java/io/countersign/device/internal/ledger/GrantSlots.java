@@ -40,7 +40,8 @@ public final class GrantSlots {
    * One grant.
    *
    * @param notAfter its end, in epoch seconds
-   * @param pages by page number, the hashes of the documents in order of slot; zeros for a free slot
+   * @param pages by page number, the hashes of the documents in order of slot; zeros for a free
+   *     slot
    */
   public record Held(Octets id, long notAfter, int count, Map<Integer, Octets> pages) {
     /**

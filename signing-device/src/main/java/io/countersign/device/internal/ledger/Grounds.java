@@ -1,11 +1,11 @@
 package io.countersign.device.internal.ledger;
 
-import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.thresholdrsa.Octets;
-import java.util.Optional;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a device keeps of the signatures behind a vote: enough to judge them again under a later
@@ -17,7 +17,12 @@ import java.util.List;
  * @param until earliest expiry of the approvals, in epoch seconds
  * @param mandate the batch or grant that they approved, if not the request itself
  */
-public record Grounds(String requesterSerial, List<Approver> approvers, boolean chain, long until, Optional<Parent> mandate) {
+public record Grounds(
+    String requesterSerial,
+    List<Approver> approvers,
+    boolean chain,
+    long until,
+    Optional<Parent> mandate) {
   public Grounds {
     approvers = List.copyOf(approvers);
   }
@@ -47,7 +52,7 @@ public record Grounds(String requesterSerial, List<Approver> approvers, boolean 
         approvals.stream().map(Grounds::approver).toList(),
         chain,
         approvals.stream().mapToLong(one -> one.approval().expires()).min().orElse(0),
- slot.map(one -> new Parent(one.mandate().id(), one.mandate().request())));
+        slot.map(one -> new Parent(one.mandate().id(), one.mandate().request())));
   }
 
   private static Approver approver(SignedApproval signed) {

@@ -1,6 +1,5 @@
 package io.countersign.device.internal.log;
 
-import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.HopAnswered;
 import io.countersign.device.internal.ledger.DeviceEvent.HopStarted;
@@ -8,6 +7,7 @@ import io.countersign.device.internal.ledger.DeviceEvent.Proved;
 import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.ledger.DeviceEvent.Vetoed;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
+import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.refusal.Printable;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
@@ -122,7 +122,11 @@ public final class EventReader {
   }
 
   private static Slot slot(LogRecord record) {
-    return new Slot(parsed(record.text("mandate")), number(record, "slot"), number(record, "slots"), record.number("mandateEnd"));
+    return new Slot(
+        parsed(record.text("mandate")),
+        number(record, "slot"),
+        number(record, "slots"),
+        record.number("mandateEnd"));
   }
 
   private static Voted vote(LogRecord record, Octets request, int attempt) {
@@ -144,7 +148,7 @@ public final class EventReader {
         octets(record, "signature"),
         record.has("ringRecord") ? record.number("ringRecord") : 0,
         record.at(),
- record.has("mandate") ? Optional.of(slot(record)) : Optional.empty());
+        record.has("mandate") ? Optional.of(slot(record)) : Optional.empty());
   }
 
   private static HeaderHash header(LogRecord record) {

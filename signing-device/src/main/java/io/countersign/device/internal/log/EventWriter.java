@@ -1,6 +1,5 @@
 package io.countersign.device.internal.log;
 
-import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.DeviceEvent.Act;
 import io.countersign.device.internal.ledger.DeviceEvent.BadMessage;
@@ -13,6 +12,7 @@ import io.countersign.device.internal.ledger.DeviceEvent.Refused;
 import io.countersign.device.internal.ledger.DeviceEvent.Released;
 import io.countersign.device.internal.ledger.DeviceEvent.Started;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
+import io.countersign.device.internal.ledger.Slot;
 import io.countersign.device.internal.refusal.Printable;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.wire.DeviceProtocol.LockedOut;
@@ -38,7 +38,8 @@ import java.util.Map;
  * The notices are {@code device-started}, {@code refused}, {@code bad-message}, {@code
  * notices-omitted}, {@code sender-locked-out}, {@code node-record-taken}, {@code witness} and
  * {@code fork-seen}. Bytes are lower-case hex, votes {@code DEVICE:HEX}, signers numbers, and
- * {@code signed}, {@code mandate} and {@code approvals} compact JWS. {@link EventReader} decodes the actions.
+ * {@code signed}, {@code mandate} and {@code approvals} compact JWS. {@link EventReader} decodes
+ * the actions.
  */
 public final class EventWriter {
   static final String VOTE = "vote";

@@ -1,10 +1,9 @@
 package io.countersign.device.internal.log;
 
-import java.util.TreeMap;
-import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.LockOutMemory;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.ConfigCommitment;
+import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.internal.ledger.OpenRequest;
 import io.countersign.device.internal.ledger.Vetoes;
 import io.countersign.protocol.evidence.Json;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -123,19 +123,35 @@ public final class LedgerSnapshot implements LogMemory {
       entries.add(() -> vetoes(some));
     }
     for (GrantSlots.Held grant : retired.grants().all()) {
-      new TreeMap<>(grant.pages()).forEach((number, page) -> entries.add(() -> slots(grant, number, page)));
+      new TreeMap<>(grant.pages())
+          .forEach((number, page) -> entries.add(() -> slots(grant, number, page)));
     }
     return entries.stream().map(Supplier::get);
   }
 
   private static LogEntry slots(GrantSlots.Held grant, int number, Octets page) {
     String text = Base64.getEncoder().encodeToString(page.toByteArray());
-    return LogEntry.of(KIND, grant.id().hex(), Map.of("slots", grant.count(), "mandateEnd", grant.notAfter(), "page", number, DOCUMENTS, text));
+    return LogEntry.of(
+        KIND,
+        grant.id().hex(),
+        Map.of(
+            "slots",
+            grant.count(),
+            "mandateEnd",
+            grant.notAfter(),
+            "page",
+            number,
+            DOCUMENTS,
+            text));
   }
 
   private static GrantSlots.Held slots(LogRecord record) {
     Octets page = Octets.of(Base64.getDecoder().decode(record.text(DOCUMENTS)));
-    return new GrantSlots.Held(Octets.ofHex(record.request().orElse("")), record.number("mandateEnd"), Math.toIntExact(record.number("slots")), Map.of(Math.toIntExact(record.number("page")), page));
+    return new GrantSlots.Held(
+        Octets.ofHex(record.request().orElse("")),
+        record.number("mandateEnd"),
+        Math.toIntExact(record.number("slots")),
+        Map.of(Math.toIntExact(record.number("page")), page));
   }
 
   private static LogEntry vetoes(List<Vetoes.Veto> vetoes) {

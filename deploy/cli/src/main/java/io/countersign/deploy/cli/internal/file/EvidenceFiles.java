@@ -5,6 +5,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.Grant;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
@@ -13,6 +14,7 @@ import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -102,6 +104,7 @@ public final class EvidenceFiles {
     lines.add(
         "asked for by %s, as '%s': request %s"
             .formatted(found.request().requester(), found.request().name(), found.requestId()));
+    report.cover().map(EvidenceFiles::line).ifPresent(lines::add);
     for (Findings.Device device : found.devices()) {
       lines.add(line(device.name(), report.approversOf(device)));
     }
@@ -115,6 +118,19 @@ public final class EvidenceFiles {
         "key %s of ring %s, configuration record %d; record 0 is %s"
             .formatted(found.request().key(), found.ring(), found.ringRecord(), found.genesis()));
     return lines;
+  }
+
+  private static String line(EvidenceReport.Cover cover) {
+    return cover.kind().equals(Grant.PURPOSE)
+        ? "signature %d of %d under grant %s, valid %s to %s; the approvers approved the grant and did not see this document"
+            .formatted(
+                cover.number(),
+                cover.count(),
+                cover.request(),
+                Instant.ofEpochSecond(cover.notBefore()),
+                Instant.ofEpochSecond(cover.notAfter()))
+        : "entry %d of %d in batch %s; the approvers approved the whole list"
+            .formatted(cover.number(), cover.count(), cover.request());
   }
 
   private static String line(String device, List<EvidenceReport.Approver> approvers) {

@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.file;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON form of verified evidence.
@@ -13,6 +15,7 @@ import java.util.List;
  * @param request id of the request, in hex
  * @param released release time of the signature in epoch seconds, by the clock of {@code
  *     coordinator}
+ * @param under the batch or grant that was approved in place of the request; absent if none
  */
 public record EvidenceView(
     String ring,
@@ -26,7 +29,8 @@ public record EvidenceView(
     String mode,
     List<Device> devices,
     String coordinator,
-    long released) {
+    long released,
+    @JsonInclude(JsonInclude.Include.NON_NULL) EvidenceReport.@Nullable Cover under) {
   /**
    * A signing device.
    *
@@ -65,6 +69,7 @@ public record EvidenceView(
         found.mode(),
         found.devices().stream().map(device -> device(report, device)).toList(),
         found.coordinator(),
-        found.at().getEpochSecond());
+        found.at().getEpochSecond(),
+        report.cover().orElse(null));
   }
 }
