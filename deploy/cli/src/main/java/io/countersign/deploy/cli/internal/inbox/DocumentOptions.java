@@ -4,12 +4,20 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** Options that say where a request's document comes from, and how much of it is shown. */
@@ -19,20 +27,26 @@ final class DocumentOptions {
       paramLabel = "FILE",
       description =
           "Hash your own copy of the document instead of the coordinator's. Required to approve if"
-              + " the document was too large to enclose, or only its digest was sent.")
+              + " the document was too large to enclose, or only its digest was sent. For a batch,"
+              + " name a directory that holds your copies.")
   private String document = "";
 
   @Option(names = "--full", description = "Show long text, values and lists without cutting them.")
   private boolean full;
 
+  /** Tells whether a file is named. A directory holds a batch's documents, and not its list. */
   boolean isGiven() {
-    return !document.isEmpty();
+    return !document.isEmpty() && !Files.isDirectory(Path.of(document));
   }
 
   /** Checks the person's own copy against the request, and returns it unless it is too large. */
   Optional<Octets> ownCopy(SigningRequest asked) throws IOException {
     Document own = new DocumentSource(document).read(List.of(asked.algorithm().hashAlgorithm()));
     if (!asked.matches(own.size(), own.digest(asked.algorithm()))) {
+      if (asked.purpose().equals(Batch.PURPOSE)) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "the request is a batch: give --document the directory of your copies");
+      }
       throw new CommandFailure(
           ExitCode.INTEGRITY, document + " is not the document of the request: nothing is signed");
     }
@@ -42,14 +56,36 @@ final class DocumentOptions {
   /**
    * @param content the document, already checked against the request
    */
-  Review review(Approver person, Approver.VerifiedRequest asked, Optional<Octets> content) {
+  Review review(Approver person, Approver.VerifiedRequest asked, Optional<Octets> content)
+      throws IOException {
+    SigningRequest request = asked.signed().request();
+    boolean copies = !document.isEmpty() && !isGiven();
+    if (copies && (content.isEmpty() || !request.purpose().equals(Batch.PURPOSE))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, document + " is a directory, and the request is no batch: name a file");
+    }
+    if (content.isPresent() && Mandate.isMandate(request)) {
+      Mandate mandate = mandate(asked, content.get());
+      Set<Integer> confirmed = copies ? BatchCopies.confirm(mandate, Path.of(document)) : Set.of();
+      return MandateReview.of(person.ring(), mandate, confirmed, full);
+    }
     return content
-        .map(bytes -> Review.of(person.ring(), asked.signed().request(), bytes, full))
+        .map(bytes -> Review.of(person.ring(), request, bytes, full))
         .orElseGet(
             () ->
                 Review.unseen(
                     isGiven()
                         ? "too large to show; your copy has the digest above"
                         : "not seen: check your own copy with --document FILE"));
+  }
+
+  private static Mandate mandate(Approver.VerifiedRequest asked, Octets content) {
+    try {
+      return Mandate.of(asked.signed(), content);
+    } catch (EvidenceException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "the request cannot be approved: " + SafeText.line(String.valueOf(e.getMessage())));
+    }
   }
 }

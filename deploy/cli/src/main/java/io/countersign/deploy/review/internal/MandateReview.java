@@ -1,0 +1,108 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reviews a batch as its list, and a grant as what it allows. */
+public final class MandateReview {
+  private static final int MOST_ENTRIES = 20;
+  private static final int MOST_WARNINGS = 20;
+
+  private MandateReview() {}
+
+  /**
+   * @param confirmed the slots of a batch whose documents match the approver's own copies
+   * @param full true to cut nothing
+   */
+  public static Review of(Ring ring, Mandate mandate, Set<Integer> confirmed, boolean full) {
+    return mandate.terms() instanceof Grant grant
+        ? grant(grant)
+        : batch(ring, mandate, confirmed, full);
+  }
+
+  private static Review grant(Grant grant) {
+    Page page = new Page(true);
+    page.field("who", grant.requester());
+    page.field("key", grant.key());
+    page.field("may sign", String.join(", ", grant.purposes()));
+    page.field("how many", "up to " + grant.count() + " documents");
+    page.field("from", Instant.ofEpochSecond(grant.notBefore()));
+    page.field("until", Instant.ofEpochSecond(grant.notAfter()));
+    page.warn(
+        "you will not see the documents: %s chooses them, and nobody is asked again"
+            .formatted(grant.requester()));
+    return page.finish(Grant.PURPOSE, "a grant: leave to sign without further approval", List.of());
+  }
+
+  /** Every entry is reviewed, so that one that is cut from the list still raises its warnings. */
+  private static Review batch(Ring ring, Mandate mandate, Set<Integer> confirmed, boolean full) {
+    List<Batch.Entry> entries = ((Batch) mandate.terms()).entries();
+    List<String> body = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
+    boolean cut = false;
+    int unseen = 0;
+    for (int slot = 0; slot < entries.size(); slot++) {
+      SigningRequest entry = mandate.entries().get(slot);
+      Optional<Octets> enclosed = entries.get(slot).enclosed();
+      Optional<Review> content = enclosed.map(bytes -> Review.of(ring, entry, bytes, full));
+      if (full || slot < MOST_ENTRIES) {
+        body.addAll(lines(slot, entry, content, confirmed.contains(slot)));
+        cut |= content.filter(Review::cut).isPresent();
+      }
+      String which = "entry " + (slot + 1);
+      warnings.addAll(SafeText.warnings("the name of " + which, entry.name()));
+      content.ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
+      unseen += content.isEmpty() && !confirmed.contains(slot) ? 1 : 0;
+    }
+    if (!full && entries.size() > MOST_ENTRIES) {
+      body.add("... and " + (entries.size() - MOST_ENTRIES) + " more");
+      cut = true;
+    }
+    if (unseen > 0) {
+      warnings.add(
+          0,
+          "%d of the documents are given by name and digest only: check your own copies with --document DIR"
+              .formatted(unseen));
+    }
+    int shown = full ? warnings.size() : Math.min(warnings.size(), MOST_WARNINGS);
+    String title =
+        "a batch of %d %s".formatted(entries.size(), entries.size() == 1 ? "document" : "documents")
+            + (confirmed.isEmpty() ? "" : "; your copies match " + confirmed.size());
+    return new Review(
+        Batch.PURPOSE,
+        title,
+        List.of(),
+        List.copyOf(body),
+        cut || shown < warnings.size(),
+        List.copyOf(warnings.subList(0, shown)));
+  }
+
+  /** Only an entry's first row starts at the margin, so no name or content can imitate an entry. */
+  private static List<String> lines(
+      int slot, SigningRequest entry, Optional<Review> content, boolean confirmed) {
+    String indent = "    ";
+    String continued = indent.repeat(2);
+    String size = entry.size() < 0 ? "size unknown" : entry.size() + " bytes";
+    List<String> lines =
+        new ArrayList<>(Page.rows((slot + 1) + ". " + SafeText.line(entry.name()), continued));
+    lines.add(indent + entry.purpose() + ", " + size + ", " + entry.alg());
+    lines.addAll(Page.rows(indent + entry.digest(), indent));
+    if (confirmed) {
+      lines.add(indent + "matches your copy");
+    }
+    if (content.isPresent()) {
+      lines.addAll(Page.rows(indent + content.get().title(), continued));
+      content.get().body().forEach(row -> lines.addAll(Page.rows("  | " + row, "  | ")));
+    }
+    return lines;
+  }
+}
