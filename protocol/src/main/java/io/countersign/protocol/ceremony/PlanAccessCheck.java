@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.PolicyForm;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -61,6 +62,9 @@ final class PlanAccessCheck {
         .forEach(
             e ->
                 problems.accept(String.valueOf(e.getMessage()).replaceFirst("^ring-record: ", "")));
+    Map<String, List<String>> purposes = new HashMap<>();
+    keys.forEach(key -> purposes.put(key.name(), List.of(key.purpose().split(",", -1))));
+    LimitTerms.problems(policy, purposes).forEach(problems);
     policy.people().forEach(this::person);
     policy.classes().forEach(this::localClass);
     keys.forEach(this::usable);

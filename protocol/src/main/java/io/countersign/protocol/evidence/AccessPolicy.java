@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,8 @@ import java.util.function.Function;
 
 /**
  * The part of a ring's configuration that says who may do what: which approvers are people, the
- * rules of machines, the rights of requesters, and each key's approval settings. Records of version
- * 3 carry it. Anyone and anything without an entry keeps the rights of earlier versions.
+ * rules of machines, the rights of requesters, and each key's approval settings and limits. Records
+ * of version 3 carry it. Anyone and anything without an entry keeps the rights of earlier versions.
  *
  * @param manufacturers if any lists card models, every new card must be of an approved model
  * @param classes the classes of approvers that a device's own quorum may manage
@@ -20,7 +21,8 @@ public record AccessPolicy(
     List<Requester> requesters,
     List<Key> keys,
     List<Manufacturer> manufacturers,
-    List<LocalClass> classes) {
+    List<LocalClass> classes,
+    List<Limits> limits) {
 
   /** The first version of configuration records that carries a policy and changes membership. */
   public static final int RECORD_VERSION = 3;
@@ -36,6 +38,18 @@ public record AccessPolicy(
     keys = List.copyOf(keys);
     manufacturers = List.copyOf(manufacturers);
     classes = List.copyOf(classes);
+    limits = List.copyOf(limits);
+  }
+
+  /** Creates a policy in which no key has limits. */
+  public AccessPolicy(
+      List<Person> people,
+      List<Machine> machines,
+      List<Requester> requesters,
+      List<Key> keys,
+      List<Manufacturer> manufacturers,
+      List<LocalClass> classes) {
+    this(people, machines, requesters, keys, manufacturers, classes, List.of());
   }
 
   /**
@@ -99,6 +113,30 @@ public record AccessPolicy(
   }
 
   /**
+   * The limits on what a key signs, whoever approves. See docs/keys.md.
+   *
+   * @param name name of the key
+   * @param permitted name rules such as {@code dns:example.com}; if there are any, a certificate
+   *     may have no other names
+   * @param excluded name rules that no name in a certificate may match
+   * @param bounds the numeric limits by label, such as {@code max-lifetime}; durations in seconds
+   */
+  public record Limits(
+      String name, List<String> permitted, List<String> excluded, Map<String, Integer> bounds) {
+    public Limits {
+      permitted = List.copyOf(permitted);
+      excluded = List.copyOf(excluded);
+      bounds = Map.copyOf(bounds);
+    }
+
+    /** Returns true if nothing is limited. A policy has no such entry. */
+    @JsonIgnore
+    public boolean isEmpty() {
+      return permitted.isEmpty() && excluded.isEmpty() && bounds.isEmpty();
+    }
+  }
+
+  /**
    * An approved manufacturer.
    *
    * @param certificate its certificate, DER in hex
@@ -156,6 +194,14 @@ public record AccessPolicy(
     return key(key).map(Key::selfApproval).orElse(key.equals(RingRecord.SWA));
   }
 
+  /** Returns a key's limits, which are empty if it has no entry. */
+  public Limits limits(String key) {
+    return limits.stream()
+        .filter(entry -> entry.name().equals(key))
+        .findFirst()
+        .orElseGet(() -> new Limits(key, List.of(), List.of(), Map.of()));
+  }
+
   public Optional<LocalClass> localClass(String name) {
     return classes.stream().filter(entry -> entry.name().equals(name)).findFirst();
   }
@@ -168,35 +214,60 @@ public record AccessPolicy(
   /** Returns a copy in which the entry replaces the one of the same name, or is appended. */
   public AccessPolicy with(Person entry) {
     return new AccessPolicy(
-        put(people, entry, Person::name), machines, requesters, keys, manufacturers, classes);
+        put(people, entry, Person::name),
+        machines,
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits);
   }
 
   /** See {@link #with(Person)}. */
   public AccessPolicy with(Machine entry) {
     return new AccessPolicy(
-        people, put(machines, entry, Machine::name), requesters, keys, manufacturers, classes);
+        people,
+        put(machines, entry, Machine::name),
+        requesters,
+        keys,
+        manufacturers,
+        classes,
+        limits);
   }
 
   /** See {@link #with(Person)}. */
   public AccessPolicy with(Requester entry) {
     return new AccessPolicy(
-        people, machines, put(requesters, entry, Requester::name), keys, manufacturers, classes);
+        people,
+        machines,
+        put(requesters, entry, Requester::name),
+        keys,
+        manufacturers,
+        classes,
+        limits);
   }
 
   /** See {@link #with(Person)}. */
   public AccessPolicy with(Key entry) {
     return new AccessPolicy(
-        people, machines, requesters, put(keys, entry, Key::name), manufacturers, classes);
+        people, machines, requesters, put(keys, entry, Key::name), manufacturers, classes, limits);
+  }
+
+  /** See {@link #with(Person)}. Empty limits remove the key's entry. */
+  public AccessPolicy with(Limits entry) {
+    List<Limits> entries = put(limits, entry, Limits::name);
+    entries.removeIf(Limits::isEmpty);
+    return new AccessPolicy(people, machines, requesters, keys, manufacturers, classes, entries);
   }
 
   /** Returns a copy with other manufacturers. */
   public AccessPolicy withManufacturers(List<Manufacturer> entries) {
-    return new AccessPolicy(people, machines, requesters, keys, entries, classes);
+    return new AccessPolicy(people, machines, requesters, keys, entries, classes, limits);
   }
 
   /** Returns a copy with other classes. */
   public AccessPolicy withClasses(List<LocalClass> entries) {
-    return new AccessPolicy(people, machines, requesters, keys, manufacturers, entries);
+    return new AccessPolicy(people, machines, requesters, keys, manufacturers, entries, limits);
   }
 
   private static <T> List<T> put(List<T> list, T entry, Function<T, String> name) {

@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -81,6 +82,9 @@ final class Asn1Content {
     return matching(SIGNING_INPUTS, outline).stream()
         .map(type -> type.parses(content) ? type.kind() : ContentKind.UNREADABLE)
         .findFirst()
+        .map(
+            kind ->
+                kind == ContentKind.CMS && carriesTstInfo(content) ? ContentKind.TIMESTAMP : kind)
         .or(
             () ->
                 matching(SIGNED_OBJECTS, outline).stream()
@@ -128,6 +132,13 @@ final class Asn1Content {
               .equals(PKCSObjectIdentifiers.pkcs_9_at_messageDigest);
     }
     require(hasDigest);
+  }
+
+  /** Returns true if signed attributes carry a copy of a time stamp's TSTInfo. */
+  private static boolean carriesTstInfo(byte[] attributes) {
+    return Arrays.stream(ASN1Set.getInstance(attributes).toArray())
+        .map(element -> Attribute.getInstance(element).getAttrType())
+        .anyMatch(PKCSObjectIdentifiers.id_ct_TSTInfo::equals);
   }
 
   private static void contentInfo(ASN1Primitive value) {

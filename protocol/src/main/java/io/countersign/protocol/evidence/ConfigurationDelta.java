@@ -20,7 +20,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
       Edits<AccessPolicy.Requester> requesters,
       Edits<AccessPolicy.Key> keys,
       Edits<AccessPolicy.Manufacturer> manufacturers,
-      Edits<AccessPolicy.LocalClass> classes) {}
+      Edits<AccessPolicy.LocalClass> classes,
+      Edits<AccessPolicy.Limits> limits) {}
 
   static ConfigurationDelta between(Configuration before, Configuration after) {
     AccessPolicy was = before.policy();
@@ -33,7 +34,8 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             Edits.between(was.requesters(), is.requesters()),
             Edits.between(was.keys(), is.keys()),
             Edits.between(was.manufacturers(), is.manufacturers()),
-            Edits.between(was.classes(), is.classes())),
+            Edits.between(was.classes(), is.classes()),
+            Edits.between(was.limits(), is.limits())),
         Map.of());
   }
 
@@ -59,6 +61,7 @@ record ConfigurationDelta(RecordDelta record, PolicyDelta policy, Map<String, St
             policy.requesters().applyTo(was.requesters()),
             policy.keys().applyTo(was.keys()),
             policy.manufacturers().applyTo(was.manufacturers()),
-            policy.classes().applyTo(was.classes())));
+            policy.classes().applyTo(was.classes()),
+            policy.limits().applyTo(was.limits())));
   }
 }

@@ -16,7 +16,7 @@ public enum ContentKind {
   CMS("cms"),
   /** A JWS signing input, or a compact JWS (RFC 7515, RFC 7797). */
   JWS("jws"),
-  /** A TSTInfo (RFC 3161). */
+  /** A TSTInfo (RFC 3161), or signed attributes that carry a copy of one. */
   TIMESTAMP("timestamp"),
   /** A JWS of one of Countersign's own types, such as a ring record. */
   ADMIN("admin"),

@@ -1,12 +1,14 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.PolicyForm;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Checks a record's {@link AccessPolicy}: its {@link PolicyForm}, and that each enrolment is that
- * of the registered card. Failures use the check code {@code ring-record}.
+ * Checks a record's {@link AccessPolicy}: its {@link PolicyForm}, its limits, and that each
+ * enrolment is that of the registered card. Failures use the check code {@code ring-record}.
  */
 final class PolicyRules {
   private PolicyRules() {}
@@ -16,6 +18,11 @@ final class PolicyRules {
     if (!problems.isEmpty()) {
       throw problems.get(0);
     }
+    Map<String, List<String>> purposes =
+        ring.keys.values().stream()
+            .collect(Collectors.toMap(Ring.KeySet::name, key -> key.record().purposes().names()));
+    List<String> ofLimits = LimitTerms.problems(ring.policy, purposes);
+    require(ofLimits.isEmpty(), String.join("; ", ofLimits));
     ring.enrolments.forEach((name, card) -> enrolment(ring, name, card.enrolment()));
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.Roster;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +35,8 @@ final class Widening {
     widening.quorums();
     widening.settings();
     widening.classes();
+    widening.reasons.addAll(
+        LimitTerms.relaxed(before.policy.limits(key.name()), after.policy().limits(key.name())));
     return widening.reasons.stream().distinct().toList();
   }
 

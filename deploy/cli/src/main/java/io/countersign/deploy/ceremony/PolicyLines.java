@@ -2,6 +2,7 @@ package io.countersign.deploy.ceremony;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,7 @@ import java.util.List;
 final class PolicyLines {
   private PolicyLines() {}
 
-  /** Returns one line for each person, rule of a machine, requester and class. */
+  /** Returns one line for each person, rule of a machine, requester, class and limit. */
   static List<String> of(AccessPolicy policy) {
     List<String> lines = new ArrayList<>();
     for (AccessPolicy.Person person : policy.people()) {
@@ -39,6 +40,12 @@ final class PolicyLines {
       lines.add(
           "class %s for %s: %d people of %s add and revoke its members"
               .formatted(one.name(), list(one.keys(), "no key"), one.quorum(), one.device()));
+    }
+    for (AccessPolicy.Limits one : policy.limits()) {
+      LimitTerms.described(one)
+          .forEach(
+              (label, value) ->
+                  lines.add("limit of key %s: %s %s".formatted(one.name(), label, value)));
     }
     return lines;
   }

@@ -10,6 +10,8 @@ import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.Bound;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +38,8 @@ final class AccessFields {
   private static final List<String> OF_FILE =
       List.of("people", "machines", "classes", "administrator");
 
-  private static final List<String> OF_KEY = List.of("veto", "chained", "self-approval", CONSENT);
+  private static final List<String> OF_KEY =
+      List.of("veto", "chained", "self-approval", CONSENT, "limits");
 
   /** A rule without lists covers neither the admin key nor changes of another key. */
   private static final List<MachineRule> ALL_RULES =
@@ -50,6 +54,7 @@ final class AccessFields {
   private final Map<String, AccessPolicy.Machine> machines = new LinkedHashMap<>();
   private final List<Requester> requesters = new ArrayList<>();
   private final List<Settings> settings = new ArrayList<>();
+  private final List<AccessPolicy.Limits> limits = new ArrayList<>();
   private String administrator = "";
   private Duration temporary = Duration.ofSeconds(PlanAccess.NONE.temporarySeconds());
 
@@ -192,8 +197,11 @@ final class AccessFields {
     return requesters.stream().map(Requester::name).toList();
   }
 
-  /** Reads the approval settings of the next key. */
+  /** Reads the approval settings and the limits of the next key. */
   void key(Fields key) {
+    if (key.has("limits")) {
+      limits(key.text("name", ""), key.object("limits"));
+    }
     settings.add(
         new Settings(
             key.has("self-approval")
@@ -202,6 +210,48 @@ final class AccessFields {
             key.flag("veto", false),
             key.flag("chained", false),
             key.has(CONSENT) ? Optional.of(key.flag(CONSENT, false)) : Optional.empty()));
+  }
+
+  private void limits(String key, Fields fields) {
+    Map<String, Integer> bounds = new LinkedHashMap<>();
+    for (Bound bound : Bound.values()) {
+      if (fields.has(bound.label())) {
+        parsed(key, () -> bound.parse(fields.text(bound.label())))
+            .ifPresent(value -> bounds.put(bound.label(), value));
+      }
+    }
+    AccessPolicy.Limits read =
+        new AccessPolicy.Limits(
+            key,
+            nameRules(key, fields, LimitTerms.PERMIT),
+            nameRules(key, fields, LimitTerms.EXCLUDE),
+            bounds);
+    fields.close();
+    if (!read.isEmpty()) {
+      limits.add(read);
+    }
+  }
+
+  private List<String> nameRules(String key, Fields fields, String list) {
+    if (!fields.has(list)) {
+      return List.of();
+    }
+    List<String> typed = fields.texts(list);
+    if (typed.isEmpty() && list.equals(LimitTerms.PERMIT)) {
+      problems.add(
+          "the limits of key %s: permit is empty: list names, or leave it out to permit all"
+              .formatted(Name.printable(key)));
+    }
+    return parsed(key, () -> LimitTerms.normalized(typed)).orElse(List.of());
+  }
+
+  private <T> Optional<T> parsed(String key, Supplier<T> parser) {
+    try {
+      return Optional.of(parser.get());
+    } catch (IllegalArgumentException e) {
+      problems.add("the limits of key " + Name.printable(key) + ": " + e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /**
@@ -261,7 +311,8 @@ final class AccessFields {
                 .toList(),
             entries,
             makers.stream().map(AccessFields::manufacturer).toList(),
-            classes);
+            classes,
+            limits);
     return new PlanAccess(policy, administrator, temporary.toSeconds());
   }
 

@@ -95,6 +95,7 @@ public final class LocalChange {
         policy.requesters(),
         policy.keys(),
         policy.manufacturers(),
-        policy.classes());
+        policy.classes(),
+        policy.limits());
   }
 }

@@ -1,10 +1,15 @@
 package io.countersign.protocol.internal.policy;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Bound;
+import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a key's limits to content that has passed the {@link SigningRule}. */
@@ -21,5 +26,67 @@ public final class LimitRule {
    * @throws EvidenceException {@code content:limit}
    */
   public static void require(
-      Ring ring, Ring.KeySet key, SigningRequest request, @Nullable Octets content, Instant now) {}
+      Ring ring, Ring.KeySet key, SigningRequest request, @Nullable Octets content, Instant now) {
+    require(ring, key, request.purpose(), content, now);
+  }
+
+  /** As the other {@code require}, for content that has no request of its own yet. */
+  public static void require(
+      Ring ring, Ring.KeySet key, String purpose, @Nullable Octets content, Instant now) {
+    check(ring, key, purpose, content, Optional.of(now));
+  }
+
+  /** As {@code require}, without the checks that need the time of signing. */
+  public static void requireTimeless(Ring ring, Ring.KeySet key, String purpose, Octets content) {
+    check(ring, key, purpose, content, Optional.empty());
+  }
+
+  /** Returns how far the time in a key's time stamps may be from a device's clock. */
+  public static Duration timeTolerance(Ring ring, String key) {
+    return Duration.ofSeconds(
+        Bound.TIME_TOLERANCE.in(ring.policy().limits(key)).orElse(Bound.DEFAULT_TOLERANCE));
+  }
+
+  /**
+   * Returns true if the time in a TSTInfo without signed attributes is checked too. Rings with
+   * records before version 3 sign one with any time, as earlier releases do.
+   */
+  public static boolean checksBareTimeStamps(Ring ring) {
+    return ring.formatVersion() >= AccessPolicy.RECORD_VERSION;
+  }
+
+  private static void check(
+      Ring ring, Ring.KeySet key, String purpose, @Nullable Octets content, Optional<Instant> now) {
+    AccessPolicy.Limits limits = ring.policy().limits(key.name());
+    // Content that is needed and missing fails to parse.
+    Octets bytes = content == null ? Octets.of(new byte[0]) : content;
+    try {
+      switch (purpose) {
+        case "x509" -> CertificateLimits.require(limits, key.publicKey(), bytes, now);
+        case "crl" -> Validity.requireCrl(limits, bytes, now);
+        case "ocsp" -> Validity.requireOcsp(limits, bytes, now);
+        case "timestamp" -> {
+          Duration tolerance = timeTolerance(ring, key.name());
+          if (TimeStampAttributes.isSet(bytes)) {
+            TimeStampAttributes.require(bytes, tolerance, now);
+          } else if (checksBareTimeStamps(ring)) {
+            TimeStampAttributes.requireBare(bytes, tolerance, now);
+          }
+        }
+        default -> {}
+      }
+    } catch (Breach e) {
+      throw refusal(key, String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      // Bouncy Castle reports a wrong structure with many unchecked types, casts included.
+      throw refusal(key, "it is malformed: " + Printable.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static EvidenceException refusal(Ring.KeySet key, String cause) {
+    return new EvidenceException(
+        CHECK,
+        "key %s may not sign this: %s; 'countersign admin limits %s' shows its limits"
+            .formatted(key.name(), cause, key.name()));
+  }
 }

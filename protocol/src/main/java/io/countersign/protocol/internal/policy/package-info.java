@@ -1,6 +1,6 @@
 /**
  * {@link SigningRule}, the rule for what a key may sign, shared by devices, agents and
- * coordinators. Not a public API.
+ * coordinators, and {@link LimitRule}, which then applies the key's limits. Not a public API.
  */
 @NullMarked
 package io.countersign.protocol.internal.policy;

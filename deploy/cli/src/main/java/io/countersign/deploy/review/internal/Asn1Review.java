@@ -67,7 +67,7 @@ final class Asn1Review {
       case CRL -> crl(TBSCertList.getInstance(value));
       case CSR -> request(CertificationRequestInfo.getInstance(value));
       case OCSP -> response(ResponseData.getInstance(value));
-      case TIMESTAMP -> timestamp(ASN1Sequence.getInstance(value));
+      case TIMESTAMP -> timestamp(value);
       default -> {
         if (signed) {
           page.field("value", Asn1Text.of(whole));
@@ -147,7 +147,12 @@ final class Asn1Review {
     return "an OCSP response";
   }
 
-  private String timestamp(ASN1Sequence fields) {
+  private String timestamp(ASN1Encodable value) {
+    if (value instanceof ASN1Set signedAttributes) {
+      attributes(signedAttributes);
+      return "the signed attributes of a time-stamp token, with its TSTInfo";
+    }
+    ASN1Sequence fields = ASN1Sequence.getInstance(value);
     for (int i = 0; i < fields.size(); i++) {
       String label = i < TIMESTAMP_FIELDS.size() ? TIMESTAMP_FIELDS.get(i) : "further field";
       optional(label, fields.getObjectAt(i));

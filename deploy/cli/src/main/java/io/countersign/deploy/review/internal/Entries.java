@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -61,6 +62,7 @@ final class Entries {
         .forEach((name, registrations) -> entries.approver(name, registrations, policy));
     record.keys().forEach(key -> entries.key(key, policy));
     policy.keys().forEach(entries::settings);
+    policy.limits().forEach(entries::limits);
     record.guards().forEach(entries::guard);
     policy.manufacturers().forEach(entries::manufacturer);
     policy.classes().forEach(entries::localClass);
@@ -194,6 +196,11 @@ final class Entries {
         .flag("veto", key.veto())
         .flag("chained approvals", key.chained())
         .put("owner consent", key.ownerConsent() ? "required" : "not required");
+  }
+
+  private void limits(AccessPolicy.Limits limits) {
+    Fields fields = entry("key", limits.name());
+    LimitTerms.described(limits).forEach((label, value) -> fields.put("limit " + label, value));
   }
 
   private void guard(GuardPolicy guard) {

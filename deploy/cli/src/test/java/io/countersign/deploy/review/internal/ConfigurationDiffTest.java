@@ -121,7 +121,8 @@ class ConfigurationDiffTest {
                     false,
                     false)),
             List.of(new AccessPolicy.Manufacturer("acme", "00", models, models)),
-            List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, one))));
+            List.of(new AccessPolicy.LocalClass("staff", "device-1", 2, one)),
+            List.of(new AccessPolicy.Limits("main", one, one, Map.of("max-lifetime", 60)))));
   }
 
   /** Returns, by path, the copies of a value that differ from it in one place. */

@@ -19,6 +19,7 @@ import io.countersign.deploy.cli.internal.policy.AddAgentCommand;
 import io.countersign.deploy.cli.internal.policy.CertificateCommand;
 import io.countersign.deploy.cli.internal.policy.ClassCommands;
 import io.countersign.deploy.cli.internal.policy.KeySettingsCommand;
+import io.countersign.deploy.cli.internal.policy.LimitsCommand;
 import io.countersign.deploy.cli.internal.policy.ManufacturerCommands;
 import io.countersign.deploy.cli.internal.policy.MembersCommand;
 import io.countersign.deploy.cli.internal.policy.QuorumCommand;
@@ -69,6 +70,7 @@ import picocli.CommandLine.Parameters;
       RightsCommand.class,
       QuorumCommand.class,
       KeySettingsCommand.class,
+      LimitsCommand.class,
       RulesCommand.class,
       ManufacturerCommands.class,
       ClassCommands.class,

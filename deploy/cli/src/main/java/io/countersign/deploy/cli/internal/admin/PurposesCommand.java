@@ -7,12 +7,14 @@ import io.countersign.deploy.cli.internal.change.RingUpdater;
 import io.countersign.deploy.cli.internal.change.Signatures;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.util.List;
@@ -74,6 +76,7 @@ final class PurposesCommand implements Callable<Integer> {
       if (!revision.changesKey()) {
         return updater.apply(RingChange::of, done);
       }
+      requireFitsLimits(updater.ring().policy().limits(name), purposes);
       updater.requireVersion(2, "it changes a key's purposes");
       updater.confirm(
           List.of(
@@ -98,6 +101,17 @@ final class PurposesCommand implements Callable<Integer> {
       return Purposes.of(typed);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.LOCAL, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Refuses before the key's approvers are asked what the record would be refused for. */
+  private static void requireFitsLimits(AccessPolicy.Limits limits, Purposes purposes) {
+    if (!limits.isEmpty()) {
+      LimitTerms.problem(limits, purposes.names())
+          .ifPresent(
+              problem -> {
+                throw new CommandFailure(ExitCode.REFUSED, problem);
+              });
     }
   }
 

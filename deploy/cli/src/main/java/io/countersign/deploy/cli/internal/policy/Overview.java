@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.LimitTerms;
 import io.countersign.protocol.evidence.internal.SmallestSets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,7 +57,8 @@ record Overview(
       boolean veto,
       boolean chained,
       boolean ownerConsent,
-      String smallestSets) {}
+      String smallestSets,
+      AccessPolicy.Limits limits) {}
 
   static Overview of(Ring ring) {
     return new Overview(
@@ -106,7 +108,8 @@ record Overview(
         settings.veto(),
         settings.chained(),
         settings.ownerConsent(),
-        SmallestSets.of(ring, key.name()).text());
+        SmallestSets.of(ring, key.name()).text(),
+        ring.policy().limits(key.name()));
   }
 
   /** Returns the part about one approver or requester. */
@@ -195,16 +198,21 @@ record Overview(
   private static List<String> lines(KeyRow row) {
     List<String> quorums = new ArrayList<>();
     row.quorums().forEach((device, quorum) -> quorums.add(quorum + " at " + device));
-    return List.of(
-        "key %s: %d of %d devices; approvals needed: %s"
-            .formatted(row.name(), row.threshold(), quorums.size(), Names.listed(quorums)),
-        "  self-approval %s, veto %s, chained %s, owner-consent %s"
-            .formatted(
-                onOff(row.selfApproval()),
-                onOff(row.veto()),
-                onOff(row.chained()),
-                onOff(row.ownerConsent())),
-        "  " + row.smallestSets());
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "key %s: %d of %d devices; approvals needed: %s"
+                    .formatted(row.name(), row.threshold(), quorums.size(), Names.listed(quorums)),
+                "  self-approval %s, veto %s, chained %s, owner-consent %s"
+                    .formatted(
+                        onOff(row.selfApproval()),
+                        onOff(row.veto()),
+                        onOff(row.chained()),
+                        onOff(row.ownerConsent())),
+                "  " + row.smallestSets()));
+    LimitTerms.described(row.limits())
+        .forEach((label, value) -> lines.add("  limit " + label + ": " + value));
+    return lines;
   }
 
   private static String models(List<AccessPolicy.Model> models) {
