@@ -38,6 +38,7 @@ import akka.http.scaladsl.model.EntityStreamSizeException;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Hex;
@@ -95,6 +96,7 @@ final class Routes {
   private final RequestRoutes requests;
   private final InboxRoutes inbox;
   private final TokenRoutes tokens;
+  private final CaRoutes authority;
   private final AgentCalls calls;
   private final HttpResponse description = readDescription();
 
@@ -112,6 +114,7 @@ final class Routes {
     this.calls = new AgentCalls(setup, System::nanoTime);
     this.inbox = new InboxRoutes(setup, asker, bodies, calls);
     this.tokens = new TokenRoutes(setup, asker, bodies);
+    this.authority = new CaRoutes(CaService.get(system), ring, bodies);
   }
 
   Route all() {
@@ -195,7 +198,8 @@ final class Routes {
         pathPrefix("inbox", () -> inbox.routes(request, Optional.empty())),
         pathPrefix("records", () -> records.routes(request)),
         pathPrefix("tokens", () -> tokens.routes(request, requester)),
-        pathPrefix("keys", () -> pathPrefix(segment(), this::keyRoutes)),
+        pathPrefix(
+            "keys", () -> pathPrefix(segment(), name -> keyRoutes(request, requester, name))),
         path("challenge", () -> get(() -> complete(inbox.challenge()))),
         path("formats", () -> onGet(this::formats)),
         path(
@@ -210,10 +214,11 @@ final class Routes {
         path("openapi.json", () -> get(() -> complete(description))));
   }
 
-  private Route keyRoutes(String name) {
+  private Route keyRoutes(HttpRequest request, String requester, String name) {
     return concat(
         pathEnd(() -> get(() -> complete(ok(KeyView.of(key(name), ring))))),
-        path("public.pem", () -> get(() -> complete(pem(key(name))))));
+        path("public.pem", () -> get(() -> complete(pem(key(name))))),
+        authority.routes(request, requester, () -> key(name)));
   }
 
   /** Runs the operation for a GET. The server turns HEAD into GET before routing. */

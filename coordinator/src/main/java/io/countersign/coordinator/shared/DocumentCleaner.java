@@ -42,6 +42,9 @@ final class DocumentCleaner implements Runnable {
   private static final String WITHOUT_DOCUMENT = "accepted/2";
   private static final int PAGE = 500;
 
+  /** Purposes whose content is part of the evidence of other requests. */
+  private static final Set<String> MANDATES = Set.of("batch", "grant");
+
   private final Database database;
   private final String coordinator;
   private final Ring ring;
@@ -199,7 +202,7 @@ final class DocumentCleaner implements Runnable {
         return Optional.empty();
       }
       SigningRequest request = SignedRequest.again(event.path("signedRequest").asText());
-      if (SigningRule.isRingRecord(request)) {
+      if (SigningRule.isRingRecord(request) || MANDATES.contains(request.purpose())) {
         return Optional.empty();
       }
       event.remove("content");

@@ -60,6 +60,12 @@ public final class SharedJournal {
     pool.put("numThreads", CONNECTIONS);
     pool.put("maxConnections", CONNECTIONS);
     pool.put("minConnections", 1);
+    Map<String, Object> settings = new HashMap<>(SharedCaStorage.settings(database));
+    settings.putAll(journalSettings(pool));
+    return settings;
+  }
+
+  private static Map<String, Object> journalSettings(Map<String, Object> pool) {
     return Map.of(
         "akka.persistence.journal.plugin",
         PLUGIN_ID,

@@ -5,10 +5,12 @@ import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.wire.WireMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The messages that a {@link RequestEntity} receives. */
@@ -40,6 +42,10 @@ sealed interface RequestCommand {
 
   /** Sent to itself after an open request was recovered from the journal. */
   record Begin() implements RequestCommand {}
+
+  /** The CA database has granted or refused a reservation of the {@link CaGate}. */
+  record CaChecked(Object reservation, Optional<EvidenceException> refusal)
+      implements RequestCommand {}
 
   /** The result of a combining job. */
   record Computed(int attempt, CombineOutcome outcome) implements RequestCommand {}

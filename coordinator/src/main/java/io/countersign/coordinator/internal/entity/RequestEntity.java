@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.entity;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -55,6 +56,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private final RequestPublisher shown;
   private final Waiters waiters;
   private final EffectRunner effects;
+  private final CaGate authority;
   private final List<ActorRef<CoordinatorCommand.Reply>> submitting = new ArrayList<>();
   private @Nullable Unrecorded unrecorded;
   private long recordings;
@@ -76,6 +78,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     this.context = context;
     this.steps = new RequestSteps(parts, context.getSelf(), timers);
     this.effects = new EffectRunner(id, parts, context);
+    this.authority = new CaGate(context);
     this.shown = new RequestPublisher(id, parts, context);
     this.waiters = new Waiters(parts.core().limits().waitersPerRequest(), parts.monotonicClock());
   }
@@ -103,7 +106,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   public SignalHandler<RequestState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.class, (stored, signal) -> onRecovered(stored))
-        .onSignal(PostStop.class, (stored, signal) -> steps.leaveSlots())
+        .onSignal(PreRestart.class, (stored, signal) -> authority.release())
+        .onSignal(PostStop.class, (stored, signal) -> onStop())
         .build();
   }
 
@@ -124,6 +128,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.ShowChains.class, this::onShowChains)
         .onCommand(RequestCommand.Decide.class, this::onDecide)
         .onCommand(RequestCommand.Cancel.class, this::onCancel)
+        .onCommand(RequestCommand.CaChecked.class, this::onCaChecked)
         .onCommand(
             RequestCommand.Arrived.class,
             (s, m) -> take(s, RequestInput.from(m.from(), m.message())))
@@ -136,7 +141,13 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return handlers.build();
   }
 
+  private void onStop() {
+    steps.leaveSlots();
+    authority.release();
+  }
+
   private void onRecovered(RequestState stored) {
+    authority.release();
     steps.forget();
     unrecorded = null;
     shown.forget();
@@ -242,6 +253,20 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return take(stored, new RequestInput.Cancelled(), after -> asked.replyTo().tell(found(after)));
   }
 
+  private Effect<RequestEvent, RequestState> onCaChecked(
+      RequestState stored, RequestCommand.CaChecked answer) {
+    if (!authority.awaits(answer)) {
+      return Effect().none();
+    }
+    if (answer.refusal().isEmpty()) {
+      effects.run(authority.grant());
+      return Effect().none();
+    }
+    String reason = String.valueOf(answer.refusal().get().getMessage());
+    RequestEvent failed = new RequestEvent.Failed(reason, parts.clock().instant().getEpochSecond());
+    return take(stored, new RequestInput.Decided(List.of(failed)));
+  }
+
   private Effect<RequestEvent, RequestState> onRetire(
       RequestState stored, RequestCommand.Retire message) {
     waiters.answer(true, () -> found(stored));
@@ -260,7 +285,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       RequestState stored, RequestInput input, Consumer<RequestState> then) {
     RequestCore.Step step = steps.take(stored, input);
     if (step.events().isEmpty()) {
-      effects.run(step.effects());
+      effects.run(authority.pass(stored, step.effects()));
       after(stored, step.quorumView());
       then.accept(stored);
       return Effect().none();
@@ -272,7 +297,8 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     long number = ++recordings;
     unrecorded = new Unrecorded(number, step, then);
     context.pipeToSelf(
-        parts.log().submit(entries, context.getExecutionContext()),
+        authority.thenRecord(
+            parts.log().submit(entries, context.getExecutionContext()), stored, step.stored()),
         (records, failure) ->
             failure == null
                 ? new RequestCommand.Recorded(number, records)
@@ -304,7 +330,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .thenRun(
             (RequestState after) -> {
               count(events, after);
-              effects.run(step.effects());
+              effects.run(authority.pass(after, step.effects()));
               after(after, step.quorumView());
               then.accept(after);
             })

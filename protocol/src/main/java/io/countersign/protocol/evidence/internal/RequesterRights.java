@@ -19,7 +19,8 @@ public final class RequesterRights {
             && hasKey(policy, request.requester(), RingRecord.SWA));
   }
 
-  static boolean hasKey(AccessPolicy policy, String requester, String key) {
+  /** Returns true if the requester has the right for a key. */
+  public static boolean hasKey(AccessPolicy policy, String requester, String key) {
     return policy.requester(requester).map(rights -> rights.keys().contains(key)).orElse(true);
   }
 }

@@ -1,0 +1,183 @@
+package io.countersign.coordinator.http;
+
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.PathMatchers.segment;
+import static io.countersign.coordinator.http.Routes.onGet;
+import static io.countersign.coordinator.http.Routes.onPost;
+
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.coordinator.internal.ca.CaDatabase;
+import io.countersign.coordinator.internal.ca.CaService;
+import io.countersign.coordinator.internal.ca.CaStorage;
+import io.countersign.coordinator.internal.ca.KeyChain;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.RequesterRights;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves a key's part of the CA database: its certificates, its newest CRL and its own chain. */
+final class CaRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(CaRoutes.class);
+  private static final int PAGE_MAX = 500;
+
+  private final CaService service;
+  private final Ring ring;
+  private final BodyReader bodies;
+
+  /**
+   * @param serial in hexadecimal
+   * @param request the id of the request that signed it
+   */
+  record IssuedView(String serial, String request, Octets certificate) {
+    static IssuedView of(CaDatabase.Issued issued) {
+      return new IssuedView(
+          issued.serial().toString(16), issued.entry().request().hex(), issued.entry().der());
+    }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record PageView(List<IssuedView> certificates, @Nullable String next) {}
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record CrlView(@Nullable String number, String request, Octets crl) {}
+
+  /** The body of {@code POST /v1/keys/NAME/chain}, and the answer to that and to {@code GET}. */
+  record ChainBody(List<Octets> chain) {}
+
+  CaRoutes(CaService service, Ring ring, BodyReader bodies) {
+    this.service = service;
+    this.ring = ring;
+    this.bodies = bodies;
+  }
+
+  /**
+   * @param key throws {@link Problem} if the ring has no such key
+   */
+  Route routes(HttpRequest request, String requester, Supplier<Ring.KeySet> key) {
+    return concat(
+        path("certificates", () -> onGet(() -> list(request, key.get()))),
+        path(
+            segment("certificates").slash(segment()),
+            serial -> onGet(() -> certificate(key.get(), serial))),
+        path("crl", () -> onGet(() -> crl(key.get()))),
+        path("chain", () -> onGet(() -> chain(key.get()))),
+        path("chain", () -> onPost(() -> importChain(request, requester, key.get()))));
+  }
+
+  private CompletionStage<HttpResponse> list(HttpRequest request, Ring.KeySet key) {
+    String limit = request.getUri().query().get("limit").orElse("100");
+    if (!limit.matches("[1-9][0-9]{0,2}") || Integer.parseInt(limit) > PAGE_MAX) {
+      throw Problem.badRequest(
+          "limit must be 1 to " + PAGE_MAX + ", got '" + Name.printable(limit) + "'");
+    }
+    String after = request.getUri().query().get("after").orElse("");
+    if (!after.isEmpty() && !CaStorage.NAME.matcher(after).matches()) {
+      throw Problem.badRequest("after must be the field next of the previous page");
+    }
+    return answer(
+        database -> {
+          CaDatabase.Page page = database.certificates(key, after, Integer.parseInt(limit));
+          return new PageView(
+              page.certificates().stream().map(IssuedView::of).toList(), page.next().orElse(null));
+        });
+  }
+
+  private CompletionStage<HttpResponse> certificate(Ring.KeySet key, String serial) {
+    if (!serial.matches("-?[0-9a-fA-F]{1,256}")) {
+      throw Problem.badRequest(
+          "a serial number is written in hexadecimal, got '" + Name.printable(serial) + "'");
+    }
+    return answer(
+        database ->
+            database
+                .certificate(key, new BigInteger(serial, 16))
+                .map(IssuedView::of)
+                .orElseThrow(() -> absent(key, "certificate with serial " + serial)));
+  }
+
+  private CompletionStage<HttpResponse> crl(Ring.KeySet key) {
+    return answer(
+        database -> {
+          CaDatabase.Crl crl = database.crl(key).orElseThrow(() -> absent(key, "CRL"));
+          return new CrlView(
+              crl.number().map(BigInteger::toString).orElse(null),
+              crl.entry().request().hex(),
+              crl.entry().der());
+        });
+  }
+
+  private CompletionStage<HttpResponse> chain(Ring.KeySet key) {
+    return answer(
+        database ->
+            new ChainBody(
+                database.chain(key).orElseThrow(() -> absent(key, "chain")).certificates()));
+  }
+
+  private static Problem absent(Ring.KeySet key, String what) {
+    return Problem.notYet("the CA database has no " + what + " for key " + key.name());
+  }
+
+  private CompletionStage<HttpResponse> importChain(
+      HttpRequest request, String requester, Ring.KeySet key) {
+    if (!RequesterRights.hasKey(ring.policy(), requester, key.name())) {
+      String why =
+          "the requester %s may not use key %s: ask for the right with 'countersign admin rights'"
+              .formatted(requester, key.name());
+      throw Problem.refused(new EvidenceException("request:rights", why), Optional.empty());
+    }
+    return bodies
+        .read(request, ChainBody.class)
+        .thenCompose(
+            body ->
+                service
+                    .importChain(key, new KeyChain(body.chain()), requester)
+                    .exceptionally(
+                        failure -> {
+                          throw failed(failure);
+                        })
+                    .thenApply(
+                        refusal -> {
+                          if (refusal.isPresent()) {
+                            throw Problem.refused(refusal.get(), Optional.empty());
+                          }
+                          return Routes.ok(body);
+                        }));
+  }
+
+  private CompletionStage<HttpResponse> answer(CaService.Work<Object> view) {
+    return service
+        .lookUp(database -> Routes.ok(view.on(database)))
+        .exceptionally(
+            failure -> {
+              throw failed(failure);
+            });
+  }
+
+  private static RuntimeException failed(Throwable failure) {
+    if (failure.getCause() instanceof UncheckedIOException storage) {
+      LOG.error("the CA database cannot be used: {}", storage.getMessage());
+      return Problem.unwritable(
+          "the CA database cannot be used: the coordinator's log names the cause",
+          Duration.ofSeconds(5));
+    }
+    return failure instanceof CompletionException wrapped
+        ? wrapped
+        : new CompletionException(failure);
+  }
+}

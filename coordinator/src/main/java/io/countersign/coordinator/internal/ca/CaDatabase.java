@@ -1,0 +1,279 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.TbsCrl;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.NoSuchFileException;
+import java.security.cert.CertificateException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.x509.TBSCertificate;
+
+/**
+ * What each key has signed as a certification authority. Entries belong to the public key, not to
+ * its name. The rules apply only to a key with a stored chain; for any other key, signatures are
+ * only recorded.
+ *
+ * <p>Methods block. Those that reserve or write must run on one thread; lookups may run on any.
+ */
+public final class CaDatabase {
+  private static final String SERIAL = "ca:serial";
+  private static final String CRL = "crl";
+  private static final String CHAIN = "chain";
+  private static final int SERIAL_DIGITS_MAX = 64;
+  private static final int PAGE_BYTES = 1024 * 1024;
+
+  private final CaStorage storage;
+  private final InstantSource clock;
+
+  /** The requests that are being signed, by their holder. */
+  private final Map<Object, Reservation> reservations = new HashMap<>();
+
+  /**
+   * The right to sign a key's next CRL, or one serial number.
+   *
+   * @param digest of the content
+   */
+  private record Reservation(String folder, String name, String digest, Octets request) {}
+
+  /** A certificate with its serial number. */
+  public record Issued(BigInteger serial, CaEntry entry) {}
+
+  /**
+   * Some of a key's certificates.
+   *
+   * @param next what to ask for the following page after; empty on the last page
+   */
+  public record Page(List<Issued> certificates, Optional<String> next) {}
+
+  /** A CRL with its number, if it has one. */
+  public record Crl(Optional<BigInteger> number, CaEntry entry) {}
+
+  CaDatabase(CaStorage storage, InstantSource clock) {
+    this.storage = storage;
+    this.clock = clock;
+  }
+
+  /**
+   * Checks an input against what the key has signed. Content that it has signed before passes, so
+   * that a request can resume after a crash.
+   *
+   * @return the name under which it will be stored; empty if no rule applies to it
+   * @throws EvidenceException {@code ca:serial}, {@code ca:crl-order}
+   */
+  Optional<String> check(SigningInput input) throws IOException {
+    if (chain(input.key()).isEmpty()) {
+      return Optional.empty();
+    }
+    return input.isCrl() ? checkCrl(input) : checkCertificate(input);
+  }
+
+  private Optional<String> checkCertificate(SigningInput input) throws IOException {
+    Optional<BigInteger> serial = input.certificate().map(tbs -> tbs.getSerialNumber().getValue());
+    if (serial.isEmpty()) {
+      return Optional.empty();
+    }
+    String name = nameOf(serial.get());
+    Optional<CaEntry> earlier = read(issuedBy(input.key()), name);
+    if (earlier.isPresent() && !input.isContentOf(earlier.get())) {
+      throw new EvidenceException(
+          SERIAL,
+          "key %s signed another certificate with serial %s in request %s: choose a new serial"
+              .formatted(input.key().name(), name, earlier.get().request()));
+    }
+    return Optional.of(name);
+  }
+
+  private Optional<String> checkCrl(SigningInput input) throws IOException {
+    Optional<TbsCrl> next;
+    try {
+      next = input.completeCrl().filter(crl -> CrlSuccession.number(crl).isPresent());
+      next.ifPresent(crl -> crl.forEachEntry(entry -> {}));
+    } catch (IllegalArgumentException e) {
+      throw new EvidenceException(
+          CrlSuccession.CHECK,
+          "this CRL cannot be compared with the newest (%s): encode it in DER"
+              .formatted(e.getMessage()));
+    }
+    if (next.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<CaEntry> newest = read(folderOf(input.key()), CRL);
+    if (newest.isPresent() && !input.isContentOf(newest.get())) {
+      CrlSuccession.require(
+          TbsCrl.ofSigned(newest.get().der()),
+          next.get(),
+          serial -> hasExpired(input.key(), serial));
+    }
+    return Optional.of(CRL);
+  }
+
+  private boolean hasExpired(Ring.KeySet key, BigInteger serial) throws IOException {
+    Optional<Issued> issued = certificate(key, serial);
+    try {
+      return issued.isPresent()
+          && Certificates.read(issued.get().entry().der())
+              .getNotAfter()
+              .toInstant()
+              .isBefore(clock.instant());
+    } catch (CertificateException unreadable) {
+      return false;
+    }
+  }
+
+  /**
+   * Checks an input, and keeps conflicting ones from being signed until {@link #release}.
+   *
+   * @throws EvidenceException as {@link #check}, also if a conflicting input is being signed
+   */
+  void reserve(Object holder, SigningInput input) throws IOException {
+    Optional<String> name = check(input);
+    if (name.isEmpty()) {
+      return;
+    }
+    Reservation wanted =
+        new Reservation(folderOf(input.key()), name.get(), input.request().digest(), input.id());
+    for (Reservation held : reservations.values()) {
+      if (held.folder().equals(wanted.folder())
+          && held.name().equals(wanted.name())
+          && !held.digest().equals(wanted.digest())) {
+        throw input.isCrl()
+            ? new EvidenceException(
+                CrlSuccession.CHECK,
+                "request %s is signing another CRL: when it has ended, build on the newest CRL"
+                    .formatted(held.request()))
+            : new EvidenceException(
+                SERIAL,
+                "request %s is signing another certificate with serial %s: choose a new serial"
+                    .formatted(held.request(), held.name()));
+      }
+    }
+    reservations.put(holder, wanted);
+  }
+
+  void release(Object holder) {
+    reservations.remove(holder);
+  }
+
+  /** Stores what a signature makes of an input, if that is a certificate or CRL. Idempotent. */
+  void record(SigningInput input, Octets signature) throws IOException {
+    if (input.isCrl()) {
+      recordCrl(input, signature);
+      return;
+    }
+    Optional<TBSCertificate> tbs = input.certificate();
+    if (tbs.isEmpty()) {
+      return;
+    }
+    Ring.KeySet key = input.key();
+    String name = nameOf(tbs.get().getSerialNumber().getValue());
+    Optional<CaEntry> earlier = read(issuedBy(key), name);
+    if (earlier.isPresent() && !input.isContentOf(earlier.get())) {
+      name += "x" + input.content().sha256().hex(); // A key without a chain may repeat a serial.
+      earlier = read(issuedBy(key), name);
+    }
+    // Written again if it exists, because a failed write may have left it visible but not durable.
+    CaEntry entry =
+        earlier.isPresent() ? earlier.get() : input.finished(tbs.get().getSignature(), signature);
+    storage.write(issuedBy(key), name, entry.encode());
+    KeyChain alone = new KeyChain(List.of(entry.der()));
+    if (alone.isRootOf(key) && chain(key).map(stored -> stored.isRootOf(key)).orElse(true)) {
+      storage.write(folderOf(key), CHAIN, new CaEntry(input.id(), alone.encode()).encode());
+    }
+  }
+
+  private void recordCrl(SigningInput input, Octets signature) throws IOException {
+    Optional<TbsCrl> next;
+    try {
+      next = input.completeCrl();
+      next.ifPresent(crl -> crl.forEachEntry(entry -> {}));
+    } catch (IllegalArgumentException notDer) {
+      return;
+    }
+    if (next.isEmpty()) {
+      return;
+    }
+    Optional<CaEntry> newest = read(folderOf(input.key()), CRL);
+    if (newest.isPresent() && input.isContentOf(newest.get())) {
+      storage.write(folderOf(input.key()), CRL, newest.get().encode());
+    } else if (newest.isEmpty()
+        || !CrlSuccession.isBehind(TbsCrl.ofSigned(newest.get().der()), next.get())) {
+      CaEntry entry = input.finished(next.get().fields().getSignature(), signature);
+      storage.write(folderOf(input.key()), CRL, entry.encode());
+    }
+  }
+
+  /** Replaces a key's chain by one that {@link KeyChain#requireOf} has accepted. */
+  void replaceChain(Ring.KeySet key, KeyChain chain) throws IOException {
+    storage.write(folderOf(key), CHAIN, new CaEntry(CaEntry.NO_REQUEST, chain.encode()).encode());
+  }
+
+  public Optional<KeyChain> chain(Ring.KeySet key) throws IOException {
+    return read(folderOf(key), CHAIN).map(entry -> KeyChain.decode(entry.der()));
+  }
+
+  public Optional<Crl> crl(Ring.KeySet key) throws IOException {
+    return read(folderOf(key), CRL)
+        .map(entry -> new Crl(CrlSuccession.number(TbsCrl.ofSigned(entry.der())), entry));
+  }
+
+  /** Returns the first certificate that the key signed with this serial number. */
+  public Optional<Issued> certificate(Ring.KeySet key, BigInteger serial) throws IOException {
+    return read(issuedBy(key), nameOf(serial)).map(entry -> new Issued(serial, entry));
+  }
+
+  /**
+   * Returns a page of at most {@code limit} certificates and about 1 MiB.
+   *
+   * @param after {@link Page#next} of the previous page; empty for the first
+   */
+  public Page certificates(Ring.KeySet key, String after, int limit) throws IOException {
+    List<Issued> page = new ArrayList<>();
+    String last = after;
+    int bytes = 0;
+    for (String name : storage.names(issuedBy(key), after, limit + 1)) {
+      if (page.size() == limit || bytes >= PAGE_BYTES) {
+        return new Page(page, Optional.of(last));
+      }
+      CaEntry entry = read(issuedBy(key), name).orElseThrow(() -> new NoSuchFileException(name));
+      ASN1Sequence parts = ASN1Sequence.getInstance(entry.der().toByteArray());
+      TBSCertificate tbs = TBSCertificate.getInstance(parts.getObjectAt(0));
+      page.add(new Issued(tbs.getSerialNumber().getValue(), entry));
+      bytes += entry.der().length();
+      last = name;
+    }
+    return new Page(page, Optional.empty());
+  }
+
+  private Optional<CaEntry> read(String folder, String name) throws IOException {
+    Optional<byte[]> stored = storage.read(folder, name);
+    return stored.isEmpty()
+        ? Optional.empty()
+        : Optional.of(CaEntry.decode("CA entry " + folder + "/" + name, stored.get()));
+  }
+
+  private static String folderOf(Ring.KeySet key) {
+    return Ring.serial(key.publicKey());
+  }
+
+  private static String issuedBy(Ring.KeySet key) {
+    return folderOf(key) + "issued";
+  }
+
+  /** Returns the serial in hexadecimal, or its hash if it is negative or too long for a name. */
+  private static String nameOf(BigInteger serial) {
+    String hex = serial.toString(16);
+    return serial.signum() >= 0 && hex.length() <= SERIAL_DIGITS_MAX
+        ? hex
+        : "h" + Octets.of(serial.toByteArray()).sha256().hex();
+  }
+}

@@ -1,0 +1,56 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.protocol.evidence.internal.Versions;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+
+/**
+ * A stored certificate, CRL or chain. Its stored form is one byte with the version, the request id,
+ * the DER, and the SHA-256 hash of all that.
+ *
+ * @param request the id of the request that signed it; zeros for an imported chain
+ * @param der a certificate, a CRL, or an encoded {@link KeyChain}
+ */
+public record CaEntry(Octets request, Octets der) {
+  private static final int VERSION = 1;
+  private static final int HASH_BYTES = 32;
+  private static final int HEAD_BYTES = 1 + HASH_BYTES;
+
+  static final Octets NO_REQUEST = Octets.of(new byte[HASH_BYTES]);
+
+  byte[] encode() {
+    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + der.length() + HASH_BYTES);
+    out.put((byte) VERSION).put(request.asBuffer()).put(der.asBuffer());
+    return out.put(hash(out.array())).array();
+  }
+
+  /**
+   * @param what names the entry in an error message
+   * @throws IOException if it is damaged or of a later version
+   */
+  static CaEntry decode(String what, byte[] stored) throws IOException {
+    if (stored.length > 0 && stored[0] > VERSION) {
+      throw new IOException(what + ": " + Versions.unreadable(stored[0], VERSION));
+    }
+    int end = stored.length - HASH_BYTES;
+    if (end < HEAD_BYTES
+        || !Arrays.equals(hash(stored), Arrays.copyOfRange(stored, end, stored.length))) {
+      throw new IOException(what + " is damaged: restore the CA database from a backup");
+    }
+    return new CaEntry(
+        Octets.of(Arrays.copyOfRange(stored, 1, HEAD_BYTES)),
+        Octets.of(Arrays.copyOfRange(stored, HEAD_BYTES, end)));
+  }
+
+  /** Hashes all but the place of the hash. */
+  private static byte[] hash(byte[] stored) {
+    SHA256Digest digest = new SHA256Digest();
+    digest.update(stored, 0, stored.length - HASH_BYTES);
+    byte[] hash = new byte[HASH_BYTES];
+    digest.doFinal(hash, 0);
+    return hash;
+  }
+}

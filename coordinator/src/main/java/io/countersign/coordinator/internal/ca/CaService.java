@@ -1,0 +1,260 @@
+package io.countersign.coordinator.internal.ca;
+
+import akka.actor.AbstractExtensionId;
+import akka.actor.ClassicActorSystemProvider;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.Scheduler;
+import akka.dispatch.ExecutionContexts;
+import com.typesafe.config.Config;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.policy.LargeContent;
+import io.countersign.protocol.log.GroupCommitter;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Constructor;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link CaDatabase} of an actor system, as an Akka extension: like the journal, it is chosen
+ * by the system's settings and shared by the request actors and the HTTP API. Reservations and
+ * writes run in order on one thread. Lookups have another, so that they cannot delay signing.
+ * Thread-safe.
+ *
+ * <p>A stage fails with {@link UncheckedIOException} if the storage does.
+ */
+public final class CaService implements akka.actor.Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(CaService.class);
+  private static final Id ID = new Id();
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration AUDIT = Duration.ofSeconds(10);
+
+  /** Bound on the content that waits for an admission check. */
+  private static final int ADMITTING_BYTES = 2 * LargeContent.MAX_BYTES;
+
+  private final CaDatabase database;
+  private final Executor writer;
+  private final Executor reader;
+  private final Scheduler scheduler;
+  private final Semaphore admitting = new Semaphore(ADMITTING_BYTES);
+  private volatile @Nullable GroupCommitter log;
+
+  /** Work on the database, which may block. */
+  public interface Work<T> {
+    T on(CaDatabase database) throws IOException;
+  }
+
+  private interface Check {
+    void run() throws IOException;
+  }
+
+  private CaService(ExtendedActorSystem system) {
+    CaStorage storage = storage(system.settings().config());
+    this.database = new CaDatabase(storage, InstantSource.system());
+    this.writer = system.dispatchers().lookup("countersign.ca-storage.writing-dispatcher");
+    this.reader = system.dispatchers().lookup("countersign.ca-storage.reading-dispatcher");
+    this.scheduler = system.scheduler();
+    system.registerOnTermination(() -> close(storage));
+  }
+
+  public static CaService get(ClassicActorSystemProvider system) {
+    return ID.get(system.classicSystem());
+  }
+
+  /** Sets the audit log in which imports are recorded. */
+  public void auditTo(GroupCommitter auditLog) {
+    this.log = auditLog;
+  }
+
+  public <T> CompletionStage<T> lookUp(Work<T> work) {
+    return run(work, reader);
+  }
+
+  /**
+   * Returns why a new request would be refused. If the database is busy or failing, the answer is
+   * empty: {@link #reserve} checks again.
+   */
+  public CompletionStage<Optional<EvidenceException>> refusal(SigningInput input) {
+    int bytes = input.content().length();
+    if (!admitting.tryAcquire(bytes)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return lookUp(db -> refusal(() -> db.check(input)))
+        .exceptionally(failure -> Optional.empty())
+        .whenComplete((refusal, failure) -> admitting.release(bytes));
+  }
+
+  /**
+   * Checks an input before it is signed, and reserves its serial number or the key's next CRL.
+   *
+   * @param holder identifies the reservation
+   * @param wanted false once it no longer matters; until then a failing storage is tried again
+   * @return why the input must not be signed; empty if it is reserved
+   */
+  public CompletionStage<Optional<EvidenceException>> reserve(
+      Object holder, SigningInput input, BooleanSupplier wanted) {
+    return persistently(db -> refusal(() -> db.reserve(holder, input)), input, wanted);
+  }
+
+  public void release(Object holder) {
+    writer.execute(() -> database.release(holder));
+  }
+
+  /**
+   * Stores a signed input.
+   *
+   * @param wanted as for {@link #reserve}
+   * @return completes when the entry is durable
+   */
+  public CompletionStage<Octets> record(
+      SigningInput input, Octets signature, BooleanSupplier wanted) {
+    return persistently(
+        db -> {
+          db.record(input, signature);
+          return signature;
+        },
+        input,
+        wanted);
+  }
+
+  /**
+   * Checks a chain, logs the import, and replaces the key's chain.
+   *
+   * @return why the chain is refused; empty if it is stored
+   */
+  public CompletionStage<Optional<EvidenceException>> importChain(
+      Ring.KeySet key, KeyChain chain, String requester) {
+    return run(
+        db ->
+            refusal(
+                () -> {
+                  chain.requireOf(key);
+                  String hash = chain.certificates().get(0).sha256().hex();
+                  audit(Map.of("key", key.name(), "requester", requester, "certificate", hash));
+                  db.replaceChain(key, chain);
+                }),
+        writer);
+  }
+
+  private void audit(Map<String, Object> body) throws IOException {
+    GroupCommitter auditLog = log;
+    if (auditLog == null) {
+      return;
+    }
+    try {
+      auditLog
+          .submit(List.of(LogEntry.of("chain-imported", body)))
+          .toCompletableFuture()
+          .get(AUDIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the audit log cannot be written", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while writing the audit log", e);
+    }
+  }
+
+  private static Optional<EvidenceException> refusal(Check check) throws IOException {
+    try {
+      check.run();
+      return Optional.empty();
+    } catch (EvidenceException refused) {
+      return Optional.of(refused);
+    }
+  }
+
+  private <T> CompletionStage<T> run(Work<T> work, Executor thread) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return work.on(database);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        thread);
+  }
+
+  /** Repeats work on the writing thread until it succeeds. Abandoned work never completes. */
+  private <T> CompletionStage<T> persistently(
+      Work<T> work, SigningInput input, BooleanSupplier wanted) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    writer.execute(new Attempt<>(work, input.id(), wanted, result));
+    return result;
+  }
+
+  private final class Attempt<T> implements Runnable {
+    private final Work<T> work;
+    private final Octets request;
+    private final BooleanSupplier wanted;
+    private final CompletableFuture<T> result;
+    private boolean reported;
+
+    Attempt(Work<T> work, Octets request, BooleanSupplier wanted, CompletableFuture<T> result) {
+      this.work = work;
+      this.request = request;
+      this.wanted = wanted;
+      this.result = result;
+    }
+
+    @Override
+    public void run() {
+      try {
+        if (wanted.getAsBoolean()) {
+          result.complete(work.on(database));
+        }
+      } catch (IOException e) {
+        if (!reported) {
+          LOG.error(
+              "request {} waits until the CA database can be used: {}", request, e.toString());
+        }
+        reported = true;
+        scheduler.scheduleOnce(RETRY, this, ExecutionContexts.fromExecutor(writer));
+      }
+    }
+  }
+
+  private static CaStorage storage(Config config) {
+    String name = config.getString("countersign.ca-storage.class");
+    try {
+      Constructor<? extends CaStorage> constructor =
+          Class.forName(name).asSubclass(CaStorage.class).getDeclaredConstructor(Config.class);
+      constructor.setAccessible(true);
+      return constructor.newInstance(config);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create the CA storage " + name, e);
+    }
+  }
+
+  private static void close(CaStorage storage) {
+    try {
+      storage.close();
+    } catch (IOException e) {
+      LOG.warn("The CA database could not be closed: {}", e.toString());
+    }
+  }
+
+  private static final class Id extends AbstractExtensionId<CaService> {
+    @Override
+    public CaService createExtension(ExtendedActorSystem system) {
+      return new CaService(system);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.countersign.coordinator.internal.ca;
+
+import com.typesafe.config.Config;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Keeps one file for each value, in the directory {@code ca} beside the embedded journal. */
+final class FileCaStorage implements CaStorage {
+  private final Path root;
+
+  FileCaStorage(Config config) {
+    this.root = Path.of(config.getString("countersign.journal.dir")).resolve("ca");
+  }
+
+  @Override
+  public Optional<byte[]> read(String folder, String name) throws IOException {
+    try {
+      return Optional.of(Files.readAllBytes(root.resolve(folder).resolve(name)));
+    } catch (NoSuchFileException absent) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void write(String folder, String name, byte[] value) throws IOException {
+    Path directory = root.resolve(folder);
+    Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
+    // Every time: a crash may have come between creating a directory and syncing its name.
+    DurableFiles.syncParent(root);
+    DurableFiles.syncParent(directory);
+    DurableFiles.replace(directory.resolve(name), value);
+  }
+
+  @Override
+  public List<String> names(String folder, String after, int limit) throws IOException {
+    TreeSet<String> page = new TreeSet<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
+      for (Path file : files) {
+        String name = String.valueOf(file.getFileName());
+        if (name.compareTo(after) > 0 && NAME.matcher(name).matches()) {
+          page.add(name);
+        }
+        if (page.size() > limit) {
+          page.pollLast();
+        }
+      }
+    } catch (NoSuchFileException absent) {
+      return List.of();
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(e);
+    }
+    return List.copyOf(page);
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,119 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Arrays;
+import java.util.List;
+import org.bouncycastle.asn1.ASN1EncodableVector;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERSequence;
+
+/**
+ * A key's own certificate, followed by those of its issuers.
+ *
+ * @param certificates in DER
+ */
+public record KeyChain(List<Octets> certificates) {
+  private static final String CHECK = "ca:chain";
+  private static final int LENGTH_MAX = 10;
+  private static final int CERTIFICATE_BYTES_MAX = 64 * 1024;
+
+  public KeyChain {
+    certificates = List.copyOf(certificates);
+  }
+
+  /**
+   * Requires that the first certificate is for the key, and that each is signed by the next.
+   * Whether the last one deserves trust is for relying parties to decide.
+   *
+   * @throws EvidenceException {@code ca:chain}
+   */
+  void requireOf(Ring.KeySet key) {
+    if (certificates.isEmpty() || certificates.size() > LENGTH_MAX) {
+      throw new EvidenceException(
+          CHECK,
+          "a chain has 1 to %d certificates, got %d".formatted(LENGTH_MAX, certificates.size()));
+    }
+    if (!isFor(read(0), key)) {
+      throw new EvidenceException(
+          CHECK,
+          "the first certificate is not for key %s: put the key's own certificate first"
+              .formatted(key.name()));
+    }
+    for (int i = 1; i < certificates.size(); i++) {
+      if (!isIssuedBy(read(i - 1), read(i))) {
+        throw new EvidenceException(
+            CHECK,
+            "certificate %d is not issued by certificate %d: each must be followed by its issuer's"
+                .formatted(i, i + 1));
+      }
+    }
+  }
+
+  /** Returns true if this is just a self-signed CA certificate of the key. */
+  boolean isRootOf(Ring.KeySet key) {
+    try {
+      X509Certificate own = read(0);
+      return certificates.size() == 1
+          && own.getBasicConstraints() >= 0
+          && isFor(own, key)
+          && isIssuedBy(own, own);
+    } catch (EvidenceException unreadable) {
+      return false;
+    }
+  }
+
+  private X509Certificate read(int index) {
+    Octets der = certificates.get(index);
+    try {
+      if (der.length() > CERTIFICATE_BYTES_MAX) {
+        throw new CertificateException("it is over 64 KiB");
+      }
+      return Certificates.read(der);
+    } catch (CertificateException e) {
+      throw new EvidenceException(
+          CHECK,
+          "certificate %d is not an X.509 certificate in DER: %s"
+              .formatted(index + 1, Name.printable(String.valueOf(e.getMessage()))));
+    }
+  }
+
+  private static boolean isFor(X509Certificate certificate, Ring.KeySet key) {
+    return certificate.getPublicKey() instanceof RSAPublicKey rsa
+        && rsa.getModulus().equals(key.modulus())
+        && rsa.getPublicExponent().equals(key.publicExponent());
+  }
+
+  private static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Returns the stored form: a SEQUENCE with each certificate in an OCTET STRING. */
+  Octets encode() throws IOException {
+    ASN1EncodableVector all = new ASN1EncodableVector();
+    certificates.forEach(der -> all.add(new DEROctetString(der.toByteArray())));
+    return Octets.of(new DERSequence(all).getEncoded());
+  }
+
+  static KeyChain decode(Octets stored) {
+    return new KeyChain(
+        Arrays.stream(ASN1Sequence.getInstance(stored.toByteArray()).toArray())
+            .map(der -> Octets.of(ASN1OctetString.getInstance(der).getOctets()))
+            .toList());
+  }
+}

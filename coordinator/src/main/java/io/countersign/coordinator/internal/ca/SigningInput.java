@@ -1,0 +1,143 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.x509.TbsCrl;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.TBSCertificate;
+import org.bouncycastle.util.BigIntegers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a request of purpose x509 or crl.
+ *
+ * @param key the key that is to sign it
+ * @param id the request's id
+ */
+public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, Octets content) {
+  private static final int SEQUENCE = 0x30;
+
+  /** Returns the input of a request that concerns the CA database, else empty. */
+  public static Optional<SigningInput> of(
+      Ring.KeySet key, SignedRequest signed, Optional<Octets> content) {
+    SigningRequest request = signed.request();
+    boolean concerned =
+        !key.name().equals(RingRecord.SWA)
+            && (request.purpose().equals(ContentKind.X509.purpose())
+                || request.purpose().equals(ContentKind.CRL.purpose()));
+    return content
+        .filter(bytes -> concerned)
+        .map(bytes -> new SigningInput(key, signed.id(), request, bytes));
+  }
+
+  boolean isCrl() {
+    return request.purpose().equals(ContentKind.CRL.purpose());
+  }
+
+  /** Returns the TBSCertificate, if signing it as requested makes a valid certificate. */
+  Optional<TBSCertificate> certificate() {
+    return isCrl() || !isSigningInput()
+        ? Optional.empty()
+        : Optional.of(TBSCertificate.getInstance(content.toByteArray()))
+            .filter(certificate -> isRequested(certificate.getSignature()));
+  }
+
+  /**
+   * Returns the TBSCertList, if signing it as requested makes a valid, complete CRL. A delta CRL
+   * lists only changes.
+   *
+   * @throws IllegalArgumentException if {@link TbsCrl} cannot read it
+   */
+  Optional<TbsCrl> completeCrl() {
+    return !isCrl() || !isSigningInput()
+        ? Optional.empty()
+        : Optional.of(TbsCrl.of(content))
+            .filter(crl -> isRequested(crl.fields().getSignature()))
+            .filter(crl -> CrlSuccession.extension(crl, Extension.deltaCRLIndicator).isEmpty());
+  }
+
+  /** Returns false for a finished certificate or CRL, which these purposes also allow. */
+  private boolean isSigningInput() {
+    return content.length() > Wire.MAX_CONTENT
+        || ContentKind.ofSigningInput(content.toByteArray()).isPresent();
+  }
+
+  /** Returns true if the algorithm that the content names is the one that will sign it. */
+  private boolean isRequested(AlgorithmIdentifier named) {
+    SignatureAlgorithm algorithm = request.algorithm();
+    ASN1ObjectIdentifier hash;
+    ASN1ObjectIdentifier pkcs1;
+    switch (algorithm.hashAlgorithm()) {
+      case "SHA-256" -> {
+        hash = NISTObjectIdentifiers.id_sha256;
+        pkcs1 = PKCSObjectIdentifiers.sha256WithRSAEncryption;
+      }
+      case "SHA-384" -> {
+        hash = NISTObjectIdentifiers.id_sha384;
+        pkcs1 = PKCSObjectIdentifiers.sha384WithRSAEncryption;
+      }
+      default -> {
+        hash = NISTObjectIdentifiers.id_sha512;
+        pkcs1 = PKCSObjectIdentifiers.sha512WithRSAEncryption;
+      }
+    }
+    return algorithm.isPss()
+        ? named.getAlgorithm().equals(PKCSObjectIdentifiers.id_RSASSA_PSS)
+            && isPss(named.getParameters(), hash, algorithm.saltLength())
+        : named.getAlgorithm().equals(pkcs1);
+  }
+
+  private static boolean isPss(
+      @Nullable ASN1Encodable parameters, ASN1ObjectIdentifier hash, int saltLength) {
+    try {
+      RSASSAPSSparams pss = RSASSAPSSparams.getInstance(parameters);
+      AlgorithmIdentifier mask = pss.getMaskGenAlgorithm();
+      return pss.getHashAlgorithm().getAlgorithm().equals(hash)
+          && mask.getAlgorithm().equals(PKCSObjectIdentifiers.id_mgf1)
+          && AlgorithmIdentifier.getInstance(mask.getParameters()).getAlgorithm().equals(hash)
+          && pss.getSaltLength().equals(BigInteger.valueOf(saltLength));
+    } catch (RuntimeException malformed) {
+      // Bouncy Castle reports a wrong structure with many unchecked types.
+      return false;
+    }
+  }
+
+  /** Returns the finished certificate or CRL, with the content byte for byte. */
+  CaEntry finished(AlgorithmIdentifier algorithm, Octets signature) throws IOException {
+    byte[] name = algorithm.getEncoded(ASN1Encoding.DER);
+    byte[] bits = new DERBitString(signature.toByteArray()).getEncoded();
+    int length = content.length() + name.length + bits.length;
+    byte[] digits = BigIntegers.asUnsignedByteArray(BigInteger.valueOf(length));
+    // An RSA signature alone is too long for the short form of a length.
+    ByteBuffer der = ByteBuffer.allocate(2 + digits.length + length);
+    der.put((byte) SEQUENCE).put((byte) (0x80 | digits.length)).put(digits);
+    der.put(content.asBuffer()).put(name).put(bits);
+    return new CaEntry(id, Octets.of(der.array()));
+  }
+
+  /** Returns true if a stored certificate or CRL has exactly this content. */
+  boolean isContentOf(CaEntry entry) {
+    ByteBuffer der = entry.der().asBuffer();
+    int start = 2 + (der.get(1) & 0x7f);
+    return der.limit() - start >= content.length()
+        && der.slice(start, content.length()).equals(content.asBuffer());
+  }
+}

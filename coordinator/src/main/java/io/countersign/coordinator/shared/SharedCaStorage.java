@@ -1,0 +1,171 @@
+package io.countersign.coordinator.shared;
+
+import com.typesafe.config.Config;
+import io.countersign.coordinator.internal.ca.CaStorage;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the CA database in the journal's table, under persistence ids that begin with {@code ca|}.
+ * So it is behind the journal's write fence, and a database needs no new table or right for it.
+ *
+ * <p>A value is the row with the highest sequence number of its id. Numbers start at 2, because the
+ * queries for requests list every id that has a number 1.
+ */
+final class SharedCaStorage implements CaStorage {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedCaStorage.class);
+  private static final String SETTINGS = "countersign.ca-storage";
+  private static final Duration ANSWER = Duration.ofSeconds(30);
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+  private static final String READ =
+      "SELECT event_payload FROM event_journal WHERE persistence_id = ?"
+          + " ORDER BY sequence_number DESC LIMIT 1";
+  private static final String APPEND =
+      """
+      INSERT INTO event_journal
+        (persistence_id, sequence_number, writer, event_ser_id, event_ser_manifest, event_payload)
+      SELECT ?, coalesce(max(sequence_number), 1) + 1, ?, 0, 'ca-entry/1', ?
+        FROM event_journal WHERE persistence_id = ?
+      RETURNING sequence_number
+      """;
+  private static final String EMPTY_OLDER =
+      "UPDATE event_journal SET event_payload = '', deleted = TRUE"
+          + " WHERE persistence_id = ? AND sequence_number < ? AND NOT deleted";
+  private static final String NAMES =
+      "SELECT DISTINCT persistence_id FROM event_journal WHERE persistence_id > ?"
+          + " AND persistence_id < ? ORDER BY persistence_id LIMIT ?";
+
+  private final Database database;
+  private @Nullable Connection session;
+
+  private interface Work<T> {
+    T on(Connection session) throws SQLException;
+  }
+
+  SharedCaStorage(Config config) {
+    Config own = config.getConfig(SETTINGS);
+    this.database =
+        new Database(
+            own.getString("url"),
+            own.getString("user"),
+            own.getString("password"),
+            own.getString("life"));
+  }
+
+  /** Returns the settings, by path, that select this storage. They include the password. */
+  static Map<String, Object> settings(Database database) {
+    return Map.of(
+        SETTINGS,
+        Map.of(
+            "class", SharedCaStorage.class.getName(),
+            "url", database.url(),
+            "user", database.user(),
+            "password", database.password(),
+            "life", database.life()));
+  }
+
+  /** The letter after the folder lets {@link #names} bound its range in any collation. */
+  private static String id(String folder, String name) {
+    return "ca|" + folder + "|a|" + name;
+  }
+
+  @Override
+  public Optional<byte[]> read(String folder, String name) throws IOException {
+    return run(
+        open -> {
+          try (PreparedStatement select = prepared(open, READ, id(folder, name));
+              ResultSet row = select.executeQuery()) {
+            return row.next() ? Optional.of(row.getBytes(1)) : Optional.empty();
+          }
+        });
+  }
+
+  @Override
+  public void write(String folder, String name, byte[] value) throws IOException {
+    String id = id(folder, name);
+    run(
+        open -> {
+          try (PreparedStatement insert = prepared(open, APPEND, id, database.life(), value, id);
+              ResultSet row = insert.executeQuery()) {
+            if (row.next() && row.getLong(1) > 2) {
+              emptyOlder(open, id, row.getLong(1));
+            }
+            return id;
+          }
+        });
+  }
+
+  private static void emptyOlder(Connection open, String id, long newest) throws SQLException {
+    try (PreparedStatement update = prepared(open, EMPTY_OLDER, id, newest)) {
+      update.executeUpdate();
+    } catch (SQLException e) {
+      if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+        throw e;
+      }
+      LOG.warn("replaced CRLs stay in the database: grant its user UPDATE on event_journal");
+    }
+  }
+
+  @Override
+  public List<String> names(String folder, String after, int limit) throws IOException {
+    return run(
+        open -> {
+          try (PreparedStatement select =
+                  prepared(open, NAMES, id(folder, after), "ca|" + folder + "|b", limit);
+              ResultSet rows = select.executeQuery()) {
+            List<String> names = new ArrayList<>();
+            while (rows.next()) {
+              names.add(rows.getString(1).substring(id(folder, "").length()));
+            }
+            return names;
+          }
+        });
+  }
+
+  private static PreparedStatement prepared(Connection open, String sql, Object... values)
+      throws SQLException {
+    PreparedStatement statement = open.prepareStatement(sql);
+    for (int i = 0; i < values.length; i++) {
+      statement.setObject(i + 1, values[i]);
+    }
+    return statement;
+  }
+
+  /** Runs on the one connection, which is opened again if the server has ended it. */
+  private synchronized <T> T run(Work<T> work) throws IOException {
+    try {
+      if (session == null || !session.isValid(2)) {
+        close();
+        session = database.connect(ANSWER);
+      }
+      return work.on(session);
+    } catch (SQLException e) {
+      throw new IOException("the database of the coordinators: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    Connection open = session;
+    session = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (SQLException e) {
+      throw new IOException(e);
+    }
+  }
+}
