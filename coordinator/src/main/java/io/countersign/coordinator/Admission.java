@@ -9,6 +9,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -48,6 +51,26 @@ public final class Admission {
     }
     ExpiryCheck.check(request.request(), content, ring, now);
     return request;
+  }
+
+  /**
+   * Applies the key's limits to a request that passed {@link #check}. They depend on the time, so
+   * they concern only a request that was not accepted before.
+   *
+   * @throws EvidenceException {@code content:limit}
+   */
+  public static void limits(
+      SignedRequest signed, Optional<Octets> content, Ring ring, Instant now) {
+    Ring.KeySet key = ResolvedRequest.of(signed, content, ring).key();
+    LimitRule.require(ring, key, signed.request(), content.orElse(null), now);
+    if (Mandate.isMandate(signed.request())
+        && Mandate.of(signed, content.orElseThrow()).terms() instanceof Batch batch) {
+      List<SigningRequest> entries = Mandate.of(signed, content.get()).entries();
+      for (int slot = 0; slot < entries.size(); slot++) {
+        LimitRule.require(
+            ring, key, entries.get(slot), batch.entries().get(slot).enclosed().orElse(null), now);
+      }
+    }
   }
 
   /**

@@ -2,8 +2,10 @@ package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
 import io.countersign.protocol.evidence.Ring;
@@ -43,18 +45,43 @@ public final class ArchivedRequest {
    */
   public static Optional<EvidenceFile> evidence(
       Path journal, Octets id, Ring ring, RecordTaker.Keeper records) throws IOException {
-    RequestState[] stored = {RequestState.EMPTY};
     try (OfflineActorSystem system = new OfflineActorSystem()) {
       EventSerializer serializer = new EventSerializer(system.get());
-      JournalArchive.read(
-          journal,
-          RequestDirectory.PREFIX + id.hex(),
-          (manifest, octets) ->
-              stored[0] =
-                  stored[0].apply((RequestEvent) serializer.fromBinary(octets, manifest), ring));
+      RequestState stored = read(journal, id, ring, serializer);
+      if (stored.signature().isEmpty()) {
+        return Optional.empty();
+      }
+      EvidenceFile file = EvidenceWriter.of(stored, ring, line -> "").complete(records);
+      Optional<MandateState.Cover> lacking =
+          stored.mandate().cover().filter(cover -> cover.content().length() == 0);
+      if (lacking.isEmpty()) {
+        return Optional.of(file);
+      }
+      Octets batch = lacking.get().mandate().id();
+      Octets list =
+          read(journal, batch, ring, serializer)
+              .request()
+              .flatMap(ResolvedRequest::content)
+              .orElseThrow(
+                  () ->
+                      new IOException(
+                          "the evidence needs the batch "
+                              + batch.hex()
+                              + ", which is not in "
+                              + journal));
+      return Optional.of(file.under(lacking.get().use(list)));
     }
-    return stored[0].signature().isEmpty()
-        ? Optional.empty()
-        : Optional.of(EvidenceWriter.of(stored[0], ring, line -> "").complete(records));
+  }
+
+  private static RequestState read(Path journal, Octets id, Ring ring, EventSerializer serializer)
+      throws IOException {
+    RequestState[] stored = {RequestState.EMPTY};
+    JournalArchive.read(
+        journal,
+        RequestDirectory.PREFIX + id.hex(),
+        (manifest, octets) ->
+            stored[0] =
+                stored[0].apply((RequestEvent) serializer.fromBinary(octets, manifest), ring));
+    return stored[0];
   }
 }

@@ -11,10 +11,12 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.entity.FairLimiter;
 import io.countersign.coordinator.internal.entity.IdSearch;
 import io.countersign.coordinator.internal.entity.InboundRouter;
+import io.countersign.coordinator.internal.entity.MandateRouter;
 import io.countersign.coordinator.internal.entity.OpenRequests;
 import io.countersign.coordinator.internal.entity.RequestActors;
 import io.countersign.coordinator.internal.entity.RequestIndex;
@@ -82,6 +84,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private final TokenCache tokens;
   private final boolean standbys;
   private final RequestActors<Message> requests;
+  private final MandateRouter<Message> mandates;
   private final IdSearch search;
 
   private Coordinator(
@@ -135,6 +138,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             + NoticeLog.MAX_PENDING
             + 1;
     this.log = GroupCommitter.start(auditLog.log(), most);
+    CaService.get(context.getSystem()).auditTo(log);
     Counters counters = new Counters();
     this.auditWriter =
         context.spawn(
@@ -172,6 +176,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     this.requests =
         new RequestActors<>(
             context, timers, InternalMessage.Supervision::new, index, parts, standbys);
+    this.mandates = new MandateRouter<>(requests, index);
     this.search =
         new IdSearch(
             context
@@ -218,6 +223,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.Serve.class, this::onServe)
         .onMessage(CoordinatorCommand.Remember.class, this::onRemember)
         .onMessage(CoordinatorCommand.Submit.class, requests::onSubmit)
+        .onMessage(CoordinatorCommand.SubmitUse.class, mandates::onSubmitUse)
+        .onMessage(CoordinatorCommand.EndMandate.class, mandates::onEnd)
+        .onMessage(CoordinatorCommand.ListGrants.class, mandates::onListGrants)
         .onMessage(CoordinatorCommand.TakeRecord.class, this::onTakeRecord)
         .onMessage(CoordinatorCommand.Show.class, requests::onShow)
         .onMessage(CoordinatorCommand.ShowToAgent.class, requests::onShowToAgent)
@@ -331,7 +339,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   }
 
   private Behavior<Message> onListForAgent(CoordinatorCommand.ListForAgent message) {
-    List<RequestView> visible = index.inbox(message.agent(), ring, Replies.LISTED_MAX);
+    List<RequestView> visible =
+        mandates.withoutOpenUses(index.inbox(message.agent(), ring, Replies.LISTED_MAX));
     message.replyTo().tell(new CoordinatorCommand.RequestList(visible));
     return Behaviors.same();
   }
@@ -384,6 +393,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
       return requests.onNotInJournal(m);
     } else if (notice instanceof RequestNotice.NotStored m) {
       return requests.onNotStored(m);
+    } else if (notice instanceof RequestNotice.MandateChanged m) {
+      return mandates.onMandateChanged(m);
+    } else if (notice instanceof RequestNotice.UseAdmitted m) {
+      return mandates.onUseAdmitted(m);
+    } else if (notice instanceof RequestNotice.UseChanged m) {
+      return mandates.onUseChanged(m);
     } else if (notice instanceof RequestNotice.ConfigSigned m) {
       distributor.tell(
           new ConfigDistributor.Offer(m.record(), getContext().getSystem().ignoreRef()));

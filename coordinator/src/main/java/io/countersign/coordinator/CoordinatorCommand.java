@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** The public protocol of a {@link Coordinator}. These messages never leave the process. */
@@ -50,6 +51,44 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
     /** Submits a request without enclosed approvals. */
     public Submit(SignedRequest request, @Nullable Octets content, ActorRef<Reply> replyTo) {
       this(request, content, List.of(), replyTo);
+    }
+  }
+
+  /**
+   * Submits a checked request under a batch or grant of its requester. The reply is as for {@link
+   * Submit}, or {@link NotTaken} or {@link NotFound} if the mandate does not allow it.
+   *
+   * @param slot the entry of a batch; a grant chooses its own
+   */
+  record SubmitUse(
+      SignedRequest request,
+      @Nullable Octets content,
+      Octets mandate,
+      OptionalInt slot,
+      ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {}
+
+  /**
+   * Ends a batch or grant, here and at the devices. The reply is as for {@link Cancel}.
+   *
+   * @param statement the requester's JWS, already verified
+   */
+  record EndMandate(Octets id, String requester, String statement, ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {}
+
+  /**
+   * Asks for a requester's grants that have not ended. The reply is {@link Grants}.
+   *
+   * @param document see {@link GrantView#holdsDocument}; may be empty
+   */
+  record ListGrants(String requester, String document, ActorRef<Reply> replyTo)
+      implements CoordinatorCommand {}
+
+  /** The reply to {@link ListGrants}; those that end first come first. */
+  record Grants(List<GrantView> grants) implements Reply {
+    /** Copies the list. */
+    public Grants {
+      grants = List.copyOf(grants);
     }
   }
 

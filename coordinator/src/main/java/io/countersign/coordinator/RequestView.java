@@ -6,14 +6,15 @@ import java.util.List;
 /**
  * One request as its requester sees it; the JSON of {@code GET /v1/requests/{id}}. States: {@code
  * collecting}, {@code waiting-for-devices}, {@code signing}, {@code signed}, {@code refused},
- * {@code expired}; the last three are final.
+ * {@code expired}; the last three are final. A batch or grant is never signed: it becomes {@code
+ * approved}, and a batch ends as {@code completed}.
  *
  * @param id 64 hex digits
  * @param name the document's name
  * @param mode the mode that is used: {@code parallel} or {@code serial}
  * @param digest hash of the document, hex
  * @param size document size in bytes
- * @param state one of the six
+ * @param state one of those above
  * @param missing one sentence on what prevents signing now; empty if nothing does
  * @param canSucceed true if the reachable approvers and devices are enough to sign it; true when
  *     signed, false when refused or expired
@@ -66,6 +67,12 @@ public record RequestView(
 
   /** State of a request that was not signed within its validity. */
   public static final String EXPIRED = "expired";
+
+  /** State of a batch or grant that has enough approvals, so that it can be used. */
+  public static final String APPROVED = "approved";
+
+  /** State of a batch all of whose entries are signed. It is final. */
+  public static final String COMPLETED = "completed";
 
   /** Copies the lists. */
   public RequestView {
@@ -146,6 +153,9 @@ public record RequestView(
    * {@code ended} is a time.
    */
   public boolean over() {
-    return state.equals(SIGNED) || state.equals(REFUSED) || state.equals(EXPIRED);
+    return state.equals(SIGNED)
+        || state.equals(REFUSED)
+        || state.equals(EXPIRED)
+        || state.equals(COMPLETED);
   }
 }

@@ -27,18 +27,22 @@ final class EvidenceRoutes {
     this.disk = disk;
   }
 
-  CompletionStage<HttpResponse> show(CoordinatorCommand.Found found) {
+  CompletionStage<HttpResponse> show(CoordinatorCommand.Found found, MandateCalls mandates) {
     ReleasedSignature signature = RequestRoutes.signed(found);
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            EvidenceFile file = signature.evidence().complete(records);
-            return HttpResponse.create()
-                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, file.octets()));
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        },
-        disk);
+    return CompletableFuture.supplyAsync(() -> withRecords(signature), disk)
+        .thenCompose(mandates::withList)
+        .thenApplyAsync(
+            file ->
+                HttpResponse.create()
+                    .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, file.octets())),
+            disk);
+  }
+
+  private EvidenceFile withRecords(ReleasedSignature signature) {
+    try {
+      return signature.evidence().complete(records);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

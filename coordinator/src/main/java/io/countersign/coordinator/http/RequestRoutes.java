@@ -28,6 +28,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,12 +53,14 @@ final class RequestRoutes {
   private final Asker asker;
   private final BodyReader bodies;
   private final EvidenceRoutes evidence;
+  private final MandateCalls mandates;
 
   RequestRoutes(HttpSetup setup, Asker asker, BodyReader bodies, EvidenceRoutes evidence) {
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
     this.evidence = evidence;
+    this.mandates = new MandateCalls(setup.ring(), asker);
   }
 
   /** The body of {@code GET /v1/requests}. */
@@ -70,6 +73,7 @@ final class RequestRoutes {
     return concat(
         pathEnd(() -> onGet(() -> list(request, requester))),
         pathEnd(() -> onPost(() -> submit(request, requester, Routes.waitOf(request, setup)))),
+        path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));
   }
 
@@ -81,10 +85,13 @@ final class RequestRoutes {
         pathEnd(() -> onGet(() -> id.get().thenCompose(full -> show(request, full, requester)))),
         path("request", () -> onGet(() -> now.get().thenApply(RequestRoutes::signedRequest))),
         path("signature", () -> onGet(() -> now.get().thenApply(RequestRoutes::signature))),
-        path("evidence", () -> onGet(() -> now.get().thenCompose(evidence::show))),
+        path(
+            "evidence",
+            () -> onGet(() -> now.get().thenCompose(found -> evidence.show(found, mandates)))),
         path(
             "events",
             () -> onGet(() -> now.get().thenApply(found -> events(request, found, requester)))),
+        path("end", () -> onPost(() -> end(request, now))),
         path(
             "cancel",
             () -> onPost(() -> id.get().thenCompose(full -> cancel(request, full, requester)))));
@@ -126,7 +133,13 @@ final class RequestRoutes {
                 throw Problem.badRequest(
                     IDEMPOTENCY_KEY + " must equal the nonce of the signed request");
               }
-              return submit(signed, body, waitFor);
+              return new ContentAdmission(asker, setup.ring())
+                  .refusal(signed, body.content())
+                  .thenCompose(
+                      why ->
+                          why.isPresent()
+                              ? knownOrRefused(signed, why.get())
+                              : submit(signed, body, waitFor));
             });
   }
 
@@ -136,8 +149,8 @@ final class RequestRoutes {
   }
 
   /**
-   * Handles an invalid enclosed approval: refuses a new request, but returns one that was accepted
-   * before (I6).
+   * Handles a check that may pass at one time and fail at another: refuses a new request, but
+   * returns one that was accepted before (I6).
    */
   private CompletionStage<HttpResponse> knownOrRefused(
       SignedRequest signed, EvidenceException why) {
@@ -176,24 +189,52 @@ final class RequestRoutes {
 
   private CompletionStage<HttpResponse> submit(
       SignedRequest signed, SubmitBody body, Duration waitFor) {
+    boolean isUse = body.mandate().isPresent();
+    if (isUse ? !body.approvals().isEmpty() : body.slot().isPresent()) {
+      throw Problem.badRequest("a slot needs a mandate, and a mandate excludes approvals");
+    }
     List<SignedApproval> approvals;
     try {
+      Admission.limits(signed, body.content(), setup.ring(), setup.clock().instant());
       approvals =
           Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant());
     } catch (EvidenceException e) {
       return knownOrRefused(signed, e);
     }
-    return asker
-        .ask(
-            (ActorRef<CoordinatorCommand.Reply> replyTo) ->
-                new CoordinatorCommand.Submit(
-                    signed, body.content().orElse(null), approvals, replyTo))
+    return send(signed, body, approvals).thenCompose(reply -> answer(signed, reply, waitFor));
+  }
+
+  private CompletionStage<CoordinatorCommand.Reply> send(
+      SignedRequest signed, SubmitBody body, List<SignedApproval> approvals) {
+    if (body.mandate().isPresent()) {
+      return mandates.submitUse(signed, body);
+    }
+    if (Mandate.isMandate(signed.request())) {
+      return mandates.submit(signed, body, approvals);
+    }
+    return asker.ask(
+        (ActorRef<CoordinatorCommand.Reply> replyTo) ->
+            new CoordinatorCommand.Submit(signed, body.content().orElse(null), approvals, replyTo));
+  }
+
+  private CompletionStage<HttpResponse> answer(
+      SignedRequest signed, CoordinatorCommand.Reply reply, Duration waitFor) {
+    if (reply instanceof CoordinatorCommand.NotTaken no) {
+      return knownOrRefused(signed, no.why());
+    }
+    return reply instanceof CoordinatorCommand.Accepted && !waitFor.isZero()
+        ? found(signed.id(), signed.request().requester(), waitFor)
+            .thenApply(found -> submitted(whole(found), found.view().over()))
+        : CompletableFuture.completedFuture(submitted(reply));
+  }
+
+  private CompletionStage<HttpResponse> end(
+      HttpRequest request, Supplier<CompletionStage<CoordinatorCommand.Found>> mandate) {
+    return bodies
+        .read(request, MandateCalls.EndBody.class)
         .thenCompose(
-            reply ->
-                reply instanceof CoordinatorCommand.Accepted && !waitFor.isZero()
-                    ? found(signed.id(), signed.request().requester(), waitFor)
-                        .thenApply(found -> submitted(whole(found), found.view().over()))
-                    : CompletableFuture.completedFuture(submitted(reply)));
+            body -> mandate.get().thenCompose(found -> mandates.end(found.request(), body)))
+        .thenApply(reply -> Routes.ok(found(reply).view()));
   }
 
   private static HttpResponse submitted(CoordinatorCommand.Reply reply) {

@@ -3,17 +3,20 @@ package io.countersign.coordinator.http;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The body of {@code POST /v1/requests}: the signed request, the document in base64 if the
- * request's form is {@code content}, and any approvals collected in advance.
+ * request's form is {@code content}, and either approvals collected in advance or the batch or
+ * grant that it uses.
  *
  * <p>This is not a record because the strict mapper requires every record component, and {@code
  * content} is optional.
@@ -22,6 +25,8 @@ final class SubmitBody {
   private final String request;
   private @Nullable Octets content;
   private List<String> approvals = List.of();
+  private Optional<Octets> mandate = Optional.empty();
+  private OptionalInt slot = OptionalInt.empty();
 
   @JsonCreator
   SubmitBody(@JsonProperty("request") String request) {
@@ -31,6 +36,19 @@ final class SubmitBody {
   @JsonProperty("content")
   void setContent(Octets content) {
     this.content = content;
+  }
+
+  @JsonProperty("mandate")
+  void setMandate(String id) {
+    if (!Hex.spells(id, 32)) {
+      throw new IllegalArgumentException("mandate must be an id of 64 lower-case hex digits");
+    }
+    this.mandate = Optional.of(Octets.ofHex(id));
+  }
+
+  @JsonProperty("slot")
+  void setSlot(int slot) {
+    this.slot = OptionalInt.of(slot);
   }
 
   @JsonProperty("approvals")
@@ -58,6 +76,14 @@ final class SubmitBody {
 
   List<String> approvals() {
     return approvals;
+  }
+
+  Optional<Octets> mandate() {
+    return mandate;
+  }
+
+  OptionalInt slot() {
+    return slot;
   }
 
   String request() {

@@ -155,7 +155,7 @@ public record EvidenceFile(
    *
    * @throws EvidenceException {@code evidence} if it is malformed
    */
-  Optional<Use> use() {
+  public Optional<Use> use() {
     if (v == VERSION) {
       return Optional.empty();
     }

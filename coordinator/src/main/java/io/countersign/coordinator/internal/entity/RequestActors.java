@@ -83,20 +83,25 @@ public final class RequestActors<M> {
   }
 
   public Behavior<M> onSubmit(CoordinatorCommand.Submit message) {
-    Octets id = message.request().id();
     Optional<Octets> content = Optional.ofNullable(message.content());
+    return submit(
+        new RequestInput.Submitted(message.request(), content, message.approvals()),
+        message.replyTo());
+  }
+
+  Behavior<M> submit(RequestInput.Submitted message, ActorRef<CoordinatorCommand.Reply> client) {
+    Octets id = message.request().id();
     if (!index.isKnown(id)) {
       String requester = message.request().request().requester();
-      long bytes = content.map(Octets::length).orElse(0);
+      long bytes = message.content().map(Octets::length).orElse(0);
       Optional<String> full = index.whyFull(message.request().request(), bytes);
       if (full.isPresent()) {
-        message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
+        client.tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
         return Behaviors.same();
       }
       index.admit(id, requester, message.request().request().key(), bytes);
     }
-    var submitted = new RequestInput.Submitted(message.request(), content, message.approvals());
-    child(id).tell(new RequestCommand.Submit(submitted, message.replyTo()));
+    child(id).tell(new RequestCommand.Submit(message, client));
     return Behaviors.same();
   }
 
@@ -126,7 +131,7 @@ public final class RequestActors<M> {
     return toRequest(message.id(), new RequestCommand.Cancel(message), message.replyTo());
   }
 
-  private Behavior<M> toRequest(
+  Behavior<M> toRequest(
       Octets id, RequestCommand message, ActorRef<CoordinatorCommand.Reply> client) {
     if (asksJournal || index.isKnown(id)) {
       child(id).tell(message);
@@ -193,7 +198,7 @@ public final class RequestActors<M> {
   }
 
   /** Returns the request's actor, starting it if necessary. */
-  private ActorRef<RequestCommand> child(Octets id) {
+  ActorRef<RequestCommand> child(Octets id) {
     return index
         .running(id)
         .orElseGet(

@@ -32,6 +32,15 @@ sealed interface RequestCommand {
   /** The requester cancels the request. */
   record Cancel(CoordinatorCommand.Cancel asked) implements RequestCommand {}
 
+  /** Asks this batch or grant to let a use in. */
+  record AdmitUse(CoordinatorCommand.SubmitUse asked) implements RequestCommand {}
+
+  /** Asks this batch or grant to report its state, for a use that waits for it. */
+  record Announce() implements RequestCommand {}
+
+  /** An input that needs no reply. */
+  record Input(RequestInput input) implements RequestCommand {}
+
   record Arrived(String from, WireMessage message) implements RequestCommand {}
 
   /** Time passed or health changed. */

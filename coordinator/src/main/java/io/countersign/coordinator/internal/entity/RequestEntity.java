@@ -25,6 +25,9 @@ import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.request.RequestEffect;
 import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.request.Slots;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -129,6 +132,9 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .onCommand(RequestCommand.Decide.class, this::onDecide)
         .onCommand(RequestCommand.Cancel.class, this::onCancel)
         .onCommand(RequestCommand.CaChecked.class, this::onCaChecked)
+        .onCommand(RequestCommand.AdmitUse.class, this::onAdmitUse)
+        .onCommand(RequestCommand.Announce.class, this::onAnnounce)
+        .onCommand(RequestCommand.Input.class, (s, m) -> take(s, m.input()))
         .onCommand(
             RequestCommand.Arrived.class,
             (s, m) -> take(s, RequestInput.from(m.from(), m.message())))
@@ -267,6 +273,40 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
     return take(stored, new RequestInput.Decided(List.of(failed)));
   }
 
+  private Effect<RequestEvent, RequestState> onAdmitUse(
+      RequestState stored, RequestCommand.AdmitUse message) {
+    CoordinatorCommand.SubmitUse asked = message.asked();
+    SigningRequest use = asked.request().request();
+    if (stored.isEmpty() || !stored.resolved().request().requester().equals(use.requester())) {
+      asked.replyTo().tell(new CoordinatorCommand.NotFound(id));
+      return Effect().none();
+    }
+    int slot;
+    try {
+      slot =
+          Slots.admit(
+              stored,
+              steps.quorumView(stored),
+              asked.request(),
+              asked.slot(),
+              parts.core().ring().snapshot(),
+              parts.clock().instant());
+    } catch (EvidenceException e) {
+      asked.replyTo().tell(new CoordinatorCommand.NotTaken(e));
+      return Effect().none();
+    }
+    return take(
+        stored,
+        Slots.admitted(stored, use, slot),
+        after -> shown.admitted(asked, new RequestInput.Under(after, slot)));
+  }
+
+  private Effect<RequestEvent, RequestState> onAnnounce(
+      RequestState stored, RequestCommand.Announce message) {
+    shown.announce(stored);
+    return Effect().none();
+  }
+
   private Effect<RequestEvent, RequestState> onRetire(
       RequestState stored, RequestCommand.Retire message) {
     waiters.answer(true, () -> found(stored));
@@ -347,8 +387,9 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   }
 
   private void after(RequestState stored, QuorumView quorumView) {
+    boolean wasApproved = shown.isApproved();
     shown.tell(stored, steps.progress(), quorumView);
-    waiters.answer(stored.isEnded(), () -> found(stored));
+    waiters.answer(stored.isEnded() || (shown.isApproved() && !wasApproved), () -> found(stored));
     steps.armTimer(waiters.next());
   }
 

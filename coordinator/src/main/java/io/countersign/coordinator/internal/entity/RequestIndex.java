@@ -37,6 +37,9 @@ public final class RequestIndex {
   private static final Comparator<RequestView> NEWEST =
       Comparator.comparingLong(RequestView::accepted).reversed();
 
+  /** The actor of an ended request that still holds more content than this is stopped at once. */
+  private static final int KEPT_BYTES_MAX = 64 * 1024;
+
   private final CoordinatorLimits limits;
   private final Set<Octets> known = new HashSet<>();
   private final Set<Octets> admitted = new HashSet<>();
@@ -178,6 +181,16 @@ public final class RequestIndex {
     return Optional.ofNullable(running.get(id));
   }
 
+  /** Returns the view of an open request. */
+  Optional<RequestView> openView(Octets id) {
+    return Optional.ofNullable(openViews.get(id));
+  }
+
+  /** Returns true until every open request of the journal is recovered. */
+  boolean isReading() {
+    return !unread.isEmpty();
+  }
+
   Collection<Octets> openIds() {
     return open.ids();
   }
@@ -216,7 +229,7 @@ public final class RequestIndex {
     forgetOldest();
     endedRunning.remove(id);
     endedRunning.add(id);
-    return retired(recovered ? Optional.of(id) : Optional.empty());
+    return retired(recovered || bytes > KEPT_BYTES_MAX ? Optional.of(id) : Optional.empty());
   }
 
   private List<ActorRef<RequestCommand>> retired(Optional<Octets> atOnce) {

@@ -3,6 +3,8 @@ package io.countersign.coordinator.internal.entity;
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 
@@ -10,6 +12,16 @@ import java.util.List;
 public sealed interface RequestNotice {
   /** The request's current view, and the size of the document that it holds in memory. */
   record Updated(Octets id, RequestView view, long contentBytes) implements RequestNotice {}
+
+  /** The state of a batch or grant. */
+  record MandateChanged(RequestState mandate) implements RequestNotice {}
+
+  /** A batch or grant let a use in. Its client is still waiting for a reply. */
+  record UseAdmitted(RequestInput.Submitted use, ActorRef<CoordinatorCommand.Reply> client)
+      implements RequestNotice {}
+
+  /** A use was accepted or recovered, or has ended. */
+  record UseChanged(RequestState use) implements RequestNotice {}
 
   /** The journal holds no events for this id. */
   record NotInJournal(Octets id) implements RequestNotice {}

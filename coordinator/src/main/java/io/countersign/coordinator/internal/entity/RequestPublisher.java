@@ -4,18 +4,20 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
-import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.Announcer;
 import io.countersign.coordinator.internal.request.QuorumView;
+import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Publishes the state of one request, as replies to clients and as updates to the guardian's index.
@@ -58,9 +60,16 @@ final class RequestPublisher {
     if (shown.isPresent() && answersAreDue && isShown(stored)) {
       return;
     }
+    boolean changed = shown.isEmpty() || !isShown(stored);
+    if (changed && stored.isUse() && (shown.isEmpty() || stored.isEnded())) {
+      parts.parent().tell(new RequestNotice.UseChanged(stored));
+    } else if (changed) {
+      announce(stored);
+    }
     shownOf = stored;
     RequestView view = views.of(stored, progress, quorumView);
-    if (view.over()) {
+    if (view.over() || view.state().equals(RequestView.APPROVED)) {
+      announcer.wants(stored.resolved().request(), Set.of());
       announcer.ended(stored.resolved().request(), view.state(), view.reason());
     } else if (progress
         .copies()
@@ -73,9 +82,12 @@ final class RequestPublisher {
             .getLog()
             .info("request {} ({}): {} {}", id, view.name(), view.state(), view.reason());
       }
-      stored.veto().ifPresent(veto -> forward(stored.resolved(), veto));
+      stored.prohibition().ifPresent(veto -> forward(stored.resolved(), veto));
       shown = Optional.of(view);
-      long bytes = stored.isOpen() ? stored.resolved().content().map(Octets::length).orElse(0) : 0;
+      long bytes =
+          stored.isOpen() || stored.isMandate()
+              ? stored.resolved().content().map(Octets::length).orElse(0)
+              : 0;
       parts.parent().tell(new RequestNotice.Updated(id, view, bytes));
     }
   }
@@ -114,15 +126,38 @@ final class RequestPublisher {
     RequestView view =
         shown.filter(RequestView::over).orElseGet(() -> views.of(stored, progress, quorumView));
     return new CoordinatorCommand.Found(
-        view, released, resolved.signed(), stored.isOpen() ? resolved.content() : Optional.empty());
+        view,
+        released,
+        resolved.signed(),
+        stored.isOpen() || stored.isMandate() ? resolved.content() : Optional.empty());
   }
 
-  private void forward(ResolvedRequest resolved, RequestEvent.Dissented veto) {
+  /** Returns true if the last update showed an approved batch or grant. */
+  boolean isApproved() {
+    return shown.filter(view -> view.state().equals(RequestView.APPROVED)).isPresent();
+  }
+
+  /** Sends the guardian the state of a batch or grant, for its uses. */
+  void announce(RequestState stored) {
+    if (stored.isMandate()) {
+      parts.parent().tell(new RequestNotice.MandateChanged(stored));
+    }
+  }
+
+  /** Has the guardian submit a use that this batch or grant let in. */
+  void admitted(CoordinatorCommand.SubmitUse asked, RequestInput.Under under) {
+    var use =
+        new RequestInput.Submitted(
+            asked.request(), Optional.ofNullable(asked.content()), List.of(), Optional.of(under));
+    parts.parent().tell(new RequestNotice.UseAdmitted(use, asked.replyTo()));
+  }
+
+  private void forward(ResolvedRequest resolved, String veto) {
     parts
         .vetoes()
         .tell(
             new VetoForwarder.Forward(
-                new DeviceProtocol.Veto(id, resolved.signed().jws().text(), veto.evidence()),
+                new DeviceProtocol.Veto(id, resolved.signed().jws().text(), veto),
                 resolved.key().record().devices().stream().map(KeyRecord.Device::name).toList()));
   }
 }

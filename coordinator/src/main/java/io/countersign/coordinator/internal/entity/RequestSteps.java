@@ -61,7 +61,8 @@ final class RequestSteps {
 
   /** Runs one step. The caller persists its events and carries out its effects. */
   RequestCore.Step take(RequestState stored, RequestInput input) {
-    if (input instanceof RequestInput.Submitted submitted && !submitted.approvals().isEmpty()) {
+    if (input instanceof RequestInput.Submitted submitted
+        && (!submitted.approvals().isEmpty() || submitted.under().isPresent())) {
       // With a slot, the first attempt is persisted in the same write as the request.
       parts.slots().takeIfFree(request, claim(submitted.request().request()));
     }

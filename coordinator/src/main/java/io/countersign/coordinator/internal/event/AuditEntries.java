@@ -38,6 +38,12 @@ public final class AuditEntries {
   /** Entry kind: an approver refused, or withdrew their approval. */
   static final String DISSENTED = "agent-dissented";
 
+  /** Entry kind: a request was accepted under a batch or grant. */
+  static final String COVERED = "mandate-used";
+
+  /** Entry kind: every entry of a batch is signed. */
+  static final String COMPLETED = "batch-completed";
+
   private AuditEntries() {}
 
   /**
@@ -52,6 +58,11 @@ public final class AuditEntries {
     for (RequestEvent event : events) {
       if (event instanceof RequestEvent.Signed e) {
         entries.add(entry(RELEASED, after.resolved(), released(e, after, ringRecord)));
+      } else if (event instanceof RequestEvent.Covered e) {
+        String mandate = after.mandate().cover().orElseThrow().mandate().id().hex();
+        entries.add(entry(COVERED, after.resolved(), Map.of("mandate", mandate, "slot", e.slot())));
+      } else if (event instanceof RequestEvent.Expired && after.isCompleteBatch()) {
+        entries.add(entry(COMPLETED, after.resolved(), Map.of("entries", after.mandate().used())));
       } else {
         add(entries, event, after.resolved());
       }
@@ -97,7 +108,9 @@ public final class AuditEntries {
     } else if (event instanceof RequestEvent.Expired) {
       entries.add(entry(EXPIRED, resolved, Map.of("notAfter", resolved.request().notAfter())));
     } else if (!(event instanceof RequestEvent.ApprovalsGathered
-        || event instanceof RequestEvent.AgentDeclined)) {
+        || event instanceof RequestEvent.AgentDeclined
+        || event instanceof RequestEvent.SlotUsed
+        || event instanceof RequestEvent.MandateEnded)) {
       throw new IllegalStateException("no handler for " + event.getClass());
     }
   }

@@ -24,6 +24,9 @@ public final class EventSerializer extends JacksonEventSerializer {
           Map.entry("signed/1", RequestEvent.Signed.class),
           Map.entry("signed/2", RequestEvent.Signed.class),
           Map.entry("signed/3", RequestEvent.Signed.class),
+          Map.entry("covered/1", RequestEvent.Covered.class),
+          Map.entry("slot-used/1", RequestEvent.SlotUsed.class),
+          Map.entry("mandate-ended/1", RequestEvent.MandateEnded.class),
           Map.entry("failed/1", RequestEvent.Failed.class),
           Map.entry("expired/1", RequestEvent.Expired.class));
 

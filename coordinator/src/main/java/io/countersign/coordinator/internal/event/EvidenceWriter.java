@@ -40,7 +40,8 @@ public final class EvidenceWriter {
   }
 
   /**
-   * Returns the evidence of a signed request.
+   * Returns the evidence of a signed request. For an entry of a long batch, the list is empty: the
+   * caller takes it from the batch's own events.
    *
    * @param statement signs the statement about the log line, for old events that lack one
    */
@@ -63,7 +64,8 @@ public final class EvidenceWriter {
                 ? statement.apply(signed.line())
                 : signed.statement());
     return new ReleasedEvidence(
-        file, logged ? LogRecord.ofLine(signed.line()).number("record") : ring.sequence());
+        stored.mandate().cover().map(cover -> file.under(cover.use(cover.content()))).orElse(file),
+        logged ? LogRecord.ofLine(signed.line()).number("record") : ring.sequence());
   }
 
   /** Signs a statement that a line is in this coordinator's audit log. */

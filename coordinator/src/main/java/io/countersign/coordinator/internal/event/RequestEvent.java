@@ -133,6 +133,31 @@ public sealed interface RequestEvent {
     }
   }
 
+  /**
+   * The request is a use of a batch or grant, whose approvals count for it. Stored together with
+   * {@link Accepted}.
+   *
+   * @param mandate the JWS of the batch's or grant's request
+   * @param content the mandate's content if it is short; otherwise empty, and only in the mandate's
+   *     own events
+   * @param slot counts from 0
+   */
+  record Covered(String mandate, Octets content, int slot, long at) implements RequestEvent {}
+
+  /**
+   * A slot of this grant was given to a document, or an entry of this batch was signed.
+   *
+   * @param document identifies what the slot is for
+   */
+  record SlotUsed(int slot, String document, long at) implements RequestEvent {}
+
+  /**
+   * The requester ended this batch or grant. {@link Failed} follows.
+   *
+   * @param statement the requester's JWS, which devices take as a veto
+   */
+  record MandateEnded(String statement, long at) implements RequestEvent {}
+
   /** The request will not be signed. */
   record Failed(String reason, long at) implements RequestEvent {
     /** Truncates a reason that an old journal may hold at full length. */
@@ -141,7 +166,7 @@ public sealed interface RequestEvent {
     }
   }
 
-  /** The request's validity ended before it was signed. */
+  /** The request's validity ended before it was signed, or a batch has no entry left to sign. */
   record Expired(long at) implements RequestEvent {}
 
   /**

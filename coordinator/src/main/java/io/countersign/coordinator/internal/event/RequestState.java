@@ -5,6 +5,8 @@ import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +41,8 @@ public record RequestState(
     boolean running,
     Map<Integer, RequestEvent.Exclusion> excluded,
     Optional<RequestEvent> ending,
-    DecisionHistory history) {
+    DecisionHistory history,
+    MandateState mandate) {
 
   public static final RequestState EMPTY =
       new RequestState(
@@ -53,7 +56,8 @@ public record RequestState(
           false,
           Map.of(),
           Optional.empty(),
-          DecisionHistory.NONE);
+          DecisionHistory.NONE,
+          MandateState.NONE);
 
   public RequestState {
     approvals = Map.copyOf(approvals);
@@ -90,7 +94,7 @@ public record RequestState(
         ? this
         : new RequestState(
             latest, accepted, approvals, declined, withdrawn, attempts, last, running, excluded,
-            ending, history);
+            ending, history, mandate);
   }
 
   /** Returns the state after one more event. */
@@ -110,7 +114,8 @@ public record RequestState(
           running,
           excluded,
           ending,
-          history);
+          history,
+          mandate);
     }
     if (event instanceof RequestEvent.ApprovalsGathered e) {
       return gathered(e);
@@ -127,6 +132,15 @@ public record RequestState(
           e.until() > 0 ? With.entry(withdrawn, e.agent(), e.until()) : withdrawn,
           history.with(e));
     }
+    if (event instanceof RequestEvent.Covered e) {
+      return with(mandate.with(e, ring));
+    }
+    if (event instanceof RequestEvent.SlotUsed e) {
+      return with(mandate.with(e));
+    }
+    if (event instanceof RequestEvent.MandateEnded e) {
+      return with(mandate.with(e));
+    }
     if (event instanceof RequestEvent.AttemptPlanned e) {
       return new RequestState(
           request,
@@ -139,7 +153,8 @@ public record RequestState(
           true,
           excluded,
           ending,
-          history);
+          history,
+          mandate);
     }
     if (event instanceof RequestEvent.AttemptFailed e) {
       Map<Integer, RequestEvent.Exclusion> all = excluded;
@@ -148,7 +163,7 @@ public record RequestState(
       }
       return new RequestState(
           request, accepted, approvals, declined, withdrawn, attempts, last, false, all, ending,
-          history);
+          history, mandate);
     }
     if (!(event instanceof RequestEvent.Signed
         || event instanceof RequestEvent.Failed
@@ -166,7 +181,30 @@ public record RequestState(
         false,
         excluded,
         Optional.of(event),
-        history);
+        history,
+        mandate);
+  }
+
+  /** Returns true for a batch or grant. */
+  public boolean isMandate() {
+    return request.filter(resolved -> Mandate.isMandate(resolved.request())).isPresent();
+  }
+
+  /** Returns true for a request that is made under a batch or grant. */
+  public boolean isUse() {
+    return mandate.cover().isPresent();
+  }
+
+  /** Returns true for a batch all of whose entries are signed. */
+  public boolean isCompleteBatch() {
+    return mandate.used() > 0
+        && resolved().mandate().terms() instanceof Batch batch
+        && mandate.used() == batch.slots();
+  }
+
+  /** Returns the JWS that makes devices refuse this request: a veto, or the end of a mandate. */
+  public Optional<String> prohibition() {
+    return veto().map(RequestEvent.Dissented::evidence).or(mandate::end);
   }
 
   /** Returns the signature, if the request is signed. */
@@ -204,6 +242,12 @@ public record RequestState(
         With.entry(approvals, event.device(), Map.copyOf(ofDevice)), declined, withdrawn, counted);
   }
 
+  private RequestState with(MandateState other) {
+    return new RequestState(
+        request, accepted, approvals, declined, withdrawn, attempts, last, running, excluded,
+        ending, history, other);
+  }
+
   private RequestState with(
       Map<String, Map<String, SignedApproval>> newApprovals,
       Map<String, String> newDeclined,
@@ -220,7 +264,8 @@ public record RequestState(
         running,
         excluded,
         ending,
-        newHistory);
+        newHistory,
+        mandate);
   }
 
   /** Returns the names of the last attempt's signers. */

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Mandate;
 import io.countersign.protocol.evidence.internal.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.EncodedMessage;
@@ -33,6 +34,7 @@ public final class ResolvedRequest {
   private volatile @Nullable Known known;
   private volatile @Nullable AdminDocument admin;
   private volatile @Nullable ResolvedRequest revised;
+  private volatile @Nullable Mandate mandate;
   private volatile boolean allowedByRevision;
 
   /** A cached header with the arguments that it was derived from. */
@@ -235,11 +237,24 @@ public final class ResolvedRequest {
 
   /**
    * Returns the form that is kept after the request ends. The document is dropped, unless it is a
-   * signed configuration record, which may have to be applied again.
+   * signed configuration record, which may have to be applied again, or a batch or grant, which is
+   * part of the evidence of its uses.
    */
   public ResolvedRequest after(RequestEvent ending) {
     boolean record = ending instanceof RequestEvent.Signed && SigningRule.isRingRecord(request());
-    return record ? this : new ResolvedRequest(request, Optional.empty(), key, mode);
+    return record || Mandate.isMandate(request())
+        ? this
+        : new ResolvedRequest(request, Optional.empty(), key, mode);
+  }
+
+  /** Returns what the request allows. It must be a batch or grant. */
+  public Mandate mandate() {
+    Mandate read = mandate;
+    if (read == null) {
+      read = Mandate.of(request, content.orElseThrow());
+      mandate = read;
+    }
+    return read;
   }
 
   public SignedRequest signed() {

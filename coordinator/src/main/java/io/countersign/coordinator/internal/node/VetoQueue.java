@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
@@ -69,6 +70,10 @@ final class VetoQueue {
     try {
       SignedRequest request = SignedRequest.verified(veto.signedRequest(), ring);
       request.requireValidAt(now);
+      if (MandateEnd.isOne(veto.dissent())) {
+        MandateEnd.verify(veto.dissent(), request, ring);
+        return true;
+      }
       return SignedDissent.verified(veto.dissent(), request, ring, now)
           .vetoes(request.request(), ring);
     } catch (EvidenceException e) {

@@ -52,7 +52,8 @@ public final class ApprovalCollector {
       return;
     }
     List<Ring.Agent> due = due(step);
-    if (!due.isEmpty() && !isSlow(step)) {
+    // A batch or grant asks for every device, so that its uses survive the loss of one.
+    if (!due.isEmpty() && !isSlow(step) && !step.stored().isMandate()) {
       Optional<Set<String>> few =
           QuorumView.of(step)
               .planner()

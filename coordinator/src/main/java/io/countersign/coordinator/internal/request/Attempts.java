@@ -13,6 +13,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SessionHeader;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.Vote;
+import io.countersign.protocol.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,14 +38,11 @@ final class Attempts {
    * request if t devices can never be ready.
    */
   static void plan(TransitionBuilder step) {
+    failIfImpossible(step);
+    if (!step.isOpen() || step.now().isBefore(step.progress().planNotBefore())) {
+      return;
+    }
     Planner planner = QuorumView.of(step).planner();
-    if (!planner.isPossible()) {
-      step.emit(new RequestEvent.Failed(whyImpossible(step, planner), step.seconds()));
-      return;
-    }
-    if (step.now().isBefore(step.progress().planNotBefore())) {
-      return;
-    }
     ResolvedRequest resolved = step.resolved();
     Optional<Planner.Choice> choice =
         planner.choose(
@@ -73,6 +71,14 @@ final class Attempts {
             step.seconds()));
     step.progress(step.progress().planned());
     begin(step);
+  }
+
+  /** Fails the request if t devices can never be ready. */
+  static void failIfImpossible(TransitionBuilder step) {
+    Planner planner = QuorumView.of(step).planner();
+    if (!planner.isPossible()) {
+      step.emit(new RequestEvent.Failed(whyImpossible(step, planner), step.seconds()));
+    }
   }
 
   private static String whyImpossible(TransitionBuilder step, Planner planner) {
@@ -148,7 +154,15 @@ final class Attempts {
             .scheduling()
             .voteDeadlines()
             .getOrDefault(step.resolved().key().name(), step.limits().voteDeadline());
-    ask(step, new Phase.Voting(all(step, signers, deadline), Map.of()));
+    ask(step, new Phase.Voting(all(step, signers, deadline.plus(transferTime(step))), Map.of()));
+  }
+
+  /** Returns the extra time for a CRL that is sent in pieces: enough for 2 Mbit/s. */
+  private static Duration transferTime(TransitionBuilder step) {
+    int bytes = step.resolved().content().map(Octets::length).orElse(0);
+    return bytes > Wire.MAX_CONTENT
+        ? Duration.ofSeconds(4L * bytes / Wire.MAX_CONTENT)
+        : Duration.ZERO;
   }
 
   static RequestEvent.AttemptPlanned plan(RequestState stored) {
@@ -196,12 +210,13 @@ final class Attempts {
               id, plan.attempt(), plan.header(), p.hops().subList(0, p.hops().size() - 1));
     }
     if (phase instanceof Phase.Voting) {
-      return prepare(step, plan, device);
+      DeviceProtocol.Prepare prepare = prepare(step, plan, device);
+      return step.stored().isUse() ? Uses.prepare(step, prepare) : prepare;
     }
     throw new IllegalStateException("no handler for " + phase.getClass());
   }
 
-  private static DeviceProtocol prepare(
+  private static DeviceProtocol.Prepare prepare(
       TransitionBuilder step, RequestEvent.AttemptPlanned plan, int device) {
     ResolvedRequest resolved = step.resolved();
     List<String> approvals =

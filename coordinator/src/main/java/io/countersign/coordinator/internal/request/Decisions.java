@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.internal.event.MandateState;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.support.With;
@@ -83,6 +84,7 @@ public final class Decisions {
   }
 
   private List<RequestEvent> approved(String agent, String evidence) {
+    requireNoUse();
     List<RequestEvent> events = new ArrayList<>();
     Set<String> devices = new HashSet<>();
     List<Ring.Agent> registrations = ring.registrations(agent);
@@ -155,6 +157,7 @@ public final class Decisions {
       RequestEvent.Dissented veto = event(dissent, 0, evidence);
       return List.of(veto, RequestState.vetoedBy(veto));
     }
+    requireNoUse();
     if (refuses && stored.declined().containsKey(agent)) {
       return List.of();
     }
@@ -200,6 +203,17 @@ public final class Decisions {
         "is dated too far ahead: set the clock of the machine where "
             + signed.approval().agent()
             + " signed it");
+  }
+
+  /** A use has no approvals of its own. It can only be vetoed. */
+  private void requireNoUse() {
+    Optional<SignedRequest> mandate = stored.mandate().cover().map(MandateState.Cover::mandate);
+    if (mandate.isPresent()) {
+      throw new EvidenceException(
+          "mandate:use",
+          "this request is made under the %s %s: decide on that"
+              .formatted(mandate.get().request().purpose(), mandate.get().id().hex()));
+    }
   }
 
   private void requireOpen() {

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Quorum;
 import io.countersign.protocol.evidence.internal.Renewal;
 import java.time.Instant;
@@ -54,10 +55,11 @@ public final class QuorumView {
     this.stored = stored;
     this.progress = progress;
     this.context = before.context;
-    this.quorums = before.quorums;
+    this.quorums = stored.isUse() == before.stored.isUse() ? before.quorums : new HashMap<>();
     boolean sameApprovals =
         stored.approvals() == before.stored.approvals()
             && stored.withdrawn() == before.stored.withdrawn()
+            && progress.mandate().orElse(null) == before.progress.mandate().orElse(null)
             && progress.approvals() == before.progress.approvals();
     this.approvals = sameApprovals ? before.approvals : new HashMap<>();
   }
@@ -90,8 +92,23 @@ public final class QuorumView {
 
   /** Returns the ring's rule for a device's approvals. */
   Quorum quorum(String device) {
-    return quorums.computeIfAbsent(
-        device, name -> Quorum.of(ring, stored.resolved().request(), name));
+    return quorums.computeIfAbsent(device, this::quorumOf);
+  }
+
+  private Quorum quorumOf(String device) {
+    SigningRequest request = stored.resolved().request();
+    return stored
+        .mandate()
+        .cover()
+        .map(cover -> Quorum.ofUse(ring, cover.mandate().request(), request, device))
+        .orElseGet(() -> Quorum.of(ring, request, device));
+  }
+
+  /**
+   * Returns the state that holds the approvers' decisions: for an open use, that of its mandate.
+   */
+  private RequestState decided() {
+    return progress.mandate().orElse(stored);
   }
 
   /** Returns the approvals that count for a device now, by agent; in chain order if chained. */
@@ -117,12 +134,12 @@ public final class QuorumView {
 
   /** Returns the valid approvals that name a device, including those behind a broken link. */
   Map<String, SignedApproval> valid(String device) {
-    if (!stored.approvals().containsKey(device) && !progress.approvals().containsKey(device)) {
+    if (!decided().approvals().containsKey(device) && !progress.approvals().containsKey(device)) {
       return Map.of();
     }
     Map<String, SignedApproval> valid = new TreeMap<>();
     for (Map<String, Map<String, SignedApproval>> source :
-        List.of(stored.approvals(), progress.approvals())) {
+        List.of(decided().approvals(), progress.approvals())) {
       source
           .getOrDefault(device, Map.of())
           .forEach(
@@ -213,7 +230,7 @@ public final class QuorumView {
     List<Ring.Agent> askable = new ArrayList<>();
     for (Ring.Agent agent : quorum(device).entitled()) {
       boolean answered =
-          approved.containsKey(agent.name()) || stored.declined().containsKey(agent.name());
+          approved.containsKey(agent.name()) || decided().declined().containsKey(agent.name());
       if (!answered && isValid(agent)) {
         askable.add(agent);
       }
@@ -227,6 +244,9 @@ public final class QuorumView {
    * The last are asked when it returns, which saves thousands of requests from retrying in vain.
    */
   List<Ring.Agent> automatedAgents(String device) {
+    if (stored.isUse()) {
+      return List.of();
+    }
     List<Ring.Agent> asked = askable(device);
     asked.removeIf(
         a ->
@@ -254,7 +274,7 @@ public final class QuorumView {
   /** Returns all people whose approval would help now; none if enough devices have their quorum. */
   public Set<String> wantedPeople() {
     Set<String> people = new TreeSet<>();
-    if (stored.isOpen() && !planner().approvalsComplete()) {
+    if (stored.isOpen() && !stored.isUse() && !planner().approvalsComplete()) {
       for (KeyRecord.Device device : stored.resolved().key().record().devices()) {
         if (!isExcluded(device.index()) && !isQuorate(device.name())) {
           askable(device.name()).stream()
@@ -318,8 +338,8 @@ public final class QuorumView {
   private boolean counts(String agent, SignedApproval signed) {
     Approval approval = signed.approval();
     return !hasLapsed(signed)
-        && approval.issued() > stored.withdrawn().getOrDefault(agent, 0L)
-        && !stored.declined().containsKey(agent)
+        && approval.issued() > decided().withdrawn().getOrDefault(agent, 0L)
+        && !decided().declined().containsKey(agent)
         && ring.party(approval.device())
             .filter(device -> device.serial().equals(approval.deviceSerial()))
             .isPresent()

@@ -76,6 +76,9 @@ final class Quorums {
    * @return false if a signer no longer has its quorum
    */
   static boolean confirm(TransitionBuilder step) {
+    if (step.stored().isUse()) {
+      return Uses.confirm(step);
+    }
     if (step.ring().formatVersion() < AccessPolicy.RECORD_VERSION) {
       return true;
     }
@@ -102,7 +105,7 @@ final class Quorums {
     return true;
   }
 
-  private static List<String> texts(Collection<SignedApproval> approvals) {
+  static List<String> texts(Collection<SignedApproval> approvals) {
     return approvals.stream().map(approval -> approval.jws().text()).toList();
   }
 }

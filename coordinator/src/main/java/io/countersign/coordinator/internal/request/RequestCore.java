@@ -89,6 +89,11 @@ import java.util.Optional;
  *                    its right or its link
  *  53    combining   signature, but a signer has lost   collecting    AttemptFailed
  *                    its quorum
+ *  54    mandate     t quorums full                     approved      ApprovalsGathered; the other agents are still asked
+ *  55    mandate     a slot is used                     same          SlotUsed; Expired after a batch's last entry
+ *  56    mandate     its requester ends it              refused       MandateEnded, Failed; Veto to all devices
+ *  57    (nothing)   submitted under a mandate          as 5          Accepted, Covered; nobody is asked
+ *  58    use         its mandate changed                as 5 or 52    Failed if the mandate has ended
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -161,6 +166,7 @@ public final class RequestCore {
           new RequestEvent.Accepted(
               submitted.request().jws().text(), submitted.content().orElse(null), step.seconds()));
       Quorums.enclosed(step, submitted.approvals());
+      submitted.under().ifPresent(under -> Uses.onAccepted(step, under));
     } else if (step.isOpen()) {
       take(step, input);
     }
@@ -194,8 +200,14 @@ public final class RequestCore {
       step.emit(new RequestEvent.Failed(CANCELLED, step.seconds()));
     } else if (input instanceof RequestInput.Computed m) {
       DeviceReplyHandler.onComputed(step, m.attempt(), m.outcome());
+    } else if (input instanceof RequestInput.MandateSeen m) {
+      Uses.onMandate(step, m.mandate());
+    } else if (input instanceof RequestInput.SlotUsed m) {
+      Mandates.onSlotUsed(step, m);
+    } else if (input instanceof RequestInput.MandateEnded m) {
+      Mandates.onEnded(step, m.statement());
     } else if (input instanceof RequestInput.Resumed) {
-      if (step.stored().running()) {
+      if (step.stored().running() && !Uses.awaitsMandate(step)) {
         Attempts.resume(step);
       }
     } else if (!(input instanceof RequestInput.Tick || input instanceof RequestInput.Submitted)) {
@@ -213,6 +225,13 @@ public final class RequestCore {
     Optional<String> over = step.resolved().whyOver(step.ring());
     if (over.isPresent()) {
       step.emit(new RequestEvent.Failed(over.get(), step.seconds()));
+      return;
+    }
+    if (step.stored().isMandate()) {
+      Mandates.settle(step);
+      return;
+    }
+    if (Uses.awaitsMandate(step)) {
       return;
     }
     if (ApprovalCollector.awaitsMore(step, input)) {

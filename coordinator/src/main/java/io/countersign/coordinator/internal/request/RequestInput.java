@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -16,12 +17,33 @@ public sealed interface RequestInput {
   /**
    * A client submitted the request. {@code Admission} has checked it and its enclosed approvals.
    */
-  record Submitted(SignedRequest request, Optional<Octets> content, List<SignedApproval> approvals)
+  record Submitted(
+      SignedRequest request,
+      Optional<Octets> content,
+      List<SignedApproval> approvals,
+      Optional<Under> under)
       implements RequestInput {
+    public Submitted(
+        SignedRequest request, Optional<Octets> content, List<SignedApproval> approvals) {
+      this(request, content, approvals, Optional.empty());
+    }
+
     public Submitted(SignedRequest request, Optional<Octets> content) {
       this(request, content, List.of());
     }
   }
+
+  /** The batch or grant that admitted a request, and the slot that it gave. */
+  record Under(RequestState mandate, int slot) {}
+
+  /** The current state of the batch or grant that this request uses. */
+  record MandateSeen(RequestState mandate) implements RequestInput {}
+
+  /** A slot of this grant is given to a document, or an entry of this batch was signed. */
+  record SlotUsed(int slot, String document) implements RequestInput {}
+
+  /** The requester ended this batch or grant with a verified statement. */
+  record MandateEnded(String statement) implements RequestInput {}
 
   /** The request was recovered from the journal. */
   record Resumed() implements RequestInput {}

@@ -42,7 +42,9 @@ public final class RequestViews {
         planner.people(approved(stored, quorumView), declined(stored, progress)),
         planner.devices(),
         waits ? missing(quorumView) : "",
-        stored.isOpen() ? planner.canSucceed() : state.equals(RequestView.SIGNED),
+        stored.isOpen()
+            ? planner.canSucceed()
+            : state.equals(RequestView.SIGNED) || state.equals(RequestView.COMPLETED),
         stored.attempts(),
         stored.running() || state.equals(RequestView.SIGNED) ? stored.signerNames() : List.of(),
         culprits(stored, resolved),
@@ -66,7 +68,13 @@ public final class RequestViews {
       if (ending instanceof RequestEvent.Signed) {
         return RequestView.SIGNED;
       }
+      if (stored.isCompleteBatch()) {
+        return RequestView.COMPLETED;
+      }
       return ending instanceof RequestEvent.Expired ? RequestView.EXPIRED : RequestView.REFUSED;
+    }
+    if (stored.isMandate()) {
+      return planner.approvalsComplete() ? RequestView.APPROVED : RequestView.COLLECTING;
     }
     PerfectHashFamily family = resolved.record().phf();
     if (!(progress.phase() instanceof Phase.Idle)
@@ -127,6 +135,9 @@ public final class RequestViews {
     RequestEvent ending = stored.ending().get();
     if (ending instanceof RequestEvent.Failed failed) {
       return failed.reason();
+    }
+    if (stored.isMandate()) {
+      return stored.isCompleteBatch() ? "" : Mandates.whyEnded(stored);
     }
     return ending instanceof RequestEvent.Expired
         ? "its validity ended before it was signed; submit a new request"

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.request;
 
+import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.SignedApproval;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
  * @param skip how many numbers the next attempt skips
  * @param copies agents who were recently sent the document and have not replied
  * @param copiesUntil when those copies are assumed to be delivered or lost
+ * @param mandate for a use, the latest known state of its batch or grant
  */
 public record TransientState(
     Map<String, Map<String, SignedApproval>> approvals,
@@ -35,7 +37,8 @@ public record TransientState(
     Set<String> used,
     int skip,
     Set<String> copies,
-    Instant copiesUntil) {
+    Instant copiesUntil,
+    Optional<RequestState> mandate) {
 
   public static final TransientState NONE =
       new TransientState(
@@ -49,7 +52,8 @@ public record TransientState(
           Set.of(),
           0,
           Set.of(),
-          Instant.EPOCH);
+          Instant.EPOCH,
+          Optional.empty());
 
   public TransientState {
     approvals = Map.copyOf(approvals);
@@ -140,6 +144,10 @@ public record TransientState(
         });
   }
 
+  TransientState withMandate(RequestState value) {
+    return with(draft -> draft.mandate = Optional.of(value));
+  }
+
   private TransientState with(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
@@ -159,6 +167,7 @@ public record TransientState(
     private int skip;
     private Set<String> copies;
     private Instant copiesUntil;
+    private Optional<RequestState> mandate;
 
     private Draft(TransientState from) {
       approvals = from.approvals;
@@ -172,6 +181,7 @@ public record TransientState(
       skip = from.skip;
       copies = from.copies;
       copiesUntil = from.copiesUntil;
+      mandate = from.mandate;
     }
 
     private TransientState done() {
@@ -186,7 +196,8 @@ public record TransientState(
           used,
           skip,
           copies,
-          copiesUntil);
+          copiesUntil,
+          mandate);
     }
   }
 }

@@ -54,6 +54,10 @@ class EventSerializerTest {
     SAMPLES.put("signed/1", signed("", ""));
     SAMPLES.put("signed/2", signed("{\"n\":7}", ""));
     SAMPLES.put("signed/3", signed("{\"n\":7}", "m.n.o"));
+    SAMPLES.put(
+        "covered/1", new RequestEvent.Covered("p.q.r", Octets.ofHex("00ff"), 2, 1795254007));
+    SAMPLES.put("slot-used/1", new RequestEvent.SlotUsed(2, "2", 1795254007));
+    SAMPLES.put("mandate-ended/1", new RequestEvent.MandateEnded("s.t.u", 1795254007));
     SAMPLES.put("failed/1", new RequestEvent.Failed("too few", 1795254006));
     SAMPLES.put("expired/1", new RequestEvent.Expired(1795254007));
   }

@@ -6,6 +6,7 @@ import io.countersign.deploy.cli.internal.card.CardCommands;
 import io.countersign.deploy.cli.internal.ceremony.CeremonyCommands;
 import io.countersign.deploy.cli.internal.ceremony.JoinCommand;
 import io.countersign.deploy.cli.internal.demo.DemoCommand;
+import io.countersign.deploy.cli.internal.grant.GrantCommand;
 import io.countersign.deploy.cli.internal.help.CompletionCommand;
 import io.countersign.deploy.cli.internal.help.HelpCommand;
 import io.countersign.deploy.cli.internal.help.HelpLayout;
@@ -76,6 +77,7 @@ public final class CountersignCommand implements Runnable {
                   CancelCommand.class,
                   WatchCommand.class,
                   VerifyCommand.class,
+                  GrantCommand.class,
                   CombineCommand.class,
                   KeyCommands.class)),
           new Group(

@@ -85,11 +85,20 @@ public final class Coordinators {
   public byte[] submit(
       String signedRequest, @Nullable Octets content, List<String> approvals, Duration wait)
       throws InterruptedException {
+    return submit(
+        signedRequest,
+        content,
+        approvals.isEmpty() ? Map.of() : Map.of("approvals", approvals),
+        wait);
+  }
+
+  /** Submits a signed request with further fields of the body. */
+  byte[] submit(
+      String signedRequest, @Nullable Octets content, Map<String, Object> fields, Duration wait)
+      throws InterruptedException {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("request", signedRequest);
-    if (!approvals.isEmpty()) {
-      body.put("approvals", approvals);
-    }
+    body.putAll(fields);
     if (content != null) {
       body.put("content", Base64.getEncoder().encodeToString(content.toByteArray()));
     }

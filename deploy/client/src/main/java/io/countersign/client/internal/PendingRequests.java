@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.MandateEnd;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -22,7 +23,10 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Creates signing requests and stores the unfinished ones, so that asking again after a crash or a
@@ -82,7 +86,17 @@ public final class PendingRequests {
    * in one process or several, get the same request.
    */
   public SignedRequest of(Spec spec) throws IOException {
-    Path file = file(spec);
+    return of(file(spec), request -> isFor(spec, request), () -> create(spec));
+  }
+
+  /** As {@link #of(Spec)}, for a request whose content depends on the time of its creation. */
+  SignedRequest of(List<String> parameters, Supplier<SignedRequest> create) throws IOException {
+    return of(file(parameters), request -> true, create);
+  }
+
+  private SignedRequest of(
+      Path file, Predicate<SigningRequest> fits, Supplier<SignedRequest> create)
+      throws IOException {
     synchronized (IN_THIS_PROCESS) {
       Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
       try (FileChannel lock =
@@ -90,11 +104,11 @@ public final class PendingRequests {
               directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         lock.lock(); // Released when the channel closes.
         Optional<SignedRequest> pending =
-            pending(file).filter(request -> isFor(spec, request.request()));
+            pending(file).filter(request -> fits.test(request.request()));
         if (pending.isPresent()) {
           return pending.get();
         }
-        SignedRequest created = create(spec);
+        SignedRequest created = create.get();
         DurableFiles.replace(file, created.jws().text().getBytes(StandardCharsets.UTF_8));
         return created;
       }
@@ -104,6 +118,10 @@ public final class PendingRequests {
   /** Forgets the request, once it has ended and its result is safe. */
   public void forget(Spec spec) throws IOException {
     Files.deleteIfExists(file(spec));
+  }
+
+  void forget(List<String> parameters) throws IOException {
+    Files.deleteIfExists(file(parameters));
   }
 
   /**
@@ -140,9 +158,13 @@ public final class PendingRequests {
 
   /** Returns a new request without storing it. */
   public SignedRequest create(Spec spec) {
+    return create(spec, clock.instant().getEpochSecond());
+  }
+
+  /** As {@link #create(Spec)}, valid from a time in seconds since 1970. */
+  SignedRequest create(Spec spec, long now) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
-    long now = clock.instant().getEpochSecond();
     SigningRequest request =
         new SigningRequest(
             SigningRequest.VERSION,
@@ -158,7 +180,17 @@ public final class PendingRequests {
             now,
             now + spec.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
+    return sign(request);
+  }
+
+  /** Signs a request as this requester, without storing it. */
+  SignedRequest sign(SigningRequest request) {
     return SignedRequest.sign(request, identity.publicKey().serial(), identity::sign);
+  }
+
+  /** Returns this requester's statement that a batch or grant ends now. */
+  String endOf(SignedRequest mandate) {
+    return MandateEnd.sign(mandate, identity.publicKey().serial(), identity::sign);
   }
 
   /**
@@ -177,15 +209,17 @@ public final class PendingRequests {
 
   /** Names the file after all parameters that identify a request. */
   private Path file(Spec spec) {
-    String all =
-        String.join(
-            "\n",
-            ring.genesis().hex(),
+    return file(
+        List.of(
             spec.key().name(),
             spec.algorithm().label(),
             spec.mode(),
             spec.digest().hex(),
-            printable(spec.name()));
+            printable(spec.name())));
+  }
+
+  private Path file(List<String> parameters) {
+    String all = ring.genesis().hex() + "\n" + String.join("\n", parameters);
     return directory.resolve(
         Octets.of(all.getBytes(StandardCharsets.UTF_8)).sha256().hex() + ".jws");
   }

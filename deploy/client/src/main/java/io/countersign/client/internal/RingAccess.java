@@ -119,7 +119,7 @@ public final class RingAccess implements AutoCloseable {
   }
 
   public Submitter submitter() {
-    return new Submitter(coordinators, clock);
+    return new Submitter(coordinators, pending, clock);
   }
 
   /** Applies newer configuration records, which may have added, changed or deleted a key. */

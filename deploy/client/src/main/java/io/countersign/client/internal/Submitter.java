@@ -6,7 +6,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,9 +14,11 @@ import org.jspecify.annotations.Nullable;
 /** Submits signed requests and follows them. Every call is idempotent. */
 public final class Submitter {
   private final Coordinators coordinators;
+  private final PendingRequests pending;
   private final Clock clock;
 
-  public Submitter(Coordinators coordinators, Clock clock) {
+  public Submitter(Coordinators coordinators, PendingRequests pending, Clock clock) {
+    this.pending = pending;
     this.coordinators = coordinators;
     this.clock = clock;
   }
@@ -25,7 +26,8 @@ public final class Submitter {
   /**
    * Submits a request, or resumes it, and returns its state when it ends or the wait is over.
    *
-   * @param grant the id of the grant that the request uses
+   * @param grant the id of a grant, a prefix of it, or {@link Grants#ANY}. What is sent is then a
+   *     copy of the request that names the grant, and has another id
    * @param seen receives each state that polling finds
    */
   public Answer run(
@@ -35,21 +37,41 @@ public final class Submitter {
       Duration wait,
       Consumer<Answer> seen)
       throws InterruptedException {
-    if (grant.isPresent()) {
-      throw new IllegalArgumentException("this client cannot use grants");
+    if (grant.isEmpty()) {
+      return send(request, content, Map.of(), wait, seen);
     }
-    return new RequestPoller<>(new Calls(coordinators), clock, seen).run(request, content, wait);
+    Grants.Listed chosen =
+        Grants.choose(coordinators, grant.get(), request.request(), clock.instant());
+    SignedRequest use = pending.sign(Grants.use(chosen, request.request()));
+    return send(use, content, Map.of("mandate", chosen.id()), wait, seen);
+  }
+
+  /** As {@link #run}, with further fields of the submission. */
+  Answer send(
+      SignedRequest request,
+      Optional<Octets> content,
+      Map<String, Object> fields,
+      Duration wait,
+      Consumer<Answer> seen)
+      throws InterruptedException {
+    return new RequestPoller<>(new Calls(coordinators, fields), clock, seen)
+        .run(request, content, wait);
   }
 
   /** Returns the state of an accepted request when it ends or the wait is over. */
   public Answer await(String id, Duration wait) throws InterruptedException {
     Instant deadline = clock.instant().plus(wait);
-    return new RequestPoller<>(new Calls(coordinators), clock, seen -> {})
+    return new RequestPoller<>(new Calls(coordinators, Map.of()), clock, seen -> {})
         .await(Answer.of(coordinators.get(path(id), Duration.ZERO)), deadline);
   }
 
   public Answer cancel(String id) throws InterruptedException {
     return Answer.of(coordinators.post(path(id) + "/cancel", Duration.ZERO, Map.of()));
+  }
+
+  /** Returns true for a batch or grant that can be used. */
+  public static boolean isApproved(Answer answer) {
+    return answer.status().state().equals("approved");
   }
 
   private static String path(String id) {
@@ -59,11 +81,12 @@ public final class Submitter {
     return "/v1/requests/" + id;
   }
 
-  private record Calls(Coordinators coordinators) implements RequestPoller.Api<Answer> {
+  private record Calls(Coordinators coordinators, Map<String, Object> fields)
+      implements RequestPoller.Api<Answer> {
     @Override
     public Answer submit(String signedRequest, @Nullable Octets content, Duration wait)
         throws InterruptedException {
-      return Answer.of(coordinators.submit(signedRequest, content, List.of(), wait));
+      return Answer.of(coordinators.submit(signedRequest, content, fields, wait));
     }
 
     @Override
@@ -73,7 +96,7 @@ public final class Submitter {
 
     @Override
     public boolean hasEnded(Answer answer) {
-      return answer.status().hasEnded();
+      return answer.status().hasEnded() || isApproved(answer);
     }
 
     @Override

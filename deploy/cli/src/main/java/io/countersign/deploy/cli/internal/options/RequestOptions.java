@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.options;
 
 import io.countersign.client.SigningOptions;
+import io.countersign.client.internal.Grants;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -8,6 +9,10 @@ import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Stack;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options of every command that asks the ring for a signature. */
@@ -37,6 +42,29 @@ public final class RequestOptions {
       description = "Time that approvers have to decide (default: 24h; a bare number is hours).")
   private Duration valid = Duration.ZERO;
 
+  @Option(
+      names = "--grant",
+      paramLabel = "ID",
+      arity = "0..1",
+      fallbackValue = Grants.ANY,
+      parameterConsumer = GrantId.class,
+      description =
+          "Sign under an approved grant, without asking anyone: this one, or any that is usable.")
+  private String grant = "";
+
+  /**
+   * Takes the next argument only if it can be an id, so that {@code --grant FILE} leaves the file.
+   */
+  static final class GrantId implements IParameterConsumer {
+    @Override
+    @SuppressWarnings("JdkObsolete") // The stack is picocli's.
+    public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
+      boolean isId =
+          !arguments.isEmpty() && arguments.peek().matches("[0-9a-fA-F]{4,64}|" + Grants.ANY);
+      option.setValue(isId ? arguments.pop() : Grants.ANY);
+    }
+  }
+
   public Duration waitTime() {
     return wait;
   }
@@ -56,6 +84,6 @@ public final class RequestOptions {
       throw new CommandFailure(
           ExitCode.LOCAL, "--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
     }
-    return new SigningOptions(mode, valid, Optional.empty());
+    return new SigningOptions(mode, valid, Optional.of(grant).filter(id -> !id.isEmpty()));
   }
 }

@@ -1,0 +1,163 @@
+package io.countersign.coordinator.internal.entity;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.GrantView;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.event.MandateState;
+import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.request.RequestInput;
+import io.countersign.coordinator.internal.request.Slots;
+import io.countersign.coordinator.internal.support.Replies;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Connects the actors of batches and grants with those of their uses. It keeps nothing that the
+ * actors do not report again after a restart. Runs on the guardian's thread.
+ */
+public final class MandateRouter<M> {
+  private final RequestActors<M> requests;
+  private final RequestIndex index;
+  private final Map<Octets, RequestState> openMandates = new HashMap<>();
+
+  /** The ids of open uses, by the id of their mandate. */
+  private final Map<Octets, Set<Octets>> openUses = new HashMap<>();
+
+  public MandateRouter(RequestActors<M> requests, RequestIndex index) {
+    this.requests = requests;
+    this.index = index;
+  }
+
+  /** Passes a use to its mandate. The quotas are checked first, so that no slot is wasted. */
+  public Behavior<M> onSubmitUse(CoordinatorCommand.SubmitUse message) {
+    long bytes = Optional.ofNullable(message.content()).map(Octets::length).orElse(0);
+    Optional<String> full = index.whyFull(message.request().request(), bytes);
+    if (full.isPresent()) {
+      message.replyTo().tell(new CoordinatorCommand.Busy(full.get(), Replies.RETRY_AFTER));
+      return Behaviors.same();
+    }
+    return requests.toRequest(
+        message.mandate(), new RequestCommand.AdmitUse(message), message.replyTo());
+  }
+
+  public Behavior<M> onUseAdmitted(RequestNotice.UseAdmitted notice) {
+    return requests.submit(notice.use(), notice.client());
+  }
+
+  public Behavior<M> onEnd(CoordinatorCommand.EndMandate message) {
+    tell(message.id(), new RequestInput.MandateEnded(message.statement()));
+    return requests.onShow(
+        new CoordinatorCommand.Show(
+            message.id(), message.requester(), Duration.ZERO, message.replyTo()));
+  }
+
+  /** Tells the open uses of a mandate if its approvers' decisions changed, or it ended. */
+  public Behavior<M> onMandateChanged(RequestNotice.MandateChanged notice) {
+    RequestState now = notice.mandate();
+    Octets id = now.resolved().id();
+    RequestState before = now.isOpen() ? openMandates.put(id, now) : openMandates.remove(id);
+    if (before == null || now.isEnded() || !hasSameDecisions(before, now)) {
+      openUses
+          .getOrDefault(id, Set.of())
+          .forEach(use -> tell(use, new RequestInput.MandateSeen(now)));
+    }
+    return Behaviors.same();
+  }
+
+  private static boolean hasSameDecisions(RequestState one, RequestState other) {
+    return one.approvals().equals(other.approvals())
+        && one.declined().equals(other.declined())
+        && one.withdrawn().equals(other.withdrawn());
+  }
+
+  /** Gives an open use its mandate's state, and tells a batch of a signed entry. */
+  public Behavior<M> onUseChanged(RequestNotice.UseChanged notice) {
+    Octets id = notice.use().resolved().id();
+    MandateState.Cover cover = notice.use().mandate().cover().orElseThrow();
+    Octets mandateId = cover.mandate().id();
+    RequestState mandate = openMandates.get(mandateId);
+    if (notice.use().isOpen()) {
+      openUses.computeIfAbsent(mandateId, unused -> new HashSet<>()).add(id);
+      if (mandate == null) {
+        requests.child(mandateId).tell(new RequestCommand.Announce());
+      } else {
+        tell(id, new RequestInput.MandateSeen(mandate));
+      }
+      return Behaviors.same();
+    }
+    Set<Octets> others = openUses.get(mandateId);
+    if (others != null && others.remove(id) && others.isEmpty()) {
+      openUses.remove(mandateId);
+    }
+    if (mandate != null
+        && mandate.resolved().mandate().terms() instanceof Batch
+        && notice.use().signature().isPresent()) {
+      tell(mandateId, Slots.signed(cover.slot()));
+    }
+    return Behaviors.same();
+  }
+
+  /** Leaves out the open uses, on which an approver has nothing to decide. */
+  public List<RequestView> withoutOpenUses(List<RequestView> views) {
+    Set<String> uses = new HashSet<>();
+    openUses.values().forEach(ids -> ids.forEach(id -> uses.add(id.hex())));
+    return views.stream().filter(view -> !uses.contains(view.id())).toList();
+  }
+
+  public Behavior<M> onListGrants(CoordinatorCommand.ListGrants message) {
+    if (index.isReading()) {
+      message
+          .replyTo()
+          .tell(
+              new CoordinatorCommand.Busy(
+                  "open requests are being read from the journal", Replies.RETRY_AFTER));
+      return Behaviors.same();
+    }
+    List<GrantView> grants =
+        openMandates.values().stream()
+            .filter(mandate -> mandate.resolved().request().requester().equals(message.requester()))
+            .flatMap(mandate -> grant(mandate, message.document()).stream())
+            .sorted(Comparator.comparingLong(GrantView::notAfter).thenComparing(GrantView::id))
+            .limit(Replies.LISTED_MAX)
+            .toList();
+    message.replyTo().tell(new CoordinatorCommand.Grants(grants));
+    return Behaviors.same();
+  }
+
+  private Optional<GrantView> grant(RequestState mandate, String document) {
+    if (!(mandate.resolved().mandate().terms() instanceof Grant grant)) {
+      return Optional.empty();
+    }
+    return index
+        .openView(mandate.resolved().id())
+        .map(
+            view ->
+                new GrantView(
+                    view.id(),
+                    grant.key(),
+                    grant.purposes(),
+                    grant.notBefore(),
+                    grant.notAfter(),
+                    grant.count(),
+                    mandate.mandate().used(),
+                    mandate.mandate().slotOf(document).isPresent(),
+                    view.state(),
+                    view.missing()));
+  }
+
+  /** An open request has a running actor, or is about to be recovered. */
+  private void tell(Octets id, RequestInput input) {
+    index.running(id).ifPresent(actor -> actor.tell(new RequestCommand.Input(input)));
+  }
+}

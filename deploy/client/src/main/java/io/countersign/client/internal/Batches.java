@@ -1,0 +1,209 @@
+package io.countersign.client.internal;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.client.ClientException;
+import io.countersign.client.FormatException;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Batch;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Signs several documents with one approval. Each entry's request is derived from the batch's, so
+ * any machine of the requester that has the latter can resume.
+ */
+public final class Batches {
+  private static final int AT_ONCE = 8;
+
+  /** An approved batch needs no people, so each entry gets at least this long. */
+  private static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
+
+  private Batches() {}
+
+  /**
+   * The state of a batch.
+   *
+   * @param uses by entry; empty for one that was not submitted, as while the batch is not approved.
+   *     Signatures are not yet verified: see {@link Answer#verified}
+   */
+  public record Result(Answer parent, List<Optional<Answer>> uses) {
+    public boolean allSigned() {
+      return uses.stream().allMatch(use -> use.filter(Answer::isSigned).isPresent());
+    }
+  }
+
+  /**
+   * Returns the signed request for a new batch, which is neither stored nor sent.
+   *
+   * @throws FormatException if the items cannot form a batch
+   */
+  public static SignedRequest request(
+      RingAccess access, String key, List<ToBeSigned> items, SigningOptions options) {
+    byte[] list = list(items).toByteArray();
+    String name =
+        "batch of " + items.size() + ": " + items.get(0).name() + (items.size() > 1 ? ", ..." : "");
+    return access.request(
+        key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
+  }
+
+  private static Octets list(List<ToBeSigned> items) {
+    Octets list;
+    try {
+      list = Batch.of(items.stream().map(Batches::entry).toList()).encode();
+    } catch (EvidenceException e) {
+      throw new FormatException(String.valueOf(e.getMessage()));
+    }
+    if (list.length() > Mandate.MAX_BYTES) {
+      throw new FormatException("the list of this batch exceeds 1 MiB: sign fewer files at once");
+    }
+    return list;
+  }
+
+  private static Batch.Entry entry(ToBeSigned item) {
+    Octets content =
+        item.purpose().equals(Purposes.DOCUMENT)
+            ? Octets.EMPTY
+            : item.content().orElse(Octets.EMPTY);
+    return new Batch.Entry(
+        item.name(),
+        item.purpose(),
+        item.algorithm().label(),
+        item.size(),
+        item.digest().hex(),
+        content);
+  }
+
+  /**
+   * Submits or resumes a batch, waits for its approval, and then has its entries signed.
+   *
+   * @param items those that the request was made from
+   * @param seen receives each state of the batch that polling finds
+   * @throws FormatException if the request is for other items
+   */
+  public static Result run(
+      RingAccess access,
+      SignedRequest parent,
+      List<ToBeSigned> items,
+      Duration wait,
+      Consumer<Answer> seen)
+      throws InterruptedException {
+    Mandate mandate;
+    try {
+      mandate = Mandate.of(parent, list(items));
+    } catch (EvidenceException e) {
+      throw new FormatException(
+          FormatException.Kind.CHANGED, "the pending batch is for other files: " + e.getMessage());
+    }
+    MandateSupport.require(access);
+    Instant deadline = Instant.now().plus(wait);
+    Answer batch =
+        access.submitter().send(parent, Optional.of(mandate.content()), Map.of(), wait, seen);
+    if (!Submitter.isApproved(batch) && !batch.status().state().equals("completed")) {
+      return new Result(batch, Collections.nCopies(items.size(), Optional.empty()));
+    }
+    Entries entries = new Entries(access, mandate, batch, deadline, new AtomicBoolean());
+    List<Callable<Optional<Answer>>> calls =
+        IntStream.range(0, items.size())
+            .<Callable<Optional<Answer>>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot)))
+            .toList();
+    return new Result(batch, all(calls));
+  }
+
+  /**
+   * The signing of an approved batch's entries.
+   *
+   * @param stalled set once an entry could not be finished, after which the others do not wait
+   */
+  private record Entries(
+      RingAccess access, Mandate mandate, Answer batch, Instant deadline, AtomicBoolean stalled) {
+    Optional<Answer> sign(int slot, ToBeSigned item) throws InterruptedException {
+      SignedRequest use = access.pending().sign(request(slot, item));
+      Duration left = Duration.between(Instant.now(), deadline);
+      Duration wait = stalled.get() ? Duration.ZERO : Collections.max(List.of(left, ENTRY_WAIT));
+      Map<String, Object> fields = Map.of("mandate", mandate.parent().id().hex(), "slot", slot);
+      try {
+        Answer answer = access.submitter().send(use, item.content(), fields, wait, seen -> {});
+        if (!answer.status().hasEnded()) {
+          stalled.set(true);
+        }
+        return Optional.of(answer);
+      } catch (ClientException e) {
+        if (e.status() != MandateSupport.REFUSED) {
+          stalled.set(true);
+          throw e;
+        }
+        return Optional.of(rejected(use, String.valueOf(e.getMessage())));
+      }
+    }
+
+    private SigningRequest request(int slot, ToBeSigned item) {
+      SigningRequest entry = mandate.entries().get(slot);
+      return new SigningRequest(
+          entry.v(),
+          entry.key(),
+          entry.purpose(),
+          entry.alg(),
+          entry.mode(),
+          entry.digest(),
+          entry.size(),
+          entry.name(),
+          item.content().isPresent() ? SigningRequest.FORM_CONTENT : SigningRequest.FORM_DIGEST,
+          entry.requester(),
+          entry.notBefore(),
+          entry.notAfter(),
+          entry.nonce());
+    }
+
+    /** Describes an entry that the coordinator did not accept, in the form of a refused request. */
+    private Answer rejected(SignedRequest use, String reason) {
+      ObjectNode view =
+          Json.readIgnoringUnknown("api", batch.json().toByteArray(), ObjectNode.class);
+      view.put("id", use.id().hex())
+          .put("name", use.request().name())
+          .put("digest", use.request().digest())
+          .put("size", use.request().size())
+          .put("state", "refused")
+          .put("canSucceed", false)
+          .put("reason", reason);
+      return Answer.of(Json.write(view));
+    }
+  }
+
+  private static <T> List<T> all(List<Callable<T>> calls) throws InterruptedException {
+    ExecutorService threads = Executors.newFixedThreadPool(Math.min(AT_ONCE, calls.size()));
+    try {
+      List<T> results = new ArrayList<>();
+      for (Future<T> result : calls.stream().map(threads::submit).toList()) {
+        results.add(result.get());
+      }
+      return results;
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new IllegalStateException(e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}

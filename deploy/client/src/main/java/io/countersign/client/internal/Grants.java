@@ -1,0 +1,270 @@
+package io.countersign.client.internal;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.RequestStatus;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.Grant;
+import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Asks for, lists, chooses and ends a requester's grants. */
+public final class Grants {
+  /** Stands for a grant's id, and means any usable grant for the key and purpose. */
+  public static final String ANY = "any";
+
+  private static final String PATH = "/v1/requests/";
+  private static final int HALF_NONCE = 16;
+
+  private Grants() {}
+
+  /**
+   * The terms that a requester asks for.
+   *
+   * @param from the start; if empty, the time at which the request is made
+   */
+  public record Wish(
+      String key, List<String> purposes, int count, Optional<Instant> from, Duration validity) {
+    private List<String> parameters() {
+      return List.of(
+          Grant.PURPOSE,
+          key,
+          String.join(",", purposes),
+          Integer.toString(count),
+          from.map(Instant::toString).orElse(""),
+          validity.toString());
+    }
+
+    /** Returns the terms for a request that is made at a time, in seconds since 1970. */
+    private Grant terms(String requester, long made) {
+      long start = from.map(Instant::getEpochSecond).orElse(made);
+      return new Grant(
+          Grant.VERSION,
+          key,
+          requester,
+          purposes,
+          Math.max(start, made),
+          start + validity.toSeconds(),
+          count);
+    }
+  }
+
+  /**
+   * A grant that has not ended, as the coordinator reports it. Times are seconds since 1970.
+   *
+   * @param holdsDocument true if the document that was asked about already has a slot
+   */
+  public record Listed(
+      String id,
+      String key,
+      List<String> purposes,
+      long notBefore,
+      long notAfter,
+      int count,
+      int used,
+      boolean holdsDocument,
+      String state,
+      String missing) {
+    /** Returns why the grant cannot cover a request now. */
+    Optional<String> objection(SigningRequest request, Instant now) {
+      if (!key.equals(request.key()) || !purposes.contains(request.purpose())) {
+        return Optional.of(
+            "is for key "
+                + key
+                + " and "
+                + String.join(", ", purposes)
+                + ", not for key "
+                + request.key()
+                + " and "
+                + request.purpose());
+      }
+      if (now.getEpochSecond() >= notAfter) {
+        return Optional.of("expired at " + Instant.ofEpochSecond(notAfter));
+      }
+      if (!state.equals("approved")) {
+        return Optional.of("is not approved: " + missing);
+      }
+      if (Math.min(now.getEpochSecond() + SignedRequest.CLOCK_SKEW_SECONDS, request.notAfter() - 1)
+          < notBefore) {
+        return Optional.of("starts at " + Instant.ofEpochSecond(notBefore));
+      }
+      return used >= count && !holdsDocument
+          ? Optional.of("is used up, " + used + " of " + count)
+          : Optional.empty();
+    }
+  }
+
+  private record Listing(List<Listed> grants) {}
+
+  private record Sent(String request) {}
+
+  /**
+   * Asks for a grant and waits for its approval. While it waits, the same call resumes it.
+   *
+   * @throws EvidenceException if the wish is not a possible grant
+   */
+  public static Answer ask(RingAccess access, Wish wish, Duration wait, Consumer<Answer> seen)
+      throws IOException, InterruptedException {
+    MandateSupport.require(access);
+    SignedRequest request = access.pending().of(wish.parameters(), () -> request(access, wish));
+    Octets content = wish.terms(access.requester(), request.request().notBefore()).encode();
+    Answer answer = access.submitter().send(request, Optional.of(content), Map.of(), wait, seen);
+    if (answer.status().hasEnded() || Submitter.isApproved(answer)) {
+      access.pending().forget(wish.parameters());
+    }
+    return answer;
+  }
+
+  private static SignedRequest request(RingAccess access, Wish wish) {
+    long now = Instant.now().getEpochSecond();
+    Grant terms = wish.terms(access.requester(), now);
+    // A grant is never signed, so any algorithm that its key allows will do.
+    String algorithm =
+        access.keySet(wish.key()).record().algorithms().values().stream()
+            .flatMap(List::stream)
+            .sorted()
+            .findFirst()
+            .orElseThrow();
+    ToBeSigned content =
+        ToBeSigned.of(
+            "grant of " + wish.count() + (wish.count() == 1 ? " signature" : " signatures"),
+            Grant.PURPOSE,
+            SignatureAlgorithm.fromLabel(algorithm),
+            terms.encode().toByteArray());
+    SigningOptions options =
+        SigningOptions.DEFAULT
+            .withMode(SigningRequest.MODE_ANY)
+            .withValidity(Duration.ofSeconds(terms.notAfter() - now));
+    return access.pending().create(access.spec(wish.key(), content, options), now);
+  }
+
+  /** Returns the grants that have not ended; those that end first come first. */
+  public static List<Listed> list(Coordinators coordinators) throws InterruptedException {
+    return list(coordinators, "");
+  }
+
+  private static List<Listed> list(Coordinators coordinators, String query)
+      throws InterruptedException {
+    try {
+      return Json.readIgnoringUnknown(
+              "api", coordinators.get(PATH + "grants" + query, Duration.ZERO), Listing.class)
+          .grants();
+    } catch (ClientException e) {
+      throw e.code().equals("not-found")
+          ? MandateSupport.refusal("grants need a newer Countersign on the coordinator: upgrade it")
+          : e;
+    }
+  }
+
+  /** Ends a batch or grant, also at the devices, and returns its state. */
+  public static Answer end(RingAccess access, String id) throws InterruptedException {
+    byte[] sent = access.coordinators().get(PATH + digits(id) + "/request", Duration.ZERO);
+    SignedRequest mandate =
+        SignedRequest.verified(
+            Json.readIgnoringUnknown("api", sent, Sent.class).request(), access.ring());
+    if (!mandate.id().hex().startsWith(digits(id)) || !Mandate.isMandate(mandate.request())) {
+      throw noGrant(id);
+    }
+    return Answer.of(
+        access
+            .coordinators()
+            .post(
+                PATH + mandate.id().hex() + "/end",
+                Duration.ZERO,
+                Map.of("statement", access.pending().endOf(mandate))));
+  }
+
+  /**
+   * Returns the grant under which to send a request.
+   *
+   * @param wanted an id, a prefix of one, or {@link #ANY}
+   * @throws ClientException with the reason, if there is none
+   */
+  static Listed choose(
+      Coordinators coordinators, String wanted, SigningRequest request, Instant now)
+      throws InterruptedException {
+    String id = wanted.equals(ANY) ? "" : digits(wanted);
+    String document = String.join(":", request.purpose(), request.alg(), request.digest());
+    List<Listed> open = list(coordinators, "?document=" + document);
+    if (id.isEmpty()) {
+      return best(
+          open.stream().filter(grant -> grant.key().equals(request.key())).toList(), request, now);
+    }
+    List<Listed> named = open.stream().filter(grant -> grant.id().startsWith(id)).toList();
+    if (named.size() == 1) {
+      return best(named, request, now);
+    }
+    RequestStatus status = Answer.of(coordinators.get(PATH + id, Duration.ZERO)).status();
+    throw status.reason().isEmpty()
+        ? noGrant(id)
+        : MandateSupport.refusal("grant " + id + " is " + status.state() + ": " + status.reason());
+  }
+
+  /** Prefers a grant in which the document has a slot, and then the first of the list. */
+  static Listed best(List<Listed> grants, SigningRequest request, Instant now) {
+    Optional<Listed> usable =
+        grants.stream()
+            .filter(grant -> grant.objection(request, now).isEmpty())
+            .min(Comparator.comparing(grant -> !grant.holdsDocument()));
+    if (usable.isPresent()) {
+      return usable.get();
+    }
+    String why =
+        grants.isEmpty()
+            ? "this requester has no grant for key " + request.key()
+            : grants.stream()
+                .limit(3)
+                .map(
+                    grant ->
+                        "grant " + grant.id() + " " + grant.objection(request, now).orElseThrow())
+                .collect(Collectors.joining("; "));
+    throw MandateSupport.refusal(why + ". Ask for one with 'countersign grant'");
+  }
+
+  /** Returns the copy of a request that is sent under a grant. It is the same each time. */
+  static SigningRequest use(Listed grant, SigningRequest request) {
+    long unique = Long.parseUnsignedLong(request.nonce().substring(0, HALF_NONCE), 16);
+    return new SigningRequest(
+        request.v(),
+        request.key(),
+        request.purpose(),
+        request.alg(),
+        request.mode(),
+        request.digest(),
+        request.size(),
+        request.name(),
+        request.form(),
+        request.requester(),
+        Math.max(request.notBefore(), grant.notBefore()),
+        Math.min(request.notAfter(), grant.notAfter()),
+        Mandate.nonce(Octets.ofHex(grant.id()), unique));
+  }
+
+  private static String digits(String id) {
+    if (!id.matches("[0-9a-fA-F]{4,64}")) {
+      throw new IllegalArgumentException(
+          "a grant's id has 4 to 64 hex digits, got '" + Name.printable(id) + "'");
+    }
+    return id.toLowerCase(Locale.ROOT);
+  }
+
+  private static ClientException noGrant(String id) {
+    return MandateSupport.refusal(
+        "request " + id + " is not a grant: see 'countersign grant list'");
+  }
+}
