@@ -2,14 +2,16 @@ package io.countersign.client;
 
 import io.countersign.protocol.evidence.Purposes;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.List;
 
 /**
  * A key of the ring, from its verified configuration.
  *
  * @param purposes what the key signs, such as {@code document} or {@code x509}
+ * @param created when the ring got the key
  */
-public record RingKey(String name, RSAPublicKey publicKey, List<String> purposes) {
+public record RingKey(String name, RSAPublicKey publicKey, List<String> purposes, Instant created) {
   public RingKey {
     purposes = List.copyOf(purposes);
   }

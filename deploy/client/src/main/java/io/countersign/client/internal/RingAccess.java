@@ -159,7 +159,7 @@ public final class RingAccess implements AutoCloseable {
   /** As {@link #keySet}. */
   public RingKey key(String name) {
     Ring.KeySet key = keySet(name);
-    return new RingKey(name, key.publicKey(), key.record().purposes().names());
+    return new RingKey(name, key.publicKey(), key.record().purposes().names(), ring.added(key));
   }
 
   /** Returns the parameters of a request, for {@link #pending}. */

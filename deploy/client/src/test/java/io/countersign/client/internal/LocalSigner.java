@@ -11,6 +11,7 @@ import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.interfaces.RSAPrivateKey;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.List;
 import org.bouncycastle.util.BigIntegers;
 
@@ -42,7 +43,8 @@ public final class LocalSigner implements Signer {
     return new RingKey(
         "main",
         (RSAPublicKey) pair.getPublic(),
-        List.of("document", "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp"));
+        List.of("document", "x509", "crl", "ocsp", "csr", "cms", "jws", "timestamp"),
+        Instant.parse("2024-01-01T00:00:00Z"));
   }
 
   @Override

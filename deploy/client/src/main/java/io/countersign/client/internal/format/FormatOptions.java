@@ -23,6 +23,12 @@ public record FormatOptions(
     List<X509Certificate> chain,
     Instant time,
     Map<String, String> parameters) {
+  /** The name under which a format lists the chain among its parameters. */
+  public static final String CERTIFICATE = "certificate";
+
+  /** The parameter that names a time-stamp authority. It is used only after the signing. */
+  public static final String TIMESTAMP_URL = "timestamp-url";
+
   /**
    * @throws FormatException if the first certificate is for another key
    */

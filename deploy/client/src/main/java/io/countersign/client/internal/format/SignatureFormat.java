@@ -24,6 +24,11 @@ public interface SignatureFormat {
   /** Returns the name of the default output for an input's name. */
   String output(String input);
 
+  /** Returns the name of the default output, for a format in which it depends on the options. */
+  default String output(String input, Map<String, String> parameters) {
+    return output(input);
+  }
+
   /** Returns the names of the options that it takes; {@code certificate} stands for the chain. */
   Set<String> parameters();
 
@@ -51,7 +56,8 @@ public interface SignatureFormat {
 
   /**
    * Tells an approver what signing these bytes would produce, if they are a signing input of this
-   * format. The first line is a title without text from the bytes. It never throws.
+   * format. The first line is a title without text from the bytes. Lines directly after it that
+   * begin with {@code warning: } are warnings, and the rest is untrusted text. It never throws.
    */
   Optional<List<String>> describe(byte[] signingInput);
 

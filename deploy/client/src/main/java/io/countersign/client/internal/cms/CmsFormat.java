@@ -1,0 +1,174 @@
+package io.countersign.client.internal.cms;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.WithEvidence;
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Base64;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1EncodableVector;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Set;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERSet;
+import org.bouncycastle.asn1.cms.Attribute;
+import org.bouncycastle.asn1.cms.AttributeTable;
+import org.bouncycastle.asn1.cms.CMSAlgorithmProtection;
+import org.bouncycastle.asn1.cms.CMSAttributes;
+import org.bouncycastle.asn1.cms.CMSObjectIdentifiers;
+import org.bouncycastle.asn1.cms.Time;
+import org.bouncycastle.asn1.ess.ESSCertIDv2;
+import org.bouncycastle.asn1.ess.SigningCertificateV2;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+
+/** A detached CMS signature. The ring signs its attributes, which hold the document's digest. */
+public final class CmsFormat implements SignatureFormat, WithEvidence {
+  private static final String PEM = "pem";
+  private static final int PEM_COLUMNS = 64;
+
+  @Override
+  public String name() {
+    return "cms";
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".p7s";
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, PEM);
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    SignedDataWriter.check("a CMS signature", options);
+    SignatureAlgorithm algorithm = options.algorithm();
+    Octets digest = DocumentDigests.hash(algorithm.hashAlgorithm(), input);
+    Octets certificate = Octets.of(SignedDataWriter.structure(options.chain().get(0)).getEncoded());
+    ASN1EncodableVector all = new ASN1EncodableVector();
+    all.add(attribute(CMSAttributes.contentType, CMSObjectIdentifiers.data));
+    all.add(attribute(CMSAttributes.signingTime, new Time(Date.from(options.time()))));
+    all.add(attribute(CMSAttributes.messageDigest, new DEROctetString(digest.toByteArray())));
+    all.add(
+        attribute(
+            PKCSObjectIdentifiers.id_aa_signingCertificateV2,
+            new SigningCertificateV2(new ESSCertIDv2(certificate.sha256().toByteArray()))));
+    all.add(
+        attribute(
+            CMSAttributes.cmsAlgorithmProtect,
+            new CMSAlgorithmProtection(
+                SignedDataWriter.hash(algorithm.hashAlgorithm()),
+                CMSAlgorithmProtection.SIGNATURE,
+                SignedDataWriter.scheme(algorithm))));
+    return new Prepared(
+        ToBeSigned.of(
+            String.valueOf(input.getFileName()),
+            options.key().purposeFor("cms"),
+            algorithm,
+            new DERSet(all).getEncoded(ASN1Encoding.DER)));
+  }
+
+  private static Attribute attribute(ASN1ObjectIdentifier type, ASN1Encodable value) {
+    return new Attribute(type, new DERSet(value));
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    byte[] der =
+        SignedDataWriter.write(options, ASN1Set.getInstance(prepared.content()), signature);
+    if (options.parameter(PEM).isEmpty()) {
+      out.write(der);
+      return;
+    }
+    // GnuTLS reads only the label PKCS7; OpenSSL reads both that and CMS.
+    String base64 = Base64.getMimeEncoder(PEM_COLUMNS, new byte[] {'\n'}).encodeToString(der);
+    out.write(
+        ("-----BEGIN PKCS7-----\n" + base64 + "\n-----END PKCS7-----\n")
+            .getBytes(StandardCharsets.US_ASCII));
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    return SignedDataReader.recognises(head);
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException {
+    Path file =
+        document.orElseThrow(
+            () -> new FormatException("a CMS signature is detached: give FILE, then SIGNATURE"));
+    return "good CMS signature (%s)"
+        .formatted(SignedDataReader.verify(SignedDataReader.read(signature), file, key));
+  }
+
+  @Override
+  public List<SignedBytes> signedBytes(Path signature) throws IOException {
+    return SignedDataReader.signedBytes(SignedDataReader.read(signature), Octets.EMPTY);
+  }
+
+  @Override
+  public boolean covers(SignedBytes one, Optional<Path> document, Path signature)
+      throws IOException {
+    return document.isPresent() && isFor(one.input().toByteArray(), document.get());
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return messageDigest(signingInput).map(digest -> List.of("a detached CMS signature"));
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+    Optional<Octets> digest = messageDigest(signingInput);
+    return digest.isPresent()
+        && DocumentDigests.hash("SHA-" + digest.get().length() * Byte.SIZE, document)
+            .equals(digest.get());
+  }
+
+  /** Returns the one SHA-2 digest in signed attributes that are for plain data. */
+  private static Optional<Octets> messageDigest(byte[] signingInput) {
+    if (ContentKind.of(signingInput) != ContentKind.CMS) {
+      return Optional.empty();
+    }
+    try {
+      AttributeTable table = new AttributeTable(ASN1Set.getInstance(signingInput));
+      return only(table, CMSAttributes.contentType)
+          .filter(CMSObjectIdentifiers.data::equals)
+          .flatMap(data -> only(table, CMSAttributes.messageDigest))
+          .map(value -> Octets.of(ASN1OctetString.getInstance(value).getOctets()))
+          .filter(digest -> Set.of(32, 48, 64).contains(digest.length()));
+    } catch (IllegalArgumentException | IllegalStateException notAttributes) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<ASN1Encodable> only(AttributeTable table, ASN1ObjectIdentifier type) {
+    return table.getAll(type).size() == 1 && table.get(type).getAttrValues().size() == 1
+        ? Optional.of(table.get(type).getAttrValues().getObjectAt(0))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,41 @@
+package io.countersign.client.internal.formats;
+
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Recognises, for an approver, the bytes that a format asks the ring to sign. */
+public final class SigningInputs {
+  private SigningInputs() {}
+
+  /** Returns what {@link SignatureFormat#describe} says of the bytes, if any format knows them. */
+  public static Optional<List<String>> describe(byte[] content) {
+    return Formats.all().stream().flatMap(format -> format.describe(content).stream()).findFirst();
+  }
+
+  /**
+   * Returns true if the request asks for a signature of the document in one of the formats.
+   *
+   * @param content what the request encloses, already checked against its digest
+   */
+  public static boolean isFor(SigningRequest request, Optional<Octets> content, Path document)
+      throws IOException {
+    if (!Files.isRegularFile(document)) {
+      return false;
+    }
+    Optional<byte[]> bytes = content.map(Octets::toByteArray);
+    for (SignatureFormat format : Formats.all()) {
+      if (bytes.isPresent()
+          ? format.describe(bytes.get()).isPresent() && format.isFor(bytes.get(), document)
+          : format.isFor(request, document)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

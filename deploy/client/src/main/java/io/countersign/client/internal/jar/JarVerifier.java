@@ -1,0 +1,79 @@
+package io.countersign.client.internal.jar;
+
+import io.countersign.client.FormatException;
+import io.countersign.protocol.evidence.Name;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.CodeSigner;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+
+/** Checks, with the JDK's verifier, that one key signed all of a JAR. */
+final class JarVerifier {
+  private static final String HASH = "SHA-256";
+
+  private JarVerifier() {}
+
+  /**
+   * Returns the number of signed entries.
+   *
+   * @param original a JAR that must have the same entries and manifest attributes
+   */
+  static int verify(Path signed, Optional<Path> original, RSAPublicKey key) throws IOException {
+    try (Archive archive = Archive.open(signed, true)) {
+      // This reads every entry, which makes the JDK verify it, and finds entries that were removed.
+      JarManifest manifest = new JarManifest(archive, HASH);
+      requireSigner(archive, key);
+      if (original.isPresent()) {
+        try (Archive other = Archive.open(original.get(), false)) {
+          if (!manifest.saysTheSameAs(new JarManifest(other, HASH))) {
+            throw bad("the signed JAR is valid, but its content is not that of this JAR");
+          }
+        }
+      }
+      return archive.content().size();
+    } catch (SecurityException e) {
+      throw bad(
+          "the JAR was changed after it was signed ("
+              + Name.printable(String.valueOf(e.getMessage()))
+              + ")");
+    } catch (FormatException e) {
+      throw e.kind() == FormatException.Kind.INPUT ? bad(String.valueOf(e.getMessage())) : e;
+    }
+  }
+
+  private static void requireSigner(Archive archive, RSAPublicKey key) {
+    Optional<JarEntry> manifest = archive.find(JarFile.MANIFEST_NAME);
+    if (manifest.isEmpty() || manifest.get().getCodeSigners() == null) {
+      throw bad("the JAR has no signature that Java accepts");
+    }
+    if (!isSignedBy(manifest.get(), key)) {
+      throw new FormatException(
+          FormatException.Kind.WRONG_KEY, "the JAR was signed with another key");
+    }
+    for (JarEntry entry : archive.content()) {
+      if (!isSignedBy(entry, key)) {
+        throw bad("the signature does not cover " + Name.printable(entry.getName()));
+      }
+    }
+  }
+
+  private static boolean isSignedBy(JarEntry entry, RSAPublicKey key) {
+    CodeSigner[] signers = entry.getCodeSigners();
+    return signers != null
+        && Arrays.stream(signers)
+            .map(signer -> signer.getSignerCertPath().getCertificates().get(0).getPublicKey())
+            .anyMatch(
+                found ->
+                    found instanceof RSAPublicKey rsa
+                        && rsa.getModulus().equals(key.getModulus())
+                        && rsa.getPublicExponent().equals(key.getPublicExponent()));
+  }
+
+  private static FormatException bad(String why) {
+    return new FormatException(FormatException.Kind.BAD_SIGNATURE, why);
+  }
+}

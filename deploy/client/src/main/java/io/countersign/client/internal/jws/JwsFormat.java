@@ -1,0 +1,271 @@
+package io.countersign.client.internal.jws;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.Base64;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jwt.JWTClaimsSet;
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.WithEvidence;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.wire.Wire;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A compact JWS that holds the document as its payload. Devices and approvers see all of it. */
+public final class JwsFormat implements SignatureFormat, WithEvidence {
+  private static final String TYP = "typ";
+  private static final int MAX_FILE = 4 * 1024 * 1024;
+  private static final Pattern START = Pattern.compile("e[wy][\\w\\s-]{10,}+\\.");
+  private static final Pattern SIGNING_INPUT = Pattern.compile("[\\w-]++\\.([\\w-]*+)");
+  private static final Pattern THUMBPRINT = Pattern.compile("[\\w-]{43}");
+
+  @Override
+  public String name() {
+    return "jws";
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".jws";
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of(FormatOptions.CERTIFICATE, TYP);
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    if (Files.size(input) > Wire.MAX_CONTENT) {
+      throw tooLarge();
+    }
+    byte[] payload = Files.readAllBytes(input);
+    if (payload.length == 0) {
+      throw new FormatException("the file is empty, and a JWS without a payload means detached");
+    }
+    if (options.parameter(TYP).filter(JwsFormat::isJwt).isPresent()) {
+      payload = claims(payload);
+    }
+    String text = header(options).toBase64URL() + "." + Base64URL.encode(payload);
+    if (text.length() > Wire.MAX_CONTENT) {
+      throw tooLarge();
+    }
+    return new Prepared(
+        ToBeSigned.of(
+            String.valueOf(input.getFileName()),
+            options.key().purposeFor("jws"),
+            options.algorithm(),
+            text.getBytes(StandardCharsets.US_ASCII)));
+  }
+
+  private static FormatException tooLarge() {
+    return new FormatException(
+        "a JWS holds its payload, which may have about 750 KiB: sign this file --as cms");
+  }
+
+  private static boolean isJwt(String type) {
+    return type.matches("(?i)(.*[+/])?jwt");
+  }
+
+  private static byte[] claims(byte[] file) {
+    byte[] claims = trimmed(file);
+    try {
+      Json.read("jwt", claims, ObjectNode.class);
+      JWTClaimsSet.parse(new String(claims, StandardCharsets.UTF_8));
+    } catch (ParseException | EvidenceException e) {
+      throw new FormatException(
+          "a JWT's payload is one JSON object of claims, and this file is not (%s)"
+              .formatted(Name.printable(String.valueOf(e.getMessage()))));
+    }
+    return claims;
+  }
+
+  /** Removes what editors add to a JSON file: a byte-order mark and white space around it. */
+  private static byte[] trimmed(byte[] file) {
+    try {
+      String bytes = new String(TextFile.toUtf8(file), StandardCharsets.ISO_8859_1);
+      return bytes.strip().getBytes(StandardCharsets.ISO_8859_1);
+    } catch (IOException notText) {
+      return file;
+    }
+  }
+
+  private static JWSHeader header(FormatOptions options) {
+    SignatureAlgorithm algorithm = options.algorithm();
+    String alg = (algorithm.isPss() ? "PS" : "RS") + algorithm.digestLength() * Byte.SIZE;
+    JWSHeader.Builder header =
+        new JWSHeader.Builder(JWSAlgorithm.parse(alg)).keyID(thumbprint(options.key().publicKey()));
+    options.parameter(TYP).ifPresent(type -> header.type(type(type)));
+    List<Base64> chain = new ArrayList<>();
+    for (X509Certificate certificate : options.chain()) {
+      try {
+        chain.add(Base64.encode(certificate.getEncoded()));
+      } catch (CertificateEncodingException e) {
+        throw new FormatException("a certificate cannot be encoded: " + e.getMessage());
+      }
+    }
+    return header.x509CertChain(chain.isEmpty() ? null : chain).build();
+  }
+
+  private static JOSEObjectType type(String type) {
+    if (!type.matches("[\\w.+/-]{1,127}") || type.startsWith("countersign-")) {
+      throw new FormatException(
+          "--typ takes a media type such as JWT or at+jwt, and none of Countersign's own");
+    }
+    return new JOSEObjectType(type);
+  }
+
+  private static String thumbprint(RSAPublicKey key) {
+    try {
+      return new RSAKey.Builder(key).build().computeThumbprint().toString();
+    } catch (JOSEException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    out.write(prepared.content());
+    out.write(
+        ("." + Base64URL.encode(signature.toByteArray())).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    return START.matcher(FormatText.of(head).stripLeading()).lookingAt();
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException {
+    JWSObject jws = read(signature);
+    JWSAlgorithm algorithm = jws.getHeader().getAlgorithm();
+    if (!JWSAlgorithm.Family.RSA.contains(algorithm)) {
+      throw bad("the JWS has the algorithm " + Name.printable(algorithm.getName()) + ", not RSA");
+    }
+    if (!holds(jws, key)) {
+      String kid = String.valueOf(jws.getHeader().getKeyID());
+      if (THUMBPRINT.matcher(kid).matches() && !kid.equals(thumbprint(key))) {
+        throw new FormatException(
+            FormatException.Kind.WRONG_KEY, "the JWS was made with another key, " + kid);
+      }
+      throw bad("the JWS was changed, or another key made it");
+    }
+    if (document.isPresent() && !isPayload(jws.getPayload().toBytes(), document.get())) {
+      throw bad("the JWS is valid, but its payload is not this document");
+    }
+    return "good JWS signature (" + algorithm + "); claims such as exp are not checked";
+  }
+
+  private static boolean holds(JWSObject jws, RSAPublicKey key) {
+    try {
+      return jws.verify(new RSASSAVerifier(key));
+    } catch (JOSEException e) {
+      return false;
+    }
+  }
+
+  private static JWSObject read(Path file) throws IOException {
+    if (Files.size(file) > MAX_FILE) {
+      throw bad("the JWS has more than 4 MiB");
+    }
+    String text = FormatText.of(Files.readAllBytes(file)).replaceAll("\\s", "");
+    try {
+      if (!text.matches("[\\w.-]++")) {
+        throw new ParseException("not base64url", 0);
+      }
+      return JWSObject.parse(text);
+    } catch (ParseException e) {
+      throw bad("the JWS is damaged, cut or not signed");
+    }
+  }
+
+  @Override
+  public List<SignedBytes> signedBytes(Path signature) throws IOException {
+    JWSObject jws = read(signature);
+    return List.of(
+        new SignedBytes(Octets.of(jws.getSigningInput()), Octets.of(jws.getSignature().decode())));
+  }
+
+  @Override
+  public boolean covers(SignedBytes one, Optional<Path> document, Path signature) {
+    return true; // A compact JWS has one signature, over its own payload.
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return payload(signingInput).map(payload -> List.of("a JSON Web Signature"));
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+    Optional<byte[]> payload = payload(signingInput);
+    return payload.isPresent() && isPayload(payload.get(), document);
+  }
+
+  private static Optional<byte[]> payload(byte[] signingInput) {
+    String text = new String(signingInput, StandardCharsets.ISO_8859_1);
+    Matcher parts = SIGNING_INPUT.matcher(text);
+    if (!parts.matches() || ContentKind.of(signingInput) != ContentKind.JWS) {
+      return Optional.empty();
+    }
+    try {
+      JWSHeader header = JWSHeader.parse(new Base64URL(text.substring(0, text.indexOf('.'))));
+      return header.isBase64URLEncodePayload()
+          ? Optional.of(new Base64URL(parts.group(1)).decode())
+          : Optional.empty();
+    } catch (ParseException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns true if the payload is the document, or the claims that a JWT takes from it. */
+  private static boolean isPayload(byte[] payload, Path document) throws IOException {
+    if (Files.size(document) > MAX_FILE) {
+      return false;
+    }
+    byte[] bytes = Files.readAllBytes(document);
+    return Arrays.equals(payload, bytes)
+        || (payload.length > 0 && payload[0] == '{' && Arrays.equals(payload, trimmed(bytes)));
+  }
+
+  private static FormatException bad(String why) {
+    return new FormatException(FormatException.Kind.BAD_SIGNATURE, why);
+  }
+}
