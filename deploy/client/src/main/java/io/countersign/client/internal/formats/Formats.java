@@ -1,11 +1,26 @@
 package io.countersign.client.internal.formats;
 
+import io.countersign.client.internal.cms.CmsFormat;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.jar.JarFormat;
+import io.countersign.client.internal.jws.JwsFormat;
+import io.countersign.client.internal.openpgp.ClearSignedFormat;
+import io.countersign.client.internal.openpgp.OpenPgpFormat;
+import io.countersign.client.internal.sigstore.SigstoreFormat;
+import io.countersign.client.internal.ssh.SshSigFormat;
 import java.util.List;
 
 /** The signature formats that this build knows. */
 public final class Formats {
-  private static final List<SignatureFormat> ALL = List.of();
+  private static final List<SignatureFormat> ALL =
+      List.of(
+          new CmsFormat(),
+          new JwsFormat(),
+          new JarFormat(),
+          new OpenPgpFormat(),
+          new ClearSignedFormat(),
+          new SshSigFormat(),
+          new SigstoreFormat());
 
   private Formats() {}
 

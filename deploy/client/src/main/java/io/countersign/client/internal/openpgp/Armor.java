@@ -1,0 +1,67 @@
+package io.countersign.client.internal.openpgp;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import org.bouncycastle.bcpg.ArmoredInputStream;
+import org.bouncycastle.bcpg.ArmoredOutputStream;
+import org.bouncycastle.bcpg.PacketTags;
+
+/** OpenPGP's ASCII armor (RFC 9580, section 6). */
+final class Armor {
+  static final String SIGNATURE = "-----BEGIN PGP SIGNATURE-----";
+  static final String SIGNATURE_END = "-----END PGP SIGNATURE-----";
+  static final String SIGNED_MESSAGE = "-----BEGIN PGP SIGNED MESSAGE-----";
+  static final String PUBLIC_KEY = "-----BEGIN PGP PUBLIC KEY BLOCK-----";
+
+  private Armor() {}
+
+  /** Encodes packets. The first one decides the label. */
+  static byte[] encode(byte[] packets) throws IOException {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try (OutputStream armor = ArmoredOutputStream.builder().clearHeaders().build(text)) {
+      armor.write(packets);
+    }
+    return text.toByteArray();
+  }
+
+  /**
+   * Returns the packets of the first block with this header line, or the file itself if it is
+   * binary. Indentation and blank lines, which mail adds, are ignored.
+   */
+  static InputStream packets(byte[] file, String header) throws IOException {
+    String text = new String(file, StandardCharsets.ISO_8859_1);
+    int start = text.indexOf(header);
+    if (start < 0 || isBinary(file)) {
+      return new ByteArrayInputStream(file);
+    }
+    String block =
+        text.substring(start + header.length())
+            .lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty() && !line.contains(":"))
+            .collect(Collectors.joining("\n", header + "\n\n", "\n"));
+    return new ArmoredInputStream(
+        new ByteArrayInputStream(block.getBytes(StandardCharsets.ISO_8859_1)));
+  }
+
+  static boolean hasLine(String text, String header) {
+    return text.lines().map(String::strip).anyMatch(header::equals);
+  }
+
+  /** Returns the type of the packet that the file begins with, or -1 if it begins with none. */
+  static int firstTag(byte[] file) {
+    if (file.length == 0 || (file[0] & 0x80) == 0) {
+      return -1;
+    }
+    return (file[0] & 0x40) == 0 ? (file[0] & 0x3f) >> 2 : file[0] & 0x3f;
+  }
+
+  private static boolean isBinary(byte[] file) {
+    return firstTag(file) == PacketTags.SIGNATURE || firstTag(file) == PacketTags.PUBLIC_KEY;
+  }
+}

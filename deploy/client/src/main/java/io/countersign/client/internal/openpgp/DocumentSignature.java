@@ -1,0 +1,129 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The signing input of both OpenPGP formats: the document's data and then a {@link Trailer}. A
+ * large one is not enclosed, so the request's name carries what an approver needs to rebuild the
+ * trailer.
+ */
+abstract class DocumentSignature implements SignatureFormat {
+  private final int type;
+  private final String title;
+  private final Pattern named;
+
+  /**
+   * @param title names the format in requests; it is parsed, so it must not change
+   */
+  DocumentSignature(int type, String title) {
+    this.type = type;
+    this.title = title;
+    this.named =
+        Pattern.compile(" \\(" + title + ", (\\d{4}-[-0-9T:]{14}Z), key ([0-9A-F]{40})\\)\\z");
+  }
+
+  /** Opens the document as it is hashed. */
+  abstract InputStream data(Path document) throws IOException;
+
+  Trailer trailer(FormatOptions options) {
+    return Trailer.of(type, options);
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    return new Prepared(toBeSigned(input, trailer(options)));
+  }
+
+  private ToBeSigned toBeSigned(Path input, Trailer trailer) throws IOException {
+    String note =
+        "%s, %s, key %s".formatted(title, trailer.time(), OpenPgpKey.text(trailer.issuer()));
+    try (InputStream all =
+        new SequenceInputStream(data(input), new ByteArrayInputStream(trailer.bytes()))) {
+      return ToBeSigned.read(DetachedSignatures.requestName(input, note), trailer.algorithm(), all);
+    }
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return ownTrailer(signingInput)
+        .map(
+            trailer -> {
+              List<String> lines = new ArrayList<>();
+              lines.add("an " + title);
+              lines.add("signing time: " + trailer.time());
+              lines.add("key fingerprint: " + OpenPgpKey.text(trailer.issuer()));
+              lines.addAll(shown(trailer.data(signingInput)));
+              return lines;
+            });
+  }
+
+  private static List<String> shown(byte[] data) {
+    List<String> binary = List.of("signed data: binary, " + data.length + " bytes");
+    try {
+      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
+      return text.indexOf('\0') < 0 ? List.of("signed text:", text) : binary;
+    } catch (CharacterCodingException notText) {
+      return binary;
+    }
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+    Optional<Trailer> trailer = ownTrailer(signingInput);
+    if (trailer.isEmpty()) {
+      return false;
+    }
+    try (InputStream own = data(document)) {
+      return Arrays.equals(own.readNBytes(signingInput.length), trailer.get().data(signingInput));
+    } catch (FormatException cannotBeSigned) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isFor(SigningRequest request, Path document) throws IOException {
+    Matcher name = named.matcher(request.name());
+    if (!name.find() || request.algorithm().isPss()) {
+      return false;
+    }
+    try {
+      Instant time = Instant.parse(name.group(1));
+      Octets issuer = Octets.of(HexFormat.of().parseHex(name.group(2)));
+      Trailer trailer = new Trailer(type, request.algorithm(), time, issuer);
+      ToBeSigned own = toBeSigned(document, trailer);
+      // A time that does not fit into 32 bits would be signed as another one than the name shows.
+      return Trailer.ending(trailer.bytes()).equals(Optional.of(trailer))
+          && request.matches(own.size(), own.digest());
+    } catch (DateTimeParseException | FormatException cannotBeSigned) {
+      return false;
+    }
+  }
+
+  private Optional<Trailer> ownTrailer(byte[] signingInput) {
+    return Trailer.ending(signingInput).filter(trailer -> trailer.type() == type);
+  }
+}

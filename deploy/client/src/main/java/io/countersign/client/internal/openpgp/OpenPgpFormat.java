@@ -1,0 +1,84 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.openpgp.PGPSignature;
+
+/** A detached OpenPGP signature, armored or binary, as {@code gpg --detach-sign} makes. */
+public final class OpenPgpFormat extends DocumentSignature {
+  private static final String BINARY = "binary";
+
+  public OpenPgpFormat() {
+    super(PGPSignature.BINARY_DOCUMENT, "OpenPGP signature");
+  }
+
+  @Override
+  public String name() {
+    return "openpgp";
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".asc";
+  }
+
+  @Override
+  public String output(String input, Map<String, String> parameters) {
+    return parameters.containsKey(BINARY) ? input + ".sig" : output(input);
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of(BINARY);
+  }
+
+  @Override
+  InputStream data(Path document) throws IOException {
+    return Files.newInputStream(document);
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    byte[] packet = trailer(options).signature(prepared.toBeSigned(), signature);
+    out.write(options.parameter(BINARY).isPresent() ? packet : Armor.encode(packet));
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    String text = DetachedSignatures.text(head);
+    // A raw RSA signature may begin with a packet's first byte, so all of a binary file must parse.
+    return (Armor.hasLine(text, Armor.SIGNATURE) && !Armor.hasLine(text, Armor.SIGNED_MESSAGE))
+        || (Armor.firstTag(head) == PacketTags.SIGNATURE && !Signatures.parse(head).isEmpty());
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException {
+    Path signed = DetachedSignatures.require(document);
+    PGPSignature found = Signatures.madeBy(key, DetachedSignatures.read(signature));
+    try (InputStream data = data(signed)) {
+      return "good OpenPGP signature " + Signatures.verify(found, key, data::transferTo);
+    }
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return super.describe(signingInput).or(() -> KeyCertification.describe(signingInput));
+  }
+}

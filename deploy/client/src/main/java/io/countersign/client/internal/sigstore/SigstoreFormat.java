@@ -1,0 +1,161 @@
+package io.countersign.client.internal.sigstore;
+
+import static io.countersign.client.internal.format.DetachedSignatures.bad;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A sigstore bundle with a message signature and a public key's hint. It has no certificate, time
+ * stamp or transparency log entry. The key signs the document itself, so approvers see that.
+ */
+public final class SigstoreFormat implements SignatureFormat {
+  private static final String MEDIA_TYPE_START = "application/vnd.dev.sigstore.bundle";
+  private static final String MEDIA_TYPE = MEDIA_TYPE_START + ".v0.3+json";
+  private static final Set<String> READABLE =
+      Set.of(MEDIA_TYPE, MEDIA_TYPE_START + "+json;version=0.3");
+  private static final String HASH = "SHA2_256";
+
+  /** The only algorithm that sigstore's registry has for RSA keys and that its verifiers share. */
+  private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+
+  @Override
+  public String name() {
+    return "sigstore";
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".sigstore.json";
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of();
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    options.refusePss("sigstore's verifier");
+    if (options.algorithm() != ALGORITHM) {
+      throw new FormatException("sigstore uses RSA keys only with SHA-256: leave --hash out");
+    }
+    try (InputStream in = Files.newInputStream(input)) {
+      return new Prepared(
+          ToBeSigned.read(DetachedSignatures.requestName(input, "sigstore bundle"), ALGORITHM, in));
+    }
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    ObjectNode bundle = JsonNodeFactory.instance.objectNode().put("mediaType", MEDIA_TYPE);
+    bundle
+        .putObject("verificationMaterial")
+        .putObject("publicKey")
+        .put("hint", hint(options.key().publicKey()));
+    ObjectNode message = bundle.putObject("messageSignature");
+    message
+        .putObject("messageDigest")
+        .put("algorithm", HASH)
+        .put("digest", base64(prepared.toBeSigned().digest()));
+    message.put("signature", base64(signature));
+    out.write(Json.write(bundle));
+    out.write('\n');
+  }
+
+  /** Returns the SHA-256 of the SubjectPublicKeyInfo, in base64. */
+  private static String hint(RSAPublicKey key) {
+    return base64(Octets.of(key.getEncoded()).sha256());
+  }
+
+  private static String base64(Octets bytes) {
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    String text = DetachedSignatures.text(head);
+    return text.stripLeading().startsWith("{") && text.contains("vnd.dev.sigstore.bundle");
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException {
+    Path signed = DetachedSignatures.require(document);
+    JsonNode bundle = read(signature);
+    Octets value = bytes(bundle.at("/messageSignature/signature"));
+    // The hint is not signed and its form is free, so it only helps to name the cause of a failure.
+    if (!DetachedSignatures.isMadeBy(key, value.toByteArray())
+        && !bundle.at("/verificationMaterial/publicKey/hint").asText().equals(hint(key))) {
+      throw new FormatException(
+          FormatException.Kind.WRONG_KEY, "the signature was made with another key");
+    }
+    Octets digest = DocumentDigests.hash(ALGORITHM.hashAlgorithm(), signed);
+    if (!digest.equals(bytes(bundle.at("/messageSignature/messageDigest/digest")))
+        || !ToBeSigned.ofDigest(name(), ALGORITHM, digest).isSignedBy(key, value)) {
+      throw DetachedSignatures.changed();
+    }
+    return "good signature in a sigstore bundle (%s; no log entry or time stamp was checked)"
+        .formatted(ALGORITHM.label());
+  }
+
+  private static JsonNode read(Path file) throws IOException {
+    JsonNode bundle;
+    try {
+      bundle = Json.reader(JsonNode.class).readTree(DetachedSignatures.read(file));
+    } catch (JacksonException e) {
+      throw bad("the sigstore bundle is damaged or cut");
+    }
+    if (!READABLE.contains(bundle.path("mediaType").asText())
+        || !bundle.at("/messageSignature/messageDigest/algorithm").asText().equals(HASH)) {
+      throw new FormatException(
+          "only sigstore bundles of version 0.3 with a SHA-256 message signature are supported:"
+              + " verify this one with a sigstore client");
+    }
+    return bundle;
+  }
+
+  private static Octets bytes(JsonNode base64) {
+    try {
+      return Octets.of(Base64.getDecoder().decode(base64.asText()));
+    } catch (IllegalArgumentException e) {
+      throw bad("the sigstore bundle is damaged");
+    }
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) {
+    return false;
+  }
+}

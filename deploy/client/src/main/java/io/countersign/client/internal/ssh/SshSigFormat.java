@@ -1,0 +1,243 @@
+package io.countersign.client.internal.ssh;
+
+import static io.countersign.client.internal.format.DetachedSignatures.bad;
+import static io.countersign.client.internal.ssh.SshEncoding.ascii;
+import static io.countersign.client.internal.ssh.SshEncoding.string;
+import static io.countersign.client.internal.ssh.SshEncoding.strings;
+import static io.countersign.client.internal.ssh.SshEncoding.text;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bouncycastle.util.Arrays;
+
+/** The signature of {@code ssh-keygen -Y sign}, which git also uses (OpenSSH's PROTOCOL.sshsig). */
+public final class SshSigFormat implements SignatureFormat {
+  private static final String BEGIN = "-----BEGIN SSH SIGNATURE-----";
+  private static final String END = "-----END SSH SIGNATURE-----";
+  private static final byte[] MAGIC = ascii("SSHSIG");
+  private static final byte[] VERSION = {0, 0, 0, 1};
+  private static final byte[] RESERVED = {};
+  private static final String NAMESPACE = "namespace";
+  private static final Pattern VALID_NAMESPACE = Pattern.compile("[!-~]{1,100}");
+
+  /** The two hash functions of the format, with their names for the message and the signature. */
+  private enum Hash {
+    SHA256("sha256", "rsa-sha2-256", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256),
+    SHA512("sha512", "rsa-sha2-512", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
+
+    final String label;
+    final String signatureLabel;
+    final SignatureAlgorithm algorithm;
+
+    Hash(String label, String signatureLabel, SignatureAlgorithm algorithm) {
+      this.label = label;
+      this.signatureLabel = signatureLabel;
+      this.algorithm = algorithm;
+    }
+
+    static Optional<Hash> find(Predicate<Hash> test) {
+      return Stream.of(values()).filter(test).findFirst();
+    }
+  }
+
+  /** What the key signs. */
+  private record Message(String namespace, Hash hash, Octets digest) {
+    static Message of(String namespace, Hash hash, Path document) throws IOException {
+      return new Message(
+          namespace, hash, DocumentDigests.hash(hash.algorithm.hashAlgorithm(), document));
+    }
+
+    static Optional<Message> parse(byte[] bytes) {
+      try {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        in.get(new byte[MAGIC.length]);
+        String namespace = text(in);
+        string(in);
+        String label = text(in);
+        Octets digest = Octets.of(string(in));
+        return Hash.find(hash -> hash.label.equals(label))
+            .filter(hash -> hash.algorithm.digestLength() == digest.length())
+            .map(hash -> new Message(namespace, hash, digest))
+            .filter(message -> Arrays.areEqual(message.bytes(), bytes));
+      } catch (BufferUnderflowException notOne) {
+        return Optional.empty();
+      }
+    }
+
+    byte[] bytes() {
+      return Arrays.concatenate(
+          MAGIC, strings(ascii(namespace), RESERVED, ascii(hash.label), digest.toByteArray()));
+    }
+  }
+
+  @Override
+  public String name() {
+    return "sshsig";
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".sig";
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of(NAMESPACE);
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    Message message = Message.of(namespace(options.parameters()), hash(options), input);
+    return new Prepared(
+        ToBeSigned.of(
+            DetachedSignatures.requestName(input, "SSH signature"),
+            Purposes.DOCUMENT,
+            options.algorithm(),
+            message.bytes()));
+  }
+
+  private static Hash hash(FormatOptions options) {
+    options.refusePss("an SSH signature");
+    return Hash.find(hash -> hash.algorithm == options.algorithm())
+        .orElseThrow(() -> new FormatException("an SSH signature needs --hash sha256 or sha512"));
+  }
+
+  private static String namespace(Map<String, String> parameters) {
+    String namespace = parameters.getOrDefault(NAMESPACE, "file");
+    if (!VALID_NAMESPACE.matcher(namespace).matches()) {
+      throw new FormatException(
+          "--namespace is 1 to 100 ASCII characters without spaces, such as file or git");
+    }
+    return namespace;
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    Hash hash = hash(options);
+    byte[] fields =
+        strings(
+            SshEncoding.key(options.key().publicKey()),
+            ascii(namespace(options.parameters())),
+            RESERVED,
+            ascii(hash.label),
+            strings(ascii(hash.signatureLabel), signature.toByteArray()));
+    String base64 = Base64.getEncoder().encodeToString(Arrays.concatenate(MAGIC, VERSION, fields));
+    // OpenSSH wraps at 70 columns, which the JDK's encoder cannot.
+    out.write(ascii(BEGIN + "\n" + base64.replaceAll(".{1,70}", "$0\n") + END + "\n"));
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    return DetachedSignatures.text(head).stripLeading().startsWith(BEGIN);
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException {
+    Path signed = DetachedSignatures.require(document);
+    String namespace = namespace(parameters);
+    Envelope found = Envelope.parse(DetachedSignatures.text(DetachedSignatures.read(signature)));
+    if (!found.key().equals(Octets.of(SshEncoding.key(key)))) {
+      throw new FormatException(
+          FormatException.Kind.WRONG_KEY,
+          "the signature was made with another key, SHA256:"
+              + Base64.getEncoder()
+                  .withoutPadding()
+                  .encodeToString(found.key().sha256().toByteArray()));
+    }
+    if (!found.namespace().equals(namespace)) {
+      throw bad(
+          "it is for the namespace '%s', not '%s'. If you expect that, give --namespace"
+              .formatted(Name.printable(found.namespace()), namespace));
+    }
+    Hash hash =
+        Hash.find(one -> one.label.equals(found.hash()))
+            .orElseThrow(() -> bad("its hash function is not sha256 or sha512"));
+    Hash rsa =
+        Hash.find(one -> one.signatureLabel.equals(found.algorithm()))
+            .orElseThrow(() -> bad("its algorithm is not rsa-sha2-256 or rsa-sha2-512"));
+    byte[] message = Message.of(namespace, hash, signed).bytes();
+    if (!ToBeSigned.of(name(), Purposes.DOCUMENT, rsa.algorithm, message)
+        .isSignedBy(key, found.value())) {
+      throw DetachedSignatures.changed();
+    }
+    return "good SSH signature (%s, namespace %s)".formatted(rsa.signatureLabel, namespace);
+  }
+
+  /** The fields of a signature file. */
+  private record Envelope(
+      Octets key, String namespace, String hash, String algorithm, Octets value) {
+    static Envelope parse(String file) {
+      String damaged = "the SSH signature is damaged or cut";
+      int begin = file.indexOf(BEGIN);
+      int end = file.indexOf(END);
+      if (begin < 0 || end < begin + BEGIN.length()) {
+        throw bad(damaged);
+      }
+      try {
+        String base64 = file.substring(begin + BEGIN.length(), end).replaceAll("\\s", "");
+        ByteBuffer in = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+        byte[] start = new byte[MAGIC.length + VERSION.length];
+        in.get(start);
+        if (!Arrays.areEqual(start, Arrays.concatenate(MAGIC, VERSION))) {
+          throw bad("it is not an SSH signature of version 1");
+        }
+        Octets key = Octets.of(string(in));
+        String namespace = text(in);
+        string(in);
+        String hash = text(in);
+        ByteBuffer signature = ByteBuffer.wrap(string(in));
+        if (in.hasRemaining()) {
+          throw bad(damaged);
+        }
+        return new Envelope(key, namespace, hash, text(signature), Octets.of(string(signature)));
+      } catch (IllegalArgumentException | BufferUnderflowException e) {
+        throw bad(damaged);
+      }
+    }
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return Message.parse(signingInput)
+        .map(
+            message ->
+                List.of(
+                    "an SSH signature of a file: check your own copy with --document FILE",
+                    message.hash().label + " of the file: " + message.digest().hex(),
+                    "namespace: " + message.namespace()));
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+    Optional<Message> asked = Message.parse(signingInput);
+    return asked.isPresent()
+        && Message.of(asked.get().namespace(), asked.get().hash(), document).equals(asked.get());
+  }
+}
