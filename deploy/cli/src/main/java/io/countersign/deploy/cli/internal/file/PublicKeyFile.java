@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.file;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.config.internal.TextFile;
@@ -31,7 +32,7 @@ import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 /**
  * Files of RSA public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form that openssl
  * reads. Read from that, PKCS#1, a certificate or a certificate request, each as PEM, DER or bare
- * base64, and from an OpenSSH line or a JWK.
+ * base64, and from an OpenSSH line, a JWK or an OpenPGP key.
  */
 public final class PublicKeyFile {
   private static final Pattern PEM =
@@ -81,6 +82,9 @@ public final class PublicKeyFile {
     if (text.stripLeading().startsWith("{")) {
       JsonNode jwk = Json.reader(JsonNode.class).readTree(bytes);
       return new RSAPublicKeySpec(unsigned(jwk.required("n")), unsigned(jwk.required("e")));
+    }
+    if (OpenPgpKey.isKeyFile(bytes)) {
+      return OpenPgpKey.read(bytes);
     }
     Matcher pem = PEM.matcher(text);
     if (pem.find()) {

@@ -1,0 +1,153 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.client.internal.formats.PublicKeys;
+import io.countersign.client.internal.ssh.SshEncoding;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.file.PublicKeyFile;
+import io.countersign.deploy.cli.internal.options.RequestOptions;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code countersign key public}: exports one public key in the form that a verifier reads. */
+@Command(
+    name = "public",
+    description = {
+      "Print a public key.",
+      "The key comes from the pinned configuration record.",
+      "An OpenPGP key carries its own signature, so --as openpgp makes a request that the key's"
+          + " approvers decide. It exits with 4 while they do; repeat the command later.",
+      "Example: countersign key public main --as openpgp --user-id 'Example <release@example.org>'"
+          + " -o release.asc"
+    },
+    mixinStandardHelpOptions = true)
+final class PublicKeyCommand implements Callable<Integer> {
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Mixin private RequestOptions request = new RequestOptions();
+
+  @Parameters(paramLabel = "NAME", description = "Name of the key, such as main.")
+  private String name = "";
+
+  @Option(
+      names = "--as",
+      paramLabel = "FORM",
+      defaultValue = "pem",
+      description = "pem, der, jwk, ssh or openpgp (default: pem).")
+  private String form = "pem";
+
+  @Option(
+      names = "--user-id",
+      paramLabel = "TEXT",
+      description = "With --as openpgp: the key's name and mail address.")
+  private String userId = "";
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      defaultValue = OutputFile.STANDARD_OUTPUT,
+      description = "Where to write it (default: standard output).")
+  private String output = OutputFile.STANDARD_OUTPUT;
+
+  @Option(names = "--force", description = "Replace an existing file that has different content.")
+  private boolean force;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (!List.of("pem", "der", "jwk", "ssh", "openpgp").contains(form)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--as is pem, der, jwk, ssh or openpgp, got '" + form + "'");
+    }
+    boolean openPgp = form.equals("openpgp");
+    if (openPgp == userId.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          openPgp
+              ? "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>'"
+              : "--user-id is only for --as openpgp");
+    }
+    OutputFile target =
+        OutputFile.of(output, OutputFile.Existing.forced(force), CommandInputs.of(options));
+    try (Session session =
+        openPgp ? Session.current(options.existing()) : Session.open(options.existing())) {
+      Ring.KeySet key = session.key(name);
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("key", name);
+      result.put("pem", PublicKeyFile.pem(key));
+      result.put("imported", key.record().imported());
+      if (key.record().imported() && !options.json()) {
+        Console.say(
+            "key "
+                + name
+                + " was imported, so it existed whole once: anyone with a copy can sign without"
+                + " the ring");
+      }
+      ExitCode exit = ExitCode.DONE;
+      if (openPgp) {
+        OpenPgpExport export = new OpenPgpExport(session, key, userId);
+        exit = export.run(request, target, options.json(), result);
+      } else {
+        export(key, target, result);
+      }
+      if (options.json()) {
+        Console.json(result);
+      } else if (exit == ExitCode.DONE && !target.isStandardOutput()) {
+        Console.print(output);
+      }
+      return exit.code();
+    }
+  }
+
+  /** Writes a form that needs no signature, and adds it to the JSON result. */
+  private void export(Ring.KeySet key, OutputFile target, Map<String, Object> result)
+      throws InterruptedException {
+    byte[] bytes;
+    switch (form) {
+      case "der" -> {
+        bytes = key.publicKey().getEncoded();
+        result.put(form, Base64.getEncoder().encodeToString(bytes));
+      }
+      case "jwk" -> {
+        Map<String, Object> jwk = PublicKeys.jwk(key.publicKey());
+        bytes = ascii(new String(Json.write(jwk), StandardCharsets.US_ASCII) + "\n");
+        result.put(form, jwk);
+      }
+      case "ssh" -> {
+        String line = SshEncoding.line(key.publicKey()) + " " + name + "\n";
+        bytes = ascii(line);
+        result.put(form, line);
+      }
+      default -> bytes = ascii(PublicKeyFile.pem(key));
+    }
+    if (!target.isStandardOutput()) {
+      target.write(Octets.of(bytes));
+    } else if (!options.json()) {
+      if (form.equals("der")) {
+        target.write(Octets.of(bytes));
+      } else {
+        Console.print(new String(bytes, StandardCharsets.US_ASCII).stripTrailing());
+      }
+    }
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}
