@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
@@ -12,7 +13,7 @@ import java.util.List;
  * What a document says, worked out from its bytes alone. All text is safe to display.
  *
  * @param kind {@code record}, {@code key-revision}, {@code consent}, {@code text}, {@code binary},
- *     {@code unseen}, or the purpose of a typed content, such as {@code x509}
+ *     {@code unseen}, {@code signing-input}, or the purpose of a typed content, such as {@code x509}
  * @param title what the document is, in one line that holds no free text of the document
  * @param changes the changes to the ring, if it makes any
  * @param body its fields or text
@@ -49,13 +50,21 @@ public record Review(
         page.warn("it resembles a certificate, token or the like, but cannot be read as one");
         yield TextReview.of(bytes, page);
       }
-      case DOCUMENT -> TextReview.of(bytes, page);
+      case DOCUMENT ->
+          SigningInputs.describe(bytes)
+              .map(lines -> FormatReview.of(lines, bytes, page))
+              .orElseGet(() -> TextReview.of(bytes, page));
     };
   }
 
   /** Stands for a document that this machine cannot show. */
   public static Review unseen(String why) {
     return new Review("unseen", why, List.of(), List.of(), false, List.of());
+  }
+
+  /** Returns a copy whose title ends with something that this machine has checked. */
+  public Review noting(String fact) {
+    return new Review(kind, title + "; " + fact, changes, body, cut, warnings);
   }
 
   /** Returns the review as lines of text, without the warnings. */

@@ -19,23 +19,23 @@ public final class SigningInputs {
   }
 
   /**
-   * Returns true if the request asks for a signature of the document in one of the formats.
+   * Returns the name of the format in which the request asks for a signature of the document.
    *
    * @param content what the request encloses, already checked against its digest
    */
-  public static boolean isFor(SigningRequest request, Optional<Octets> content, Path document)
+  public static Optional<String> formatOf(SigningRequest request, Optional<Octets> content, Path document)
       throws IOException {
     if (!Files.isRegularFile(document)) {
-      return false;
+      return Optional.empty();
     }
     Optional<byte[]> bytes = content.map(Octets::toByteArray);
     for (SignatureFormat format : Formats.all()) {
       if (bytes.isPresent()
           ? format.describe(bytes.get()).isPresent() && format.isFor(bytes.get(), document)
           : format.isFor(request, document)) {
-        return true;
+        return Optional.of(format.name());
       }
     }
-    return false;
+    return Optional.empty();
   }
 }

@@ -144,7 +144,7 @@ public final class ApproveCommand implements Callable<Integer> {
   private Optional<Octets> read(Approver person, Approver.VerifiedRequest asked)
       throws IOException, InterruptedException {
     if (document.isGiven()) {
-      return document.ownCopy(asked.signed().request());
+      return document.ownCopy(person, asked);
     }
     if (!asked.enclosesDocument()) {
       throw new CommandFailure(

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
@@ -8,6 +9,7 @@ import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Batch;
 import io.countersign.protocol.evidence.internal.Mandate;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -41,7 +44,7 @@ final class BatchCopies {
       SigningRequest entry = batch.entries().get(slot);
       List<Path> copies = files.getOrDefault(entry.name(), List.of());
       String which = "entry " + (slot + 1) + ", " + SafeText.line(entry.name());
-      if (anyMatches(copies, entry)) {
+      if (anyMatches(copies, entry, entries.get(slot).enclosed())) {
         confirmed.add(slot);
       } else if (!copies.isEmpty()) {
         throw new CommandFailure(
@@ -63,11 +66,12 @@ final class BatchCopies {
     return confirmed;
   }
 
-  private static boolean anyMatches(List<Path> copies, SigningRequest entry) throws IOException {
+  private static boolean anyMatches(List<Path> copies, SigningRequest entry, Optional<Octets> content) throws IOException {
     for (Path copy : copies) {
       Document own =
           new DocumentSource(copy.toString()).read(List.of(entry.algorithm().hashAlgorithm()));
-      if (entry.matches(own.size(), own.digest(entry.algorithm()))) {
+      if (entry.matches(own.size(), own.digest(entry.algorithm()))
+ || SigningInputs.formatOf(entry, content, copy).isPresent()) {
         return true;
       }
     }

@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
+import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.Review;
@@ -34,23 +36,43 @@ final class DocumentOptions {
   @Option(names = "--full", description = "Show long text, values and lists without cutting them.")
   private boolean full;
 
+  /** The format in which the request signs the own copy, once that is checked. */
+  private Optional<String> format = Optional.empty();
+
   /** Tells whether a file is named. A directory holds a batch's documents, and not its list. */
   boolean isGiven() {
     return !document.isEmpty() && !Files.isDirectory(Path.of(document));
   }
 
-  /** Checks the person's own copy against the request, and returns it unless it is too large. */
-  Optional<Octets> ownCopy(SigningRequest asked) throws IOException {
-    Document own = new DocumentSource(document).read(List.of(asked.algorithm().hashAlgorithm()));
-    if (!asked.matches(own.size(), own.digest(asked.algorithm()))) {
+  /**
+   * Checks that the request is for the person's own copy, as it is or in a signature format.
+   *
+   * @return the bytes to be signed, unless they are too large or were not sent
+   */
+  Optional<Octets> ownCopy(Approver person, Approver.VerifiedRequest verified)
+      throws IOException, InterruptedException {
+    SigningRequest asked = verified.signed().request();
+    try (InputFile file = InputFile.of(new DocumentSource(document))) {
+      Document own =
+          new DocumentSource(file.path().toString())
+              .read(List.of(asked.algorithm().hashAlgorithm()));
+      if (asked.matches(own.size(), own.digest(asked.algorithm()))) {
+        return own.content();
+      }
       if (asked.purpose().equals(Batch.PURPOSE)) {
         throw new CommandFailure(
             ExitCode.LOCAL, "the request is a batch: give --document the directory of your copies");
       }
-      throw new CommandFailure(
-          ExitCode.INTEGRITY, document + " is not the document of the request: nothing is signed");
+      Optional<Octets> content =
+          verified.enclosesDocument() ? Optional.of(person.content(verified)) : Optional.empty();
+      format = SigningInputs.formatOf(asked, content, file.path());
+      if (format.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.INTEGRITY,
+            document + " is not the document of the request: nothing is signed");
+      }
+      return content;
     }
-    return own.content();
   }
 
   /**
@@ -68,6 +90,13 @@ final class DocumentOptions {
       Mandate mandate = mandate(asked, content.get());
       Set<Integer> confirmed = copies ? BatchCopies.confirm(mandate, Path.of(document)) : Set.of();
       return MandateReview.of(person.ring(), mandate, confirmed, full);
+    }
+    if (format.isPresent()) {
+      String checked = "checked: it signs your copy in the format " + format.get();
+      return content
+          .map(bytes -> Review.of(person.ring(), request, bytes, full))
+          .orElseGet(() -> Review.unseen("too large to show"))
+          .noting(checked);
     }
     return content
         .map(bytes -> Review.of(person.ring(), request, bytes, full))

@@ -127,7 +127,7 @@ public final class InboxCommand implements Callable<Integer> {
     Approver.VerifiedRequest asked = person.asked(id);
     Optional<Octets> content = Optional.empty();
     if (document.isGiven()) {
-      content = document.ownCopy(asked.signed().request());
+      content = document.ownCopy(person, asked);
     } else if (asked.shown().content()) {
       content = Optional.of(person.content(asked));
     }

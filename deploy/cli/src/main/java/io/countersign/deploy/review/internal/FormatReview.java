@@ -1,0 +1,27 @@
+package io.countersign.deploy.review.internal;
+
+import java.util.List;
+
+/** Reviews the signing input of a signature format, such as the signature file of a JAR. */
+final class FormatReview {
+  private static final String WARNING = "warning: ";
+
+  private FormatReview() {}
+
+  /**
+   * @param description the title, then any warnings, then untrusted text; without such text, the
+   *     bytes themselves are shown
+   */
+  static Review of(List<String> description, byte[] bytes, Page page) {
+    int at = 1;
+    for (; at < description.size() && description.get(at).startsWith(WARNING); at++) {
+      page.warn(description.get(at).substring(WARNING.length()));
+    }
+    if (at < description.size()) {
+      page.text(String.join("\n", description.subList(at, description.size())));
+    } else {
+      TextReview.of(bytes, page);
+    }
+    return page.finish("signing-input", description.get(0), List.of());
+  }
+}
