@@ -1,17 +1,26 @@
 package io.countersign.client;
 
+import io.countersign.client.internal.FrozenRequest;
+import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.StagedFile;
+import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A requester's connection to a ring. It trusts only the configuration record that {@code
@@ -92,6 +101,49 @@ public final class CountersignClient implements AutoCloseable {
       throws IOException, InterruptedException {
     access.refresh();
     return access.sign(key, toBeSigned, options, wait);
+  }
+
+  /**
+   * Signs a file in a standard format, and writes the result to a new file. If the wait ends first,
+   * the request is kept in {@code OUTPUT.pending}. The same call resumes it, on any machine of this
+   * requester that has that file.
+   *
+   * @return the request's state; the output exists if the result holds a signature
+   * @throws FormatException if the format rejects the input, or it changed since the first call
+   * @throws FileAlreadyExistsException if the output exists
+   */
+  public SigningResult signAs(
+      FileFormat format, String key, Path input, Path output, SigningOptions options, Duration wait)
+      throws IOException, InterruptedException {
+    if (Files.exists(output, LinkOption.NOFOLLOW_LINKS)) {
+      throw new FileAlreadyExistsException(output.toString());
+    }
+    access.refresh();
+    RingKey ringKey = access.key(key);
+    FormatSigning signing = new FormatSigning(format, ringKey, input, Instant.now());
+    FrozenRequest frozen =
+        FrozenRequest.open(
+            access,
+            key,
+            Optional.of(Path.of(output + PendingFile.SUFFIX)),
+            signing.subject(),
+            () -> List.of(signing.prepare()),
+            items -> access.request(key, items.get(0), options));
+    Prepared prepared = frozen.items().get(0);
+    SigningResult result =
+        frozen
+            .submit(access, options.grant(), wait, seen -> {})
+            .verified(ringKey.publicKey(), prepared.toBeSigned());
+    if (result.signature().isPresent()) {
+      try (StagedFile staged = StagedFile.beside(output)) {
+        signing.attach(prepared, result.signature().get(), staged.path());
+        staged.create();
+      }
+    }
+    if (result.status().hasEnded()) {
+      frozen.remove();
+    }
+    return result;
   }
 
   /**

@@ -23,8 +23,8 @@ public final class SigningInputs {
    *
    * @param content what the request encloses, already checked against its digest
    */
-  public static Optional<String> formatOf(SigningRequest request, Optional<Octets> content, Path document)
-      throws IOException {
+  public static Optional<String> formatOf(
+      SigningRequest request, Optional<Octets> content, Path document) throws IOException {
     if (!Files.isRegularFile(document)) {
       return Optional.empty();
     }

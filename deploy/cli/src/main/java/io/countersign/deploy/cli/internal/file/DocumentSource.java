@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.function.UnaryOperator;
 
 /**
  * A document named on the command line: a file, a pipe, or {@code -} for standard input.
@@ -56,7 +57,12 @@ public record DocumentSource(String argument) {
    * document.
    */
   public String defaultOutput() throws IOException {
-    return hasName() ? OutputFile.derived(argument + ".sig") : OutputFile.STANDARD_OUTPUT;
+    return defaultOutput(name -> name + ".sig");
+  }
+
+  /** As {@link #defaultOutput()}, with another rule for the file's name. */
+  public String defaultOutput(UnaryOperator<String> rule) throws IOException {
+    return hasName() ? OutputFile.derived(rule.apply(argument)) : OutputFile.STANDARD_OUTPUT;
   }
 
   /** Returns false for standard input and for a shell's {@code <(command)}. */

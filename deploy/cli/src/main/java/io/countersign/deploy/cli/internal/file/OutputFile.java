@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.file;
 
+import io.countersign.client.internal.StagedFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -8,6 +9,7 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -34,6 +36,8 @@ public final class OutputFile {
 
   /** Longer than any signature or token. */
   private static final int SHORT_CONTENT = 4096;
+
+  private static final int PIECE = 64 * 1024;
 
   /** Policy for a file that exists with other content. */
   public enum Existing {
@@ -171,6 +175,11 @@ public final class OutputFile {
     return kind == Kind.FILE;
   }
 
+  /** Returns true if an existing file is replaced, whatever it holds. */
+  public boolean isForced() {
+    return existing == Existing.REPLACE;
+  }
+
   public boolean isStandardOutput() {
     return kind == Kind.STANDARD_OUTPUT;
   }
@@ -258,6 +267,47 @@ public final class OutputFile {
    */
   public void write(Octets result, Predicate<Octets> equivalent) throws InterruptedException {
     write(result, equivalent, "rw-r--r--");
+  }
+
+  /** Fills a temporary file with a result. */
+  @FunctionalInterface
+  public interface Producer {
+    void writeTo(Path file) throws IOException;
+  }
+
+  /** Writes a public result of any size. Nothing appears unless the producer succeeds. */
+  public void writeStaged(Producer producer) throws IOException, InterruptedException {
+    if (isFile()) {
+      try (StagedFile staged = StagedFile.beside(path)) {
+        producer.writeTo(staged.path());
+        requireReplaceable(content -> false);
+        staged.replace();
+      }
+      return;
+    }
+    Path temporary = Files.createTempFile("countersign-", ".tmp");
+    try {
+      producer.writeTo(temporary);
+      stream(temporary);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private void stream(Path result) throws InterruptedException {
+    try (InputStream in = Files.newInputStream(result)) {
+      if (isStandardOutput()) {
+        for (byte[] piece = in.readNBytes(PIECE); piece.length > 0; piece = in.readNBytes(PIECE)) {
+          Console.bytes(piece);
+        }
+      } else {
+        try (OutputStream out = Streams.open(path, Streams.READER_WAIT)) {
+          in.transferTo(out);
+        }
+      }
+    } catch (IOException e) {
+      throw unwritable(name, reason(e));
+    }
   }
 
   /** Writes a result that only its owner may read. */

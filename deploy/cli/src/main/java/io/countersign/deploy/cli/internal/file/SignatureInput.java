@@ -52,7 +52,7 @@ public final class SignatureInput {
     String text = new String(TextFile.toUtf8(raw), StandardCharsets.ISO_8859_1);
     byte[] bytes = TEXT.matcher(text).matches() ? decoded(file, text) : unended(raw, isLength);
     if (HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 20)).contains(CMS)) {
-      throw refused(file, "is a CMS signature: check it with 'openssl cms -verify'");
+      throw refused(file, "is a CMS signature: give it as a regular file, in DER or PEM");
     }
     return Octets.of(bytes);
   }
@@ -71,7 +71,8 @@ public final class SignatureInput {
     if (text.contains("-----BEGIN ")) {
       throw refused(
           file,
-          "is an OpenPGP, SSH or CMS block, not a plain RSA signature: use that format's tool");
+          "is an OpenPGP, SSH or CMS block, not a plain RSA signature: give a regular file that"
+              + " begins with the block");
     }
     String digits = LABEL.matcher(text).replaceFirst("").replaceAll("[\\s:]", "");
     try {

@@ -91,8 +91,7 @@ final class Streams {
     }
   }
 
-  private static OutputStream open(Path path, Duration wait)
-      throws IOException, InterruptedException {
+  static OutputStream open(Path path, Duration wait) throws IOException, InterruptedException {
     FutureTask<OutputStream> opening =
         new FutureTask<>(() -> Files.newOutputStream(path, StandardOpenOption.APPEND));
     // A blocked open cannot be interrupted; the thread ends with the command.

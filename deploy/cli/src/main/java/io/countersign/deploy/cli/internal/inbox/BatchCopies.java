@@ -66,12 +66,13 @@ final class BatchCopies {
     return confirmed;
   }
 
-  private static boolean anyMatches(List<Path> copies, SigningRequest entry, Optional<Octets> content) throws IOException {
+  private static boolean anyMatches(
+      List<Path> copies, SigningRequest entry, Optional<Octets> content) throws IOException {
     for (Path copy : copies) {
       Document own =
           new DocumentSource(copy.toString()).read(List.of(entry.algorithm().hashAlgorithm()));
       if (entry.matches(own.size(), own.digest(entry.algorithm()))
- || SigningInputs.formatOf(entry, content, copy).isPresent()) {
+          || SigningInputs.formatOf(entry, content, copy).isPresent()) {
         return true;
       }
     }

@@ -1,9 +1,9 @@
 package io.countersign.deploy.cli.internal.session;
 
-import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.FrozenRequest;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.RingAccess;
@@ -15,7 +15,6 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.SignedRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +57,11 @@ public final class FrozenSigning {
         : Optional.empty();
   }
 
+  /** Returns true if an earlier run left a request for this output. */
+  public static boolean isPending(OutputFile output) {
+    return pendingFile(output).filter(Files::exists).isPresent();
+  }
+
   /**
    * Runs the job and prints its outcome, as {@code sign} does.
    *
@@ -75,59 +79,31 @@ public final class FrozenSigning {
       throws IOException, InterruptedException {
     SigningOptions signing = options.signing();
     RSAPublicKey publicKey = access.key(key).publicKey();
-    Map<String, String> subject = job.subject();
-    Optional<PendingFile> found =
-        file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
-    Prepared prepared;
-    SignedRequest request;
-    if (found.isPresent()) {
-      found.get().requireSubject(subject, file.get());
-      request = found.get().verifiedRequest(access.ring(), access.requester(), key, file.get());
-      prepared = found.get().items().get(0);
-    } else {
-      prepared = job.prepare();
-      request = access.request(key, prepared.toBeSigned(), signing);
-      if (file.isPresent()) {
-        new PendingFile(subject, request.jws().text(), List.of(prepared)).create(file.get());
-      }
-    }
-    Answer answer;
-    try {
-      answer = submit(request, prepared.toBeSigned(), signing);
-    } catch (ClientException e) {
-      // A request that was sent before may hold approvals, so only a new one is dropped.
-      if (found.isEmpty() && e.status() / 100 == 4 && !e.transientFailure()) {
-        remove(file);
-      } else if (found.isPresent() && e.status() == 422) {
-        Console.say("to make a new request, delete " + file.get());
-      }
-      throw e;
-    }
+    FrozenRequest frozen =
+        FrozenRequest.open(
+            access,
+            key,
+            file,
+            job.subject(),
+            () -> List.of(job.prepare()),
+            items -> access.request(key, items.get(0), signing));
+    Prepared prepared = frozen.items().get(0);
+    RequestProgress progress = new RequestProgress(Console::say);
+    Answer answer =
+        frozen.submit(
+            access, signing.grant(), options.waitTime(), seen -> progress.accept(view(seen)));
     SigningOutcome outcome = outcome(answer, publicKey, prepared.toBeSigned());
     if (outcome instanceof SigningOutcome.Signed signed) {
       job.attach(prepared, signed);
-      remove(file);
+      frozen.remove();
     } else if (outcome instanceof SigningOutcome.Refused) {
-      remove(file);
+      frozen.remove();
     } else {
       Console.say(
           file.map(kept -> "the request is kept in " + kept)
               .orElse("the output is not a file, so this request cannot be resumed: use --output"));
     }
     return outcome;
-  }
-
-  private Answer submit(SignedRequest request, ToBeSigned toBeSigned, SigningOptions signing)
-      throws InterruptedException {
-    RequestProgress progress = new RequestProgress(Console::say);
-    return access
-        .submitter()
-        .run(
-            request,
-            toBeSigned.content(),
-            signing.grant(),
-            options.waitTime(),
-            seen -> progress.accept(view(seen)));
   }
 
   /** Classifies an answer, and verifies a signature in it. */
@@ -148,11 +124,5 @@ public final class FrozenSigning {
 
   public static RequestView view(Answer answer) {
     return Json.readIgnoringUnknown("api", answer.json().toByteArray(), RequestView.class);
-  }
-
-  private static void remove(Optional<Path> file) throws IOException {
-    if (file.isPresent()) {
-      Files.deleteIfExists(file.get());
-    }
   }
 }

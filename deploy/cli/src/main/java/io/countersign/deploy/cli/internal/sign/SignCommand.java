@@ -1,15 +1,23 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.client.FileFormat;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.InputFile;
+import io.countersign.deploy.cli.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.options.Algorithms;
-import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.FrozenSigning;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.session.RecordSync;
 import io.countersign.deploy.cli.internal.session.RequestProgress;
@@ -21,43 +29,48 @@ import io.countersign.deploy.client.Requests;
 import io.countersign.deploy.client.Signing;
 import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SignatureVerifier;
-import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code countersign sign}: hashes a document, submits a signing request, waits for the signature
- * and writes it.
+ * {@code countersign sign}: hashes documents, submits a signing request, waits for the signatures
+ * and writes them.
  */
 @Command(
     name = "sign",
     description = {
-      "Sign a file.",
-      "The result is FILE.sig, an ordinary RSA signature. If FILE is '-', the command"
-          + " signs standard input and writes to standard output.",
-      "Repeating an unfinished command resumes the same request. Any machine of the same"
-          + " requester can fetch the result with 'countersign download ID'.",
-      "Example: countersign sign release.jar --evidence",
+      "Sign files.",
+      "The result is FILE.sig, an ordinary RSA signature, or the format that --as names. If FILE"
+          + " is '-', the command signs standard input and writes to standard output. Several"
+          + " files are one batch, which each approver approves once.",
+      "Repeating an unfinished command resumes the same request. A format or a batch keeps it in"
+          + " OUTPUT.pending, with which any machine of the same requester can finish. A raw"
+          + " signature can be fetched with 'countersign download ID'.",
+      "Example: countersign sign release.jar --as jar --certificate chain.pem",
       "Exit codes: 0 signed; 1 local error; 2 remote error; 3 refused; 4 pending (the id"
           + " is printed; repeat the command later); 5 cannot succeed at present (the request"
-          + " stays open); 6 the answer is not a signature of this file."
+          + " stays open); 6 the answer is not a signature of this file, or the file"
+          + " changed since the request."
     },
     mixinStandardHelpOptions = true)
 public final class SignCommand implements Callable<Integer> {
-  private static final Duration SHORTEST_VALIDITY = Duration.ofMinutes(5);
-
   /** Part of the first release's answer to a request whose size is zero or unknown. */
   private static final String FIRST_RELEASE_SIZE_REFUSAL = "size must be at least 1 octet";
 
@@ -67,18 +80,15 @@ public final class SignCommand implements Callable<Integer> {
 
   @Mixin private DigestOptions digest = new DigestOptions();
 
-  @Parameters(
-      arity = "0..1",
-      paramLabel = "FILE",
-      description = "The file to sign; '-' is standard input.")
-  private String file = "";
+  @Mixin private FormatArguments formats = new FormatArguments();
 
-  @Option(
-      names = "--mode",
-      paramLabel = "serial|parallel|any",
-      defaultValue = "parallel",
-      description = "One device after another, or all at once (default: parallel).")
-  private String mode = "parallel";
+  @Mixin private RequestOptions request = new RequestOptions();
+
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "FILE",
+      description = "The files to sign; '-' is standard input.")
+  private List<String> files = new ArrayList<>();
 
   @Option(
       names = "--scheme",
@@ -101,22 +111,6 @@ public final class SignCommand implements Callable<Integer> {
   private String key = "";
 
   @Option(
-      names = "--wait",
-      paramLabel = "DURATION",
-      defaultValue = "60s",
-      converter = DurationConverter.Seconds.class,
-      description = "How long to wait for the signature (default: 60s; a bare number is seconds).")
-  private Duration wait = Duration.ZERO;
-
-  @Option(
-      names = "--valid",
-      paramLabel = "DURATION",
-      defaultValue = "24h",
-      converter = DurationConverter.Hours.class,
-      description = "Time that approvers have to decide (default: 24h; a bare number is hours).")
-  private Duration valid = Duration.ZERO;
-
-  @Option(
       names = "--force",
       description = "Replace an existing signature file that has different content.")
   private boolean force;
@@ -124,25 +118,150 @@ public final class SignCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "OUT",
-      description = "Where to write the signature (default: FILE.sig; '-' is standard output).")
+      description =
+          "Where to write the signature (default: FILE.sig, or the format's usual name; '-' is"
+              + " standard output).")
   private String output = "";
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     SignatureAlgorithm algorithm =
         Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
-    DocumentSource source = digest.source(file);
+    DocumentSource source = digest.source(files.isEmpty() ? "" : files.get(0));
     Optional<Document> byDigest = digest.document(algorithm);
-    if (!List.of("serial", "parallel", "any").contains(mode)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--mode is serial, parallel or any, got '" + mode + "'");
+    SigningOptions signing = request.signing();
+    evidence.check(signing.mode(), !output.isEmpty());
+    Optional<FileFormat> format = formats.format(algorithm);
+    if (format.isEmpty() && files.size() < 2 && signing.grant().isEmpty()) {
+      return signRaw(source, byDigest, algorithm, signing);
     }
-    if (valid.compareTo(SHORTEST_VALIDITY) < 0
-        || valid.toSeconds() > SigningRequest.MAX_VALIDITY_SECONDS) {
+    if (evidence.later()) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--valid must be 5 minutes to 400 days, got " + Durations.text(valid));
+          ExitCode.LOCAL, "--combine later is for one raw signature, without --as or --grant");
     }
-    evidence.check(mode, !output.isEmpty());
+    if (format.isPresent() && byDigest.isPresent()) {
+      throw new CommandFailure(ExitCode.LOCAL, "--as needs the file itself, not --digest");
+    }
+    List<DocumentSource> sources =
+        files.size() < 2 ? List.of(source) : files.stream().map(DocumentSource::new).toList();
+    List<SignatureOutput> targets = targets(sources, format);
+    try (Session session = Session.current(options.existing())) {
+      ExpiryNotice.print(session, options.existing());
+      Ring.KeySet keySet = session.key(key);
+      if (sources.size() > 1) {
+        List<FileJob> jobs = new ArrayList<>();
+        for (int i = 0; i < sources.size(); i++) {
+          DocumentSource one = sources.get(i);
+          jobs.add(
+              format.isPresent()
+                  ? formatJob(session, format.get(), one, one.path(), targets.get(i))
+                  : rawJob(session, keySet, one, algorithm, targets.get(i)));
+        }
+        return new SeveralFiles(session, key, jobs, request).sign(options.json());
+      }
+      if (format.isEmpty()) {
+        return signOne(session, rawJob(session, keySet, source, algorithm, targets.get(0)));
+      }
+      try (InputFile input = InputFile.of(source)) {
+        return signOne(
+            session, formatJob(session, format.get(), source, input.path(), targets.get(0)));
+      }
+    }
+  }
+
+  /** Checks every destination, before the ring is contacted. */
+  private List<SignatureOutput> targets(List<DocumentSource> sources, Optional<FileFormat> format)
+      throws IOException {
+    UnaryOperator<String> naming = name -> name + ".sig";
+    if (format.isPresent()) {
+      SignatureFormat known = FormatSigning.checked(format.get());
+      naming = name -> known.output(name, format.get().options());
+      if (evidence.wanted()) {
+        FormatEvidence.supported(known);
+      }
+    }
+    if (sources.size() > 1) {
+      requireSeparateFiles(sources);
+    }
+    List<Path> inputs = new ArrayList<>(CommandInputs.of(options));
+    inputs.addAll(formats.inputs());
+    sources.forEach(source -> inputs.add(source.path()));
+    List<SignatureOutput> targets = new ArrayList<>();
+    for (DocumentSource source : sources) {
+      String name = output.isEmpty() ? source.defaultOutput(naming) : output;
+      SignatureOutput target = SignatureOutput.of(name, evidence.wanted(), force, inputs);
+      target.signature().apartFromJson(options.json());
+      targets.add(target);
+    }
+    return targets;
+  }
+
+  private void requireSeparateFiles(List<DocumentSource> sources) throws IOException {
+    if (!output.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--output names one file: leave it out, and each result goes beside its input");
+    }
+    Set<Path> seen = new HashSet<>();
+    for (DocumentSource source : sources) {
+      if (source.defaultOutput().equals(OutputFile.STANDARD_OUTPUT)
+          || !Files.isRegularFile(source.path().toRealPath())) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, source.argument() + " is not a regular file: name only files");
+      }
+      if (!seen.add(source.path().toAbsolutePath().normalize())) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, source.argument() + " is named twice: name each file once");
+      }
+    }
+  }
+
+  private FileJob formatJob(
+      Session session,
+      FileFormat format,
+      DocumentSource source,
+      Path file,
+      SignatureOutput target) {
+    FormatSigning signing =
+        new FormatSigning(format, session.access().key(key), file, Instant.now());
+    return new FormatJob(session, source.argument(), signing, target);
+  }
+
+  private FileJob rawJob(
+      Session session,
+      Ring.KeySet keySet,
+      DocumentSource source,
+      SignatureAlgorithm algorithm,
+      SignatureOutput target)
+      throws IOException {
+    Document read =
+        digest.isGiven()
+            ? digest.document(algorithm).orElseThrow()
+            : source.read(List.of(algorithm.hashAlgorithm()));
+    ToBeSigned document =
+        RawJob.toBeSigned(keySet, name(source), read, algorithm, files.size() < 2);
+    return new RawJob(session, key, source.argument(), document, target);
+  }
+
+  private String name(DocumentSource source) throws IOException {
+    return digest.isUnnamed() ? "digest" : source.name();
+  }
+
+  private int signOne(Session session, FileJob job) throws IOException, InterruptedException {
+    job.requireWritable(FrozenSigning.isPending(job.target().signature()));
+    return new FrozenSigning(session, request)
+        .report(key, job.target(), job, "signature", options.json());
+  }
+
+  /**
+   * Signs one document. Its request is kept in the requester's directory, not in a pending file.
+   */
+  private int signRaw(
+      DocumentSource source,
+      Optional<Document> byDigest,
+      SignatureAlgorithm algorithm,
+      SigningOptions signing)
+      throws IOException, InterruptedException {
     SignatureOutput target =
         SignatureOutput.of(
             output.isEmpty() ? source.defaultOutput() : output,
@@ -156,8 +275,9 @@ public final class SignCommand implements Callable<Integer> {
       Ring.KeySet keySet = session.key(key);
       Document document =
           byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
-      String name = digest.isUnnamed() ? "digest" : source.name();
-      Requests.Wish wish = new Requests.Wish(document, name, keySet, algorithm, mode, valid);
+      Requests.Wish wish =
+          new Requests.Wish(
+              document, name(source), keySet, algorithm, signing.mode(), signing.validity());
       target.requireReplaceable(content -> !evidence.later() && isSignature(wish, content));
       Requests requests = session.requests();
       SigningOutcome outcome = sign(session, requests, wish);
@@ -179,7 +299,7 @@ public final class SignCommand implements Callable<Integer> {
     try {
       return new Signing(
               session.api(), requests, Clock.systemUTC(), new RequestProgress(Console::say))
-          .run(wish, wait);
+          .run(wish, request.waitTime());
     } catch (ApiException e) {
       if (String.valueOf(e.getMessage()).contains(FIRST_RELEASE_SIZE_REFUSAL)) {
         throw new CommandFailure(

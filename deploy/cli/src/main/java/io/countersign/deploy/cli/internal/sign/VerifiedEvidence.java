@@ -1,9 +1,12 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.client.ToBeSigned;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.deploy.cli.internal.file.SignatureOutput;
 import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.client.SigningOutcome;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
@@ -37,5 +40,18 @@ record VerifiedEvidence(Octets file, Findings findings) {
           ExitCode.INTEGRITY, "the coordinator's evidence is for another signature or request");
     }
     return new VerifiedEvidence(Octets.of(bytes), found);
+  }
+
+  /** Fetches, checks and writes the evidence, if the target asks for it. */
+  static void save(
+      Session session, ToBeSigned bytes, SigningOutcome.Signed signed, SignatureOutput target)
+      throws InterruptedException {
+    if (target.evidence().isPresent()) {
+      Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest());
+      target
+          .evidence()
+          .get()
+          .writePrivately(fetch(session, signed.view().id(), subject, signed.signature()).file());
+    }
   }
 }

@@ -1,15 +1,19 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.DocumentSource;
 import io.countersign.deploy.cli.internal.file.EvidenceFiles;
 import io.countersign.deploy.cli.internal.file.EvidenceView;
+import io.countersign.deploy.cli.internal.file.InputFile;
 import io.countersign.deploy.cli.internal.file.PublicKeyFile;
 import io.countersign.deploy.cli.internal.file.SignatureInput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.Requests;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -38,7 +42,8 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Verify a signature offline.",
-      "The scheme and hash function are detected automatically.",
+      "The format, scheme and hash function are detected automatically. A file that holds its own"
+          + " signature (a JAR, a JWS, OpenPGP clear text) can be given alone.",
       "With --evidence, the command also checks and shows who requested, approved and"
           + " signed. --ring then names the trusted ring: a local ring, the SHA-256 of its first"
           + " configuration record, or a file with that record.",
@@ -50,6 +55,8 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class VerifyCommand implements Callable<Integer> {
+  private static final String NAMESPACE = "namespace";
+
   @Mixin private RingOptions options = new RingOptions();
 
   @Parameters(
@@ -60,9 +67,16 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Parameters(
       index = "1",
+      arity = "0..1",
       paramLabel = "SIGNATURE",
-      description = "Its signature: raw, base64 or hex.")
+      description = "Its signature: raw, base64, hex, or any format of 'sign --as'.")
   private Path signatureFile = Path.of("");
+
+  @Option(
+      names = "--namespace",
+      paramLabel = "TEXT",
+      description = "The namespace that an SSH signature must have, such as git (default: file).")
+  private Optional<String> namespace = Optional.empty();
 
   @Option(
       names = "--public-key",
@@ -83,7 +97,45 @@ public final class VerifyCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "give either --public-key PEM or --evidence EVIDENCE with --ring");
     }
+    boolean alone = signatureFile.toString().isEmpty();
+    Optional<FormatVerifier> verifier = FormatVerifier.of(alone ? Path.of(file) : signatureFile);
+    if (namespace.isPresent()
+        && verifier.filter(found -> found.format().parameters().contains(NAMESPACE)).isEmpty()) {
+      throw new CommandFailure(ExitCode.LOCAL, "--namespace is for SSH signatures: leave it out");
+    }
+    if (verifier.isPresent() && alone) {
+      return inFormat(verifier.get(), Optional.empty(), proven);
+    }
+    if (verifier.isPresent()) {
+      try (InputFile document = InputFile.of(new DocumentSource(file))) {
+        return inFormat(verifier.get(), Optional.of(document.path()), proven);
+      }
+    }
+    if (alone) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, file + " is no file that holds a signature: give FILE, then SIGNATURE");
+    }
     return proven ? withEvidence() : withKey();
+  }
+
+  private int inFormat(FormatVerifier verifier, Optional<Path> document, boolean proven)
+      throws IOException {
+    try {
+      if (proven) {
+        Octets pin = RingPin.of(options);
+        FormatEvidence found =
+            FormatEvidence.check(verifier, document, EvidenceFiles.read(evidence), pin);
+        return report(ExitCode.DONE, found.sentence(), Optional.of(found.report()));
+      }
+      Map<String, String> parameters =
+          namespace.map(text -> Map.of(NAMESPACE, text)).orElse(Map.of());
+      return report(
+          ExitCode.DONE, verifier.verify(document, PublicKeyFile.read(publicKey), parameters));
+    } catch (FormatException e) {
+      return reported(new CommandFailure(FailureHandler.exit(e), String.valueOf(e.getMessage())));
+    } catch (CommandFailure refused) {
+      return reported(refused);
+    }
   }
 
   private int withEvidence() throws IOException {

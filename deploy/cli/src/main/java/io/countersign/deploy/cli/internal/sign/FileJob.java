@@ -1,0 +1,20 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.deploy.cli.internal.file.SignatureOutput;
+import io.countersign.deploy.cli.internal.session.FrozenSigning;
+import java.io.IOException;
+
+/** Signing one document into one output. */
+interface FileJob extends FrozenSigning.Job {
+  /** Returns the document's name, as the user gave it. */
+  String name();
+
+  SignatureOutput target();
+
+  /**
+   * Checks, before anybody is asked to approve, that existing files will not stop the result.
+   *
+   * @param resumed true if an earlier run of the same request may have written them
+   */
+  void requireWritable(boolean resumed) throws IOException;
+}

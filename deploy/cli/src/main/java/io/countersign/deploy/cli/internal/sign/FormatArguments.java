@@ -1,0 +1,93 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.client.FileFormat;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.DocumentSource;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Option;
+
+/** The options of {@code sign} that choose a signature format and configure it. */
+final class FormatArguments {
+  @Option(
+      names = "--as",
+      paramLabel = "FORMAT",
+      description =
+          "Write cms, jws, jar, openpgp, openpgp-clear, sshsig or sigstore (default: a raw RSA"
+              + " signature).")
+  private Optional<String> format = Optional.empty();
+
+  @Option(
+      names = "--certificate",
+      paramLabel = "CHAIN",
+      description = "With cms, jar or jws: the key's certificate, followed by its issuers.")
+  private Optional<Path> certificate = Optional.empty();
+
+  @Option(names = "--pem", description = "With cms: write PEM instead of DER.")
+  private boolean pem;
+
+  @Option(
+      names = "--timestamp-url",
+      paramLabel = "URL",
+      description = "With cms or jar: add a time stamp from this RFC 3161 authority.")
+  private Optional<String> timestampUrl = Optional.empty();
+
+  @Option(
+      names = "--typ",
+      paramLabel = "TYPE",
+      description = "With jws: the header's typ. With JWT, the file holds the claims.")
+  private Optional<String> typ = Optional.empty();
+
+  @Option(names = "--add-signature", description = "With jar: sign a JAR that is already signed.")
+  private boolean addSignature;
+
+  @Option(names = "--binary", description = "With openpgp: no ASCII armor.")
+  private boolean binary;
+
+  @Option(
+      names = "--namespace",
+      paramLabel = "TEXT",
+      description = "With sshsig: the signature's namespace, such as git (default: file).")
+  private Optional<String> namespace = Optional.empty();
+
+  /** Returns the files that these options name. */
+  List<Path> inputs() {
+    return certificate.stream().toList();
+  }
+
+  /** Returns the format, or empty for a raw signature. */
+  Optional<FileFormat> format(SignatureAlgorithm algorithm) throws IOException {
+    Map<String, String> given = new TreeMap<>();
+    timestampUrl.ifPresent(url -> given.put(FormatOptions.TIMESTAMP_URL, url));
+    typ.ifPresent(type -> given.put("typ", type));
+    namespace.ifPresent(text -> given.put("namespace", text));
+    Map.of("pem", pem, "add-signature", addSignature, "binary", binary)
+        .forEach(
+            (flag, set) -> {
+              if (set) {
+                given.put(flag, "true");
+              }
+            });
+    if (format.isEmpty()) {
+      if (certificate.isPresent() || !given.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL,
+            "--%s needs a format: add --as FORMAT"
+                .formatted(given.keySet().stream().findFirst().orElse(FormatOptions.CERTIFICATE)));
+      }
+      return Optional.empty();
+    }
+    FileFormat plain = new FileFormat(format.get(), algorithm, List.of(), given);
+    return Optional.of(
+        certificate.isPresent()
+            ? plain.withCertificates(DocumentSource.filePath(certificate.get().toString()))
+            : plain);
+  }
+}

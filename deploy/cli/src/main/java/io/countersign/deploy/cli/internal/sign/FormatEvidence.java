@@ -1,0 +1,85 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.WithEvidence;
+import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.EvidenceFiles;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A signature in a standard format, verified with its evidence.
+ *
+ * @param sentence what the format's verifier found
+ */
+record FormatEvidence(String sentence, EvidenceReport report) {
+  /**
+   * Checks the evidence for the RSA signature inside the file, and then the file under that key.
+   *
+   * @param pin the trusted ring
+   */
+  static FormatEvidence check(
+      FormatVerifier verifier, Optional<Path> document, EvidenceFile evidence, Octets pin)
+      throws IOException {
+    WithEvidence format = supported(verifier.format());
+    CommandFailure failure = new CommandFailure(ExitCode.BAD_SIGNATURE, "it holds no signature");
+    for (WithEvidence.SignedBytes one : format.signedBytes(verifier.signature())) {
+      EvidenceReport report;
+      try {
+        report = report(evidence, pin, one);
+      } catch (CommandFailure e) {
+        // A signature by another key says least about this evidence.
+        failure =
+            failure.exit() == ExitCode.BAD_SIGNATURE || e.exit() != ExitCode.WRONG_KEY
+                ? e
+                : failure;
+        continue;
+      }
+      String sentence = verifier.verify(document, key(evidence, pin, report), Map.of());
+      if (!format.covers(one, document, verifier.signature())) {
+        throw new CommandFailure(ExitCode.INTEGRITY, "the evidence is for another document");
+      }
+      return new FormatEvidence(sentence, report);
+    }
+    throw failure;
+  }
+
+  /**
+   * @throws CommandFailure if evidence cannot be checked against a file of this format
+   */
+  static WithEvidence supported(SignatureFormat format) {
+    if (format instanceof WithEvidence supported) {
+      return supported;
+    }
+    throw new CommandFailure(
+        ExitCode.LOCAL, "--evidence does not work with the format " + format.name());
+  }
+
+  private static EvidenceReport report(
+      EvidenceFile evidence, Octets pin, WithEvidence.SignedBytes one) {
+    byte[] input = one.input().toByteArray();
+    Subject subject =
+        new Subject(
+            input.length, algorithm -> DocumentDigests.hash(algorithm.hashAlgorithm(), input));
+    return EvidenceFiles.checked(
+        () -> EvidenceCheck.report(evidence, pin, subject, Optional.of(one.signature())));
+  }
+
+  private static RSAPublicKey key(EvidenceFile evidence, Octets pin, EvidenceReport report) {
+    Ring ring = Ring.pinned(evidence.records().get(0), pin);
+    evidence.records().stream().skip(1).forEach(record -> ring.take(ring.next(record)));
+    return ring.key(report.findings().request().key()).orElseThrow().publicKey();
+  }
+}

@@ -1,0 +1,69 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.deploy.cli.internal.file.OutputFile;
+import io.countersign.deploy.cli.internal.file.SignatureOutput;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.client.SigningOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** A signature in a standard format. */
+final class FormatJob implements FileJob {
+  private final Session session;
+  private final String name;
+  private final FormatSigning signing;
+  private final SignatureOutput target;
+  private boolean written;
+
+  FormatJob(Session session, String name, FormatSigning signing, SignatureOutput target) {
+    this.session = session;
+    this.name = name;
+    this.signing = signing;
+    this.target = target;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public SignatureOutput target() {
+    return target;
+  }
+
+  @Override
+  public Map<String, String> subject() throws IOException {
+    return signing.subject();
+  }
+
+  @Override
+  public Prepared prepare() throws IOException {
+    return signing.prepare();
+  }
+
+  @Override
+  public void requireWritable(boolean resumed) throws IOException {
+    OutputFile output = target.signature();
+    written =
+        resumed
+            && !output.isForced()
+            && output.content().isPresent()
+            && signing.isResult(Path.of(output.toString()));
+    if (!written) {
+      target.requireReplaceable(content -> false);
+    }
+  }
+
+  @Override
+  public void attach(Prepared prepared, SigningOutcome.Signed signed)
+      throws IOException, InterruptedException {
+    if (!written) {
+      target.signature().writeStaged(file -> signing.attach(prepared, signed.signature(), file));
+    }
+    VerifiedEvidence.save(session, prepared.toBeSigned(), signed, target);
+  }
+}

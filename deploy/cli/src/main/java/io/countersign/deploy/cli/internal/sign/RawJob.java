@@ -1,0 +1,73 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.file.SignatureOutput;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.client.Document;
+import io.countersign.deploy.client.SigningOutcome;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.util.Map;
+
+/** A raw RSA signature in a batch or under a grant. */
+record RawJob(Session session, String key, String name, ToBeSigned document, SignatureOutput target)
+    implements FileJob {
+
+  /**
+   * @param enclose false to send only the digest, if the key allows it
+   */
+  static ToBeSigned toBeSigned(
+      Ring.KeySet key, String name, Document read, SignatureAlgorithm algorithm, boolean enclose) {
+    String purpose = SigningRule.purposeFor(key.record(), read.content());
+    boolean needed = !(purpose.equals(Purposes.DOCUMENT) && key.record().signsAnything());
+    return new ToBeSigned(
+        name,
+        purpose,
+        algorithm,
+        read.size(),
+        read.digest(algorithm),
+        read.content().filter(content -> enclose || needed));
+  }
+
+  @Override
+  public Map<String, String> subject() {
+    return Map.of(
+        "the input", document.digest().hex(),
+        "--key", key,
+        "--scheme or --hash", document.algorithm().label());
+  }
+
+  @Override
+  public Prepared prepare() {
+    return new Prepared(document);
+  }
+
+  @Override
+  public void requireWritable(boolean resumed) {
+    if (resumed) {
+      target.signature().requireReplaceable(this::isSignature);
+    } else {
+      target.requireReplaceable(this::isSignature);
+    }
+  }
+
+  @Override
+  public void attach(Prepared prepared, SigningOutcome.Signed signed) throws InterruptedException {
+    if (!isSignature(signed.signature())) {
+      throw new CommandFailure(
+          ExitCode.INTEGRITY, "the .pending file is not for " + name + ": delete it to ask again");
+    }
+    target.signature().write(signed.signature(), this::isSignature);
+    VerifiedEvidence.save(session, document, signed, target);
+  }
+
+  private boolean isSignature(Octets signature) {
+    return document.isSignedBy(session.key(key).publicKey(), signature);
+  }
+}

@@ -1,0 +1,158 @@
+package io.countersign.client.internal.formats;
+
+import io.countersign.client.FileFormat;
+import io.countersign.client.FormatException;
+import io.countersign.client.RingKey;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The two halves of signing one file in a format. Another process may run the second. */
+public final class FormatSigning {
+  private static final String TIME = "signing-time";
+
+  private final SignatureFormat format;
+  private final FormatOptions options;
+  private final Path input;
+
+  /**
+   * @param now the signing time, unless a request is resumed
+   * @throws FormatException if the format, an option or the certificate does not fit
+   */
+  public FormatSigning(FileFormat wanted, RingKey key, Path input, Instant now) {
+    this.format = checked(wanted);
+    this.options =
+        new FormatOptions(key, wanted.algorithm(), wanted.chain(), now, wanted.options());
+    this.input = input;
+  }
+
+  static SignatureFormat named(String name) {
+    return Formats.all().stream()
+        .filter(format -> format.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new FormatException(
+                    "there is no format '%s'; the formats are %s"
+                        .formatted(
+                            Name.printable(name),
+                            Formats.all().stream()
+                                .map(SignatureFormat::name)
+                                .collect(Collectors.joining(", ")))));
+  }
+
+  /**
+   * Returns the format's implementation.
+   *
+   * @throws FormatException if there is none, or it does not take one of the options
+   */
+  public static SignatureFormat checked(FileFormat wanted) {
+    SignatureFormat format = named(wanted.name());
+    Set<String> given = new TreeSet<>(wanted.options().keySet());
+    if (!wanted.chain().isEmpty()) {
+      given.add(FormatOptions.CERTIFICATE);
+    }
+    given.removeAll(format.parameters());
+    if (!given.isEmpty()) {
+      throw new FormatException(
+          "the format %s takes no --%s: leave it out"
+              .formatted(format.name(), given.iterator().next()));
+    }
+    return format;
+  }
+
+  /** Returns all that must stay the same between the halves, by names that a message can use. */
+  public Map<String, String> subject() throws IOException {
+    Map<String, String> subject = new HashMap<>();
+    subject.put("the input", DocumentDigests.hash("SHA-256", input).hex());
+    subject.put("--as", format.name());
+    subject.put("--key", options.key().name());
+    subject.put("--scheme or --hash", options.algorithm().label());
+    if (!options.chain().isEmpty()) {
+      subject.put("--certificate", fingerprints());
+    }
+    options.parameters().forEach((name, value) -> subject.put("--" + name, value));
+    subject.remove("--" + FormatOptions.TIMESTAMP_URL);
+    return subject;
+  }
+
+  private String fingerprints() {
+    List<String> all = new ArrayList<>();
+    for (X509Certificate certificate : options.chain()) {
+      try {
+        all.add(Octets.of(certificate.getEncoded()).sha256().hex());
+      } catch (java.security.cert.CertificateEncodingException e) {
+        throw new FormatException("a certificate cannot be encoded: " + e.getMessage());
+      }
+    }
+    return String.join(" ", all);
+  }
+
+  public Prepared prepare() throws IOException {
+    Prepared prepared = format.prepare(input, options);
+    Map<String, String> state = new HashMap<>(prepared.state());
+    state.put(TIME, options.time().toString());
+    return new Prepared(prepared.toBeSigned(), state);
+  }
+
+  /**
+   * Writes the result to a file that is not published yet, and verifies it against the input.
+   *
+   * @throws FormatException of kind {@code CHANGED} if it does not verify
+   */
+  public void attach(Prepared prepared, Octets signature, Path staged) throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(staged))) {
+      format.attach(input, options.at(time(prepared)), prepared, signature, out);
+    }
+    try {
+      verify(staged);
+    } catch (FormatException e) {
+      throw new FormatException(
+          FormatException.Kind.CHANGED,
+          "nothing is written, because the result does not verify (%s): restore the input, or delete the .pending file to ask again"
+              .formatted(e.getMessage()));
+    }
+  }
+
+  /** Returns true if the file is a valid signature of the input under the key. */
+  public boolean isResult(Path file) throws IOException {
+    try {
+      verify(file);
+      return true;
+    } catch (FormatException e) {
+      return false;
+    }
+  }
+
+  private void verify(Path file) throws IOException {
+    FormatVerifier.named(format.name(), file)
+        .verify(Optional.of(input), options.key().publicKey(), options.parameters());
+  }
+
+  private static Instant time(Prepared prepared) {
+    try {
+      return Instant.parse(prepared.state(TIME));
+    } catch (DateTimeParseException e) {
+      throw new FormatException("the .pending file has no valid time: delete it to ask again");
+    }
+  }
+}
