@@ -70,6 +70,24 @@ class PeopleRingFileTest {
   }
 
   @Test
+  void aKeyHasTheLimitsOfItsBlock() throws IOException {
+    Plan plan =
+        plan(
+            "purpose = document",
+            "purpose = x509, limits { permit = [ \"DNS:Example.com.\" ], max-lifetime = 1 hour,"
+                + " max-path-length = no-ca }");
+
+    assertThat(PlanAccess.of(Plan.read(plan.octets())).policy().limits())
+        .containsExactly(
+            new AccessPolicy.Limits(
+                "main",
+                List.of("dns:example.com"),
+                List.of(),
+                Map.of("max-lifetime", 3600, "max-path-length", -1)));
+    assertThat(RoomScript.of(plan, true)).contains("  limit of key main: max-lifetime 1 hour");
+  }
+
+  @Test
   void aMachineCountsForTheAdminKeyOnlyIfTheFileSaysSo() throws IOException {
     Plan plan =
         RingOfPeople.plan(
@@ -122,6 +140,11 @@ class PeopleRingFileTest {
           class = night          | class = night, devices = [ amber ] | may serve only its device
           basalt, quorum = 2     | basalt, quorum = 4        | only 3 people approve for swa
           purpose = admin        | purpose = admin, veto = true | takes no veto
+          veto = true            | limits { max-lifetime = 9d } | both limits and the purpose document
+          purpose = document     | purpose = x509, limits { max-lifetime = 9 } | with its unit
+          purpose = document     | purpose = x509, limits { permit = [ a.org ] } | not a name rule
+          purpose = document     | purpose = x509, limits { permit = [] } | permit is empty
+          purpose = document     | purpose = x509, limits { lifetime = 9d } | is not a setting
           """)
   void refuses(String from, String to, String problem) {
     assertThatThrownBy(() -> plan(from, to))

@@ -17,26 +17,23 @@ public final class LimitRule {
   /** The check code of content that is outside the limits of its key. */
   public static final String CHECK = "content:limit";
 
+  /** The check code of a time that is too far from the clock. An honest sender can be too late. */
+  public static final String TIME_CHECK = "content:time";
+
   private LimitRule() {}
 
   /**
    * Requires that the content is within the key's limits. Of the request, only the purpose is read.
    *
    * @param now the caller's own clock
-   * @throws EvidenceException {@code content:limit}
+   * @throws EvidenceException {@code content:limit}, {@code content:time}
    */
   public static void require(
       Ring ring, Ring.KeySet key, SigningRequest request, @Nullable Octets content, Instant now) {
-    require(ring, key, request.purpose(), content, now);
+    check(ring, key, request.purpose(), content, Optional.of(now));
   }
 
-  /** As the other {@code require}, for content that has no request of its own yet. */
-  public static void require(
-      Ring ring, Ring.KeySet key, String purpose, @Nullable Octets content, Instant now) {
-    check(ring, key, purpose, content, Optional.of(now));
-  }
-
-  /** As {@code require}, without the checks that need the time of signing. */
+  /** As {@link #require}, without the checks that need the time of signing. */
   public static void requireTimeless(Ring ring, Ring.KeySet key, String purpose, Octets content) {
     check(ring, key, purpose, content, Optional.empty());
   }
@@ -76,16 +73,16 @@ public final class LimitRule {
         default -> {}
       }
     } catch (Breach e) {
-      throw refusal(key, String.valueOf(e.getMessage()));
+      throw refusal(e.check(), key, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, casts included.
-      throw refusal(key, "it is malformed: " + Printable.of(String.valueOf(e.getMessage())));
+      throw refusal(CHECK, key, "it is malformed: " + Printable.of(String.valueOf(e.getMessage())));
     }
   }
 
-  private static EvidenceException refusal(Ring.KeySet key, String cause) {
+  private static EvidenceException refusal(String check, Ring.KeySet key, String cause) {
     return new EvidenceException(
-        CHECK,
+        check,
         "key %s may not sign this: %s; 'countersign admin limits %s' shows its limits"
             .formatted(key.name(), cause, key.name()));
   }

@@ -84,7 +84,7 @@ public final class TimeStampAttributes {
     Instant time = Der.time(ASN1GeneralizedTime.getInstance(info.getObjectAt(TIME)));
     now.ifPresent(
         own ->
-            Breach.unless(
+            Breach.unlessTimely(
                 Duration.between(time, own).abs().compareTo(tolerance) <= 0,
                 "its time is %s, the clock here says %s, and time-tolerance is %s"
                     .formatted(time, own, Durations.text(tolerance))));

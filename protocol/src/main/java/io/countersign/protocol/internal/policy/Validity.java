@@ -60,7 +60,7 @@ record Validity(Instant from, Instant until) {
     Breach.unless(
         length.compareTo(most) <= 0,
         "it is valid for " + Durations.text(length) + ", and " + limit);
-    Breach.unless(
+    Breach.unlessTimely(
         now.isEmpty() || !until.isAfter(now.get().plus(most).plus(SKEW)),
         "it is post-dated to end at " + until + ", and " + limit);
   }
@@ -70,7 +70,7 @@ record Validity(Instant from, Instant until) {
         .in(limits)
         .ifPresent(
             seconds ->
-                Breach.unless(
+                Breach.unlessTimely(
                     !from.isBefore(now.minusSeconds(seconds)),
                     "it begins at %s, and max-backdating is %s, which includes the time for approval"
                         .formatted(from, Bound.MAX_BACKDATING.text(seconds))));

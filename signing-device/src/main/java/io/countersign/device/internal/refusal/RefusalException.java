@@ -44,6 +44,7 @@ public final class RefusalException extends RuntimeException {
           "dissent:clock",
           "dissent:veto",
           "ring-record:sequence",
+          LimitRule.TIME_CHECK,
           ProposedRecord.DATE);
 
   /** Converts a failed check of a signed object into a refusal. */
