@@ -15,7 +15,7 @@ mkdir -p "$root" "$work/packages"
 packages="base-files libc6 libgcc-s1 libstdc++6 zlib1g libssl3 tzdata netbase"
 (cd "$work/packages" && apt-get download $packages >/dev/null)
 for package in "$work"/packages/*.deb; do dpkg-deb -x "$package" "$root"; done
-jlink --add-modules java.se,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.unsupported,jdk.net,jdk.zipfs --strip-debug --no-man-pages --no-header-files --compress 2 --output "$root/opt/java"
+jlink --add-modules java.se,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.httpserver,jdk.unsupported,jdk.net,jdk.zipfs --strip-debug --no-man-pages --no-header-files --compress 2 --output "$root/opt/java"
 mkdir -p "$root/opt/countersign" "$root/node" "$root/tmp" "$root/etc"
 tar -xzf "$tarball" -C "$root/opt/countersign" --strip-components 1
 rm "$root"/opt/countersign/lib/deploy-lab-*.jar

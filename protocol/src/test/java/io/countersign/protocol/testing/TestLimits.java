@@ -126,7 +126,8 @@ public final class TestLimits {
   public static byte[] timeStamp(ASN1Encodable hashed, ASN1Encodable copy, ASN1Encodable... more) {
     List<ASN1Encodable> all = new ArrayList<>(List.of(more));
     all.add(
-        attribute(PKCSObjectIdentifiers.pkcs_9_at_contentType, PKCSObjectIdentifiers.id_ct_TSTInfo));
+        attribute(
+            PKCSObjectIdentifiers.pkcs_9_at_contentType, PKCSObjectIdentifiers.id_ct_TSTInfo));
     all.add(
         attribute(
             PKCSObjectIdentifiers.pkcs_9_at_messageDigest,

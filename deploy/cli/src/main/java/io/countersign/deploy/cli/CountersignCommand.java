@@ -35,6 +35,7 @@ import io.countersign.deploy.cli.internal.spi.CommandProviders;
 import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.cli.internal.timestamp.TimestampCommands;
 import io.countersign.deploy.cli.internal.token.TokenCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,6 +99,7 @@ public final class CountersignCommand implements Runnable {
                   AdminCommands.class,
                   NodeCommands.class,
                   TokenCommands.class,
+                  TimestampCommands.class,
                   SatelliteCommands.class,
                   AuditCommands.class)));
 

@@ -262,7 +262,9 @@ class CertificateLimitsTest {
   }
 
   private static String crl(ASN1Encodable... times) {
-    ASN1Encodable[] fields = {TestLimits.RS256, new X500Name("CN=CA"), times[0], times[times.length - 1]};
+    ASN1Encodable[] fields = {
+      TestLimits.RS256, new X500Name("CN=CA"), times[0], times[times.length - 1]
+    };
     Octets content = Octets.of(der(sequence(java.util.Arrays.copyOf(fields, 2 + times.length))));
     return outcome(
         () -> Validity.requireCrl(limits("max-crl-validity=1h"), content, Optional.of(NOW)));

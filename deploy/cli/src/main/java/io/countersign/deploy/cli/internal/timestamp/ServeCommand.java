@@ -1,0 +1,172 @@
+package io.countersign.deploy.cli.internal.timestamp;
+
+import io.countersign.client.internal.timestamp.RingStamper;
+import io.countersign.client.internal.timestamp.TimeStampAuthority;
+import io.countersign.client.internal.timestamp.TimeStampServer;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.session.Session;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.protocol.evidence.RecordKeys;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.policy.LimitRule;
+import io.countersign.protocol.time.internal.Durations;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code countersign timestamp serve}: answers time-stamp queries until it is stopped. */
+@Command(
+    name = "serve",
+    description = {
+      "Answer time-stamp queries over HTTP until stopped.",
+      "The key needs the purpose timestamp, and machines as approvers or a grant. Anyone who can"
+          + " connect gets tokens. Ctrl-C or SIGTERM stops it after the open queries.",
+      "Example: countersign timestamp serve --key tsa --certificate tsa-chain.pem",
+      "Exit codes: 1 the key, the certificate or the address cannot be used; 130 or 143 stopped."
+    },
+    mixinStandardHelpOptions = true)
+final class ServeCommand implements Callable<Integer> {
+  private static final Pattern ADDRESS = Pattern.compile("(?:(.+):)?([0-9]{1,5})");
+  private static final int MAX_PORT = 65535;
+  private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+
+  /** The time that a request gets for its transfer, besides the wait for the signature. */
+  private static final Duration TRANSFER = Duration.ofSeconds(5);
+
+  @Mixin private RingOptions options = new RingOptions();
+
+  @Option(names = "--key", required = true, paramLabel = "KEY", description = "The signing key.")
+  private String key = "";
+
+  @Option(
+      names = "--certificate",
+      required = true,
+      paramLabel = "CHAIN.pem",
+      description = "The key's time-stamping certificate, then its issuers.")
+  private Path certificate = Path.of("");
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:3161",
+      description = "Where to listen (default: 127.0.0.1:3161). Port 0 picks a free one.")
+  private String listen = "";
+
+  @Option(
+      names = "--policy",
+      paramLabel = "OID",
+      defaultValue = "2.5.29.32.0",
+      description = "The policy that tokens name (default: 2.5.29.32.0, any policy).")
+  private String policy = "";
+
+  @Option(
+      names = "--grant",
+      paramLabel = "ID",
+      arity = "0..1",
+      fallbackValue = "any",
+      description = "Sign under this grant, or without an id under any that can be used.")
+  private Optional<String> grant = Optional.empty();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "10s",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for each signature (default: 10s).")
+  private Duration wait = Duration.ZERO;
+
+  /** What the command prints once it listens. */
+  record Listening(String url, String key, String policy, long accuracySeconds) {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    InetSocketAddress address = address();
+    if (wait.toSeconds() < 1 || wait.compareTo(LONGEST_WAIT) > 0) {
+      throw new CommandFailure(ExitCode.LOCAL, "--wait must be 1 second to 1 minute");
+    }
+    List<X509Certificate> chain =
+        CertificateReader.read(certificate).stream()
+            .map(der -> RecordKeys.certificate(key, der.hex()))
+            .toList();
+    try (Session session = Session.current(options.existing())) {
+      Ring.KeySet keySet = session.key(key);
+      RingStamper stamper = new RingStamper(session.access(), key, grant, wait);
+      TimeStampAuthority authority =
+          new TimeStampAuthority(stamper, chain, policy, Clock.systemUTC(), Console::say);
+      warn(session.ring(), keySet);
+      TimeStampServer server = start(authority, address);
+      CountDownLatch stopped = new CountDownLatch(1);
+      Runnable stop =
+          () -> {
+            server.close();
+            stopped.countDown();
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-time-stamps"));
+      announce(address, server.address().getPort(), LimitRule.timeTolerance(session.ring(), key));
+      stopped.await();
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private InetSocketAddress address() {
+    Matcher parts = ADDRESS.matcher(listen.strip());
+    if (!parts.matches() || Integer.parseInt(parts.group(2)) > MAX_PORT) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--listen must be HOST:PORT or PORT, got '" + listen + "'");
+    }
+    String host = parts.group(1) == null ? "127.0.0.1" : parts.group(1);
+    return new InetSocketAddress(host, Integer.parseInt(parts.group(2)));
+  }
+
+  private TimeStampServer start(TimeStampAuthority authority, InetSocketAddress address) {
+    try {
+      return TimeStampServer.start(authority, address, wait.plus(TRANSFER));
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "cannot listen on %s (%s): choose another with --listen"
+              .formatted(listen, e.getMessage()));
+    }
+  }
+
+  /** Says if a requester could have the key sign a time that no device checks. */
+  private void warn(Ring ring, Ring.KeySet keySet) {
+    if (!List.of("timestamp", "csr").containsAll(keySet.record().purposes().names())) {
+      Console.say(
+          "warning: key %s is for %s; only a key for timestamp and csr alone cannot be used to state another time"
+              .formatted(key, keySet.record().purposes()));
+    } else if (!LimitRule.checksBareTimeStamps(ring)) {
+      Console.say(
+          "warning: key %s still signs a bare TSTInfo with any time; to end that, run 'countersign admin limits %s --time-tolerance 5s'"
+              .formatted(key, key));
+    }
+  }
+
+  private void announce(InetSocketAddress address, int port, Duration accuracy) {
+    String host = address.getHostString();
+    String url = "http://%s:%d/".formatted(host.contains(":") ? "[" + host + "]" : host, port);
+    if (options.json()) {
+      Console.json(new Listening(url, key, policy, accuracy.toSeconds()));
+    } else {
+      Console.print(
+          "time stamps of key %s, accurate to %s, at %s"
+              .formatted(key, Durations.text(accuracy), url));
+    }
+  }
+}

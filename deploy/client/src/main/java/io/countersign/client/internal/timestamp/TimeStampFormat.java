@@ -1,0 +1,189 @@
+package io.countersign.client.internal.timestamp;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.FormatException.Kind;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.protocol.internal.text.Printable;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.cmp.PKIFreeText;
+import org.bouncycastle.asn1.cms.ContentInfo;
+import org.bouncycastle.asn1.cms.SignedData;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.tsp.TimeStampResp;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cms.CMSException;
+import org.bouncycastle.cms.SignerInformation;
+import org.bouncycastle.cms.jcajce.JcaSimpleSignerInfoVerifierBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.tsp.TSPException;
+import org.bouncycastle.tsp.TimeStampToken;
+import org.bouncycastle.tsp.TimeStampTokenInfo;
+
+/**
+ * Verifies a time-stamp token, or a reply that holds one. A token cannot be prepared now and signed
+ * later, so only {@link TimeStampAuthority} makes them.
+ */
+public final class TimeStampFormat implements SignatureFormat {
+  private static final int MAX_BYTES = 64 * 1024;
+
+  @Override
+  public String name() {
+    return "timestamp";
+  }
+
+  @Override
+  public String output(String input) {
+    return input + ".tsr";
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of();
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) {
+    throw onlyServed();
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out) {
+    throw onlyServed();
+  }
+
+  private static FormatException onlyServed() {
+    return new FormatException(
+        "a time stamp cannot wait for approval: run 'countersign timestamp serve' and query that");
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    try {
+      ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(head));
+      if (isReply(outer)) {
+        return TimeStampResp.getInstance(outer).getStatus() != null;
+      }
+      return SignedData.getInstance(ContentInfo.getInstance(outer).getContent())
+          .getEncapContentInfo()
+          .getContentType()
+          .equals(PKCSObjectIdentifiers.id_ct_TSTInfo);
+    } catch (IOException | RuntimeException e) {
+      // Bouncy Castle reports a wrong structure with many unchecked types, casts included.
+      return false;
+    }
+  }
+
+  private static boolean isReply(ASN1Sequence outer) {
+    return outer.getObjectAt(0) instanceof ASN1Sequence;
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, RSAPublicKey key, Map<String, String> parameters)
+      throws IOException {
+    Path file =
+        document.orElseThrow(
+            () -> new FormatException("a time stamp holds only a digest: name the document too"));
+    TimeStampToken token;
+    try (InputStream in = Files.newInputStream(signature)) {
+      token = signedBy(in.readNBytes(MAX_BYTES), key);
+    }
+    TimeStampTokenInfo info = token.getTimeStampInfo();
+    SignatureAlgorithm hash = Tokens.IMPRINTS.get(info.getMessageImprintAlgOID());
+    if (hash == null) {
+      throw bad("its imprint does not use SHA-256, SHA-384 or SHA-512");
+    }
+    if (!DocumentDigests.hash(hash.hashAlgorithm(), file)
+        .equals(Octets.of(info.getMessageImprintDigest()))) {
+      throw bad("it is for another document, or the document was changed");
+    }
+    return "good time stamp of %s (serial %s, policy %s)"
+        .formatted(
+            info.getGenTime().toInstant(), info.getSerialNumber().toString(16), info.getPolicy());
+  }
+
+  private static TimeStampToken signedBy(byte[] bytes, RSAPublicKey key) {
+    try {
+      ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(bytes));
+      TimeStampToken token =
+          new TimeStampToken(
+              isReply(outer)
+                  ? tokenOf(TimeStampResp.getInstance(outer))
+                  : ContentInfo.getInstance(outer));
+      requireNoOtherKey(token, key);
+      SignerInformation signer = token.toCMSSignedData().getSignerInfos().iterator().next();
+      if (!Tokens.IMPRINTS.containsKey(signer.getDigestAlgorithmID().getAlgorithm())
+          || !signer.verify(new JcaSimpleSignerInfoVerifierBuilder().build(key))) {
+        throw bad("it was changed, or another key or a weak hash function made it");
+      }
+      return token;
+    } catch (FormatException e) {
+      throw e;
+    } catch (IOException
+        | TSPException
+        | CMSException
+        | OperatorCreationException
+        | RuntimeException e) {
+      throw bad("it is malformed or was changed: " + Printable.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static ContentInfo tokenOf(TimeStampResp reply) {
+    // The statuses 0 and 1 grant a token.
+    if (reply.getTimeStampToken() == null || reply.getStatus().getStatus().bitLength() > 1) {
+      PKIFreeText text = reply.getStatus().getStatusString();
+      throw bad(
+          "the authority rejected the query"
+              + (text == null ? "" : ": " + Printable.of(text.getStringAtUTF8(0).getString())));
+    }
+    return reply.getTimeStampToken();
+  }
+
+  private static void requireNoOtherKey(TimeStampToken token, RSAPublicKey key) {
+    byte[] wanted =
+        SubjectPublicKeyInfo.getInstance(key.getEncoded()).getPublicKeyData().getBytes();
+    for (X509CertificateHolder one : token.getCertificates().getMatches(null)) {
+      if (token.getSID().match(one)
+          && !Arrays.equals(one.getSubjectPublicKeyInfo().getPublicKeyData().getBytes(), wanted)) {
+        throw new FormatException(
+            Kind.WRONG_KEY,
+            "the time stamp is from another key, that of "
+                + Printable.of(one.getSubject().toString()));
+      }
+    }
+  }
+
+  private static FormatException bad(String cause) {
+    return new FormatException(Kind.BAD_SIGNATURE, "bad time stamp: " + cause);
+  }
+
+  /** Approvers see a time stamp as its own fields, since its signed attributes enclose them. */
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) {
+    return false;
+  }
+}
