@@ -12,14 +12,14 @@ expect 0 "$released" down
 expect 0 "$countersign" up 2>/dev/null
 
 echo "a long enough PIN" >pin
-for name in ada bo cy dee; do
+for name in una vic wen yara; do
   expect 0 "$countersign" card new $name --card $name.card --pin-file pin --output $name.enrol >/dev/null 2>&1
 done
-sed '/^ey/s/^\(.\{30\}\)./\1_/' ada.enrol | head -c 600 >damaged.enrol
+sed '/^ey/s/^\(.\{30\}\)./\1_/' una.enrol | head -c 600 >damaged.enrol
 "$countersign" admin add-agent damaged.enrol --device all --accept-enrolments && fail "a damaged enrolment was accepted"
-expect 1 "$countersign" admin add-agent ada.enrol --device all --non-interactive
-expect 3 "$countersign" admin add-agent ada.enrol --device all --revoke-machines --accept-enrolments
-expect 0 "$countersign" admin add-agent ada.enrol bo.enrol cy.enrol --device all --revoke-machines --accept-enrolments
+expect 1 "$countersign" admin add-agent una.enrol --device all --non-interactive
+expect 3 "$countersign" admin add-agent una.enrol --device all --revoke-machines --accept-enrolments
+expect 0 "$countersign" admin add-agent una.enrol vic.enrol wen.enrol --device all --revoke-machines --accept-enrolments
 expect 0 "$countersign" connection --output team.connection
 
 # waiting COMMAND...: the command must wait for approval; prints its request id.
@@ -39,15 +39,15 @@ approved() {
 }
 
 echo "a release" >file
-approved ada bo sign file
+approved una vic sign file
 "$countersign" key public main >main.pem
 openssl dgst -sha256 -verify main.pem -signature file.sig file || fail "the signature"
 
 first=$(waiting admin key-settings main --veto --no-chained)
 [ "$first" = "$(waiting admin key-settings main --veto --no-chained)" ] || fail "a repeated command made another request"
-approved ada bo admin add-agent dee.enrol --device all --revoke cy --accept-enrolments --replace-pending
-approved ada dee admin certificate dee --output dee.pem
-openssl verify -CAfile "$(find "$COUNTERSIGN_HOME" -name swa.pem | sed -n 1p)" dee.pem || fail "the certificate"
-approved bo dee admin renew amber
+approved una vic admin add-agent yara.enrol --device all --revoke wen --accept-enrolments --replace-pending
+approved una yara admin certificate yara --output yara.pem
+openssl verify -CAfile "$(find "$COUNTERSIGN_HOME" -name swa.pem | sed -n 1p)" yara.pem || fail "the certificate"
+approved vic yara admin renew amber
 "$countersign" admin members
 say "converted: three people approved a signature, a change and a certificate"
